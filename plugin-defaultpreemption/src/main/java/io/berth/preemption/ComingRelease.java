@@ -61,13 +61,16 @@ final class ComingRelease {
 
   /**
    * Returns the plugins whose events may help a pod without candidates: those that refused victims, and those that failed its dry run while
-   * ended pods have yet to release something. A device of several nodes may come free for any of them.
+   * ended pods have yet to release something. A device of several nodes may come free for any of them. The release of a victim counts only
+   * where no eviction could help, as for a pod that names the victim's claim; otherwise the pod waits as it does upstream.
    */
   Set<String> pluginsToAwait(Attempt attempt, List<Status> rejections) {
     Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
-    if (!room.followsUpstream(attempt.preemptor) && !room.unreleased().exceptVictims().isEmpty()) {
+    if (!room.followsUpstream(attempt.preemptor) && !room.unreleased().all().isEmpty()) {
+      List<Status> temporary = !room.unreleased().exceptVictims().isEmpty() ? rejections
+          : rejections.stream().filter(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE).toList();
       handle.runner().victimExtensions().stream().map(Plugin::name)
-          .filter(name -> rejections.stream().anyMatch(status -> name.equals(status.plugin()))).forEach(plugins::add);
+          .filter(name -> temporary.stream().anyMatch(status -> name.equals(status.plugin()))).forEach(plugins::add);
     }
     return plugins;
   }

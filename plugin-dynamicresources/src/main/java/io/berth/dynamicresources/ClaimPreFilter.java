@@ -89,8 +89,11 @@ final class ClaimPreFilter {
     List<WideHold> wide = jobHolds.isAsIfEmpty() ? List.of() : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
     wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
-    if (claims.stream().anyMatch(claim -> manager.preemption().awaitsDeallocation(pod, claim))) {
-      return Outcome.rejected(ClaimFilter.PREEMPTED);
+    for (ClaimInfo claim : claims) {
+      if (manager.preemption().awaitsNominatedPod(pod, claim)) {
+        return Outcome.rejected(claim.isAllocated() ? ClaimFilter.PREEMPTED
+            : Status.unresolvable("resource claim " + claim.key() + " is about to be allocated for a nominated pod"));
+      }
     }
     BitSet blocked = new BitSet();
     List<ClaimToAllocate> wanting = new ArrayList<>(claims.size());

@@ -7,7 +7,7 @@ import io.berth.dynamicresources.claims.PendingAllocation;
 import io.berth.dynamicresources.internal.ClaimWrites;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.Reservations;
-import io.berth.framework.EventPublisher;
+import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -27,15 +27,15 @@ final class ClaimReserve {
   private final ClaimTracker tracker;
   private final Reservations reservations;
   private final ExtendedResources extendedResources;
-  private final EventPublisher events;
+  private final Handle handle;
   private final DevicePreemption preemption;
 
-  ClaimReserve(DeviceManager manager, ExtendedResources extendedResources, EventPublisher events) {
+  ClaimReserve(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
     this.tracker = manager.claims();
     this.reservations = manager.reservations();
     this.preemption = manager.preemption();
     this.extendedResources = extendedResources;
-    this.events = events;
+    this.handle = handle;
   }
 
   Status reserve(ClaimsState state, PodInfo pod, String nodeName) {
@@ -96,7 +96,9 @@ final class ClaimReserve {
     for (int i = 0; i < state.userClaims(); i++) {
       ClaimInfo claim = state.claim(i);
       release(claim, state.chosen(i), pod);
-      boolean done = preemption.unreserveClaim(pod, nodeName, claim, state.isUnbound(i), state.isCancelled());
+      // A victim that is taken back after PreBind stays pending, so the claim controller would leave it the devices of this attempt.
+      boolean takenBack = state.chosen(i) != null && state.isCancelled() && handle.room().isVictim(pod);
+      boolean done = preemption.unreserveClaim(pod, nodeName, claim, state.isUnbound(i) || takenBack, state.isCancelled());
       if (!done && claim.isAllocated() && claim.isReservedFor(pod.uid())) {
         reservations.release(claim.claim(), pod.uid(), false);
       }
@@ -121,7 +123,7 @@ final class ClaimReserve {
   /** The pod lets go of what is in flight. Those who wait for devices hear of it as if a claim had been deallocated. */
   private void release(ClaimInfo claim, @Nullable ClaimAllocation allocation, PodInfo pod) {
     if (tracker.release(claim.uid(), pod.uid()) && allocation != null && tracker.booked(claim.uid()) == null) {
-      ClaimFeed.freed(events, claim.claim(), allocation.result());
+      ClaimFeed.freed(handle.publisher(), claim.claim(), allocation.result());
     }
   }
 }

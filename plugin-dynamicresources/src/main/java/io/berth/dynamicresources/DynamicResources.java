@@ -156,7 +156,7 @@ public final class DynamicResources
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     signatures = new FilterSignatures(manager, extendedResources);
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter);
-    reserve = new ClaimReserve(manager, extendedResources, handle.publisher());
+    reserve = new ClaimReserve(manager, extendedResources, handle);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
   }
 

@@ -32,10 +32,10 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<TakenDevices> ofWin
   AllocatedState addTo(AllocatedState allocated) {
     AllocatedState sum = allocated;
     for (AllocationResult allocation : allocations().toList()) {
-      sum = sum.with(allocation);
+      sum = sum.withHeld(TakenDevices.of(allocation));
     }
     for (TakenDevices held : ofWinners) {
-      sum = sum.with(held);
+      sum = sum.withHeld(held);
     }
     return sum;
   }

@@ -15,11 +15,18 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.scheduler.PendingPod;
+import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
@@ -131,5 +138,26 @@ class LostNominationScenarioTest {
       return handle.writes().delete(ObjectRef.of(ResourceKind.PODS, p1("first").obj()), 0L)
           .thenApply(outcome -> PostFilterResult.nominate("n1"));
     }
+  }
+
+  /** While the reclaim's winner waits, the room of the earlier preemptor is closed to higher priorities too. */
+  @Test
+  void aPodIsTriedAgainAsSoonAsTheWinnerOfAReclaimIsPlacedBesideALowerPreemptor() {
+    Scenario.withNodes(node("n").cpu("8").memory("1Gi")).strict().inThisOrderOnly()
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .arrives(pod("slow").cpu("1").memory("1Gi").terminationGracePeriodSeconds(300), pod("borrower").cpu("3"))
+        .arrives(pod("preemptor").priority(10).cpu("4").memory("1Gi")).arrives(pod("owner").cpu("3"))
+        .when("the owner reclaims", stage -> stage.world().time().executor().execute(() -> stage.world().scheduler().room().open(
+            RoomRequest.builder("Test", EvictionCause.RECLAIM).place(info(stage, "owner"), "n").evict(info(stage, "borrower"), "").build(),
+            new RoomListener() {})))
+        .when("its binding will be slow",
+            stage -> stage.faults().arm(WriteFault.late(Duration.ofSeconds(25), Duration.ZERO).on(Verb.BIND).atMost(1)))
+        .arrives(pod("urgent").priority(20).cpu("2").preemptionPolicy("Never"))
+        .then(stage -> assertThat(stage.pod("urgent")).isPendingBecause("had their room reserved"))
+        .after(Duration.ofSeconds(40)).then(stage -> assertThat(stage.pod("urgent")).isOn("n")).run();
+  }
+
+  private static PodInfo info(Stage stage, String pod) {
+    return PodInfo.of(stage.cluster().pod(pod), EffectiveRequests.upstream());
   }
 }

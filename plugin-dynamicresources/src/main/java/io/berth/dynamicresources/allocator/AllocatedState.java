@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AllocatedState {
 
-  private static final AllocatedState SHARING = new AllocatedState(PersistentMap.empty(), null, PoolUsage.NONE, true);
-  private static final AllocatedState EXCLUSIVE = new AllocatedState(PersistentMap.empty(), null, PoolUsage.NONE, false);
+  private static final AllocatedState SHARING = new AllocatedState(PersistentMap.empty(), null, PoolUsage.NONE, true, null);
+  private static final AllocatedState EXCLUSIVE = new AllocatedState(PersistentMap.empty(), null, PoolUsage.NONE, false, null);
 
   /** All pools, as they were before the last one changed. */
   private final PersistentMap<PoolId, PoolUsage> pools;
@@ -36,13 +36,17 @@ public final class AllocatedState {
 
   private final PoolUsage last;
   private final boolean sharing;
+  /** The state before the first held device was added, if any was. */
+  private final @Nullable AllocatedState beforeHolds;
   private @Nullable PersistentMap<PoolId, PoolUsage> all; // made when it is first asked for; a race makes it twice, which is harmless
 
-  private AllocatedState(PersistentMap<PoolId, PoolUsage> pools, @Nullable PoolId lastId, PoolUsage last, boolean sharing) {
+  private AllocatedState(
+      PersistentMap<PoolId, PoolUsage> pools, @Nullable PoolId lastId, PoolUsage last, boolean sharing, @Nullable AllocatedState beforeHolds) {
     this.pools = pools;
     this.lastId = lastId;
     this.last = last;
     this.sharing = sharing;
+    this.beforeHolds = beforeHolds;
   }
 
   /** Nothing is allocated; shares of devices are shares. */
@@ -67,6 +71,21 @@ public final class AllocatedState {
   /** After an allocation that has been read before. */
   public AllocatedState with(TakenDevices allocation) {
     return changed(allocation, 1);
+  }
+
+  /**
+   * Adds devices that are held for a later time. Their counters may still be in use by the pods that leave. Such a counter has nothing left,
+   * but it does not close the whole pool, as one does that real allocations overdraw.
+   *
+   * @hidden not API
+   */
+  public AllocatedState withHeld(TakenDevices held) {
+    return (beforeHolds != null ? this : new AllocatedState(pools, lastId, last, sharing, this)).with(held);
+  }
+
+  /** Returns whether no device with counters can be allocated of the pool that has this ledger. */
+  boolean closesPool(PoolLedger ledger) {
+    return ledger.isOverdrawn() && (beforeHolds == null || beforeHolds.ledger(ledger.model()).isOverdrawn());
   }
 
   /** After an allocation has been taken back. */
@@ -125,7 +144,7 @@ public final class AllocatedState {
     boolean again = id.equals(lastId);
     PoolUsage before = again ? last : pools.get(id);
     PoolUsage after = (before == null ? PoolUsage.NONE : before).with(device.device(), change);
-    return new AllocatedState(again ? pools : all(), before == null ? id : before.id(id), after, sharing);
+    return new AllocatedState(again ? pools : all(), before == null ? id : before.id(id), after, sharing, beforeHolds);
   }
 
   private PersistentMap<PoolId, PoolUsage> all() {

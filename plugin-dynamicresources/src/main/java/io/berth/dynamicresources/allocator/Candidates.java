@@ -20,6 +20,7 @@ final class Candidates {
   private PoolLedger[] ledgers = new PoolLedger[4];
   private CounterBudget[] budgets = new CounterBudget[0];
   private boolean[] budgeted = new boolean[4];
+  private boolean[] closed = new boolean[4];
   private int[] offsets = new int[4];
   private int size;
   /** How many bookings hold all of the device. */
@@ -36,6 +37,7 @@ final class Candidates {
       ledgers = new PoolLedger[count];
       offsets = new int[count];
       budgeted = new boolean[count];
+      closed = new boolean[count];
     }
     size = 0;
     for (int p = 0; p < count; p++) {
@@ -45,6 +47,7 @@ final class Candidates {
       budgeted[p] = false;
       if (view.isUsable()) {
         ledgers[p] = state.ledger(view.model());
+        closed[p] = state.closesPool(ledgers[p]);
       }
     }
     if (held.length < size) {
@@ -100,7 +103,7 @@ final class Candidates {
     }
     if (!budgeted[pool]) {
       budgeted[pool] = true;
-      budgets[pool].reset(ledgers[pool]);
+      budgets[pool].reset(ledgers[pool], closed[pool]);
     }
     return budgets[pool];
   }

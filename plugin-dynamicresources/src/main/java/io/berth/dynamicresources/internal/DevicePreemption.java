@@ -37,8 +37,8 @@ public interface DevicePreemption {
     return List.of();
   }
 
-  /** PreFilter: returns whether the pod must not use its allocated claim, because a nominated pod waits for its deallocation. */
-  default boolean awaitsDeallocation(PodInfo pod, ClaimInfo claim) {
+  /** PreFilter: returns whether the pod must not use its claim yet, because a nominated pod waits for its release or its next allocation. */
+  default boolean awaitsNominatedPod(PodInfo pod, ClaimInfo claim) {
     return false;
   }
 
@@ -89,7 +89,7 @@ public interface DevicePreemption {
   /**
    * Unreserve: returns whether the pod's reservation of the claim is removed here, and not by the caller.
    *
-   * @param bindingFailed whether this attempt allocated the claim, and its PreBind did not succeed
+   * @param bindingFailed whether this attempt allocated the claim, and its PreBind did not succeed or the pod is preempted
    * @param cancelled whether the attempt was cancelled, or did not reach PreBind; otherwise the pod may have been bound
    */
   default boolean unreserveClaim(PodInfo pod, String nodeName, ClaimInfo claim, boolean bindingFailed, boolean cancelled) {

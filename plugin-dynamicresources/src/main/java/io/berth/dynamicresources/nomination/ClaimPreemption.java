@@ -50,7 +50,7 @@ final class ClaimPreemption implements DevicePreemption {
   }
 
   @Override
-  public boolean awaitsDeallocation(PodInfo pod, ClaimInfo claim) {
+  public boolean awaitsNominatedPod(PodInfo pod, ClaimInfo claim) {
     return lifecycle.isHeldAnew(claim, pod)
         || (claim.isAllocated() && wide.against(pod).stream().anyMatch(hold -> hold.awaitedClaims().contains(claim.uid())));
   }
@@ -99,10 +99,10 @@ final class ClaimPreemption implements DevicePreemption {
   @Override
   public PostFilterResult afterNoClaimFreed(PodInfo pod) {
     for (ClaimInfo claim : devices.release().namedBy(pod).toList()) {
-      if (awaitsDeallocation(pod, claim)) {
+      if (claim.isAllocated() && awaitsNominatedPod(pod, claim)) {
         return skipPreemption("ResourceClaim " + claim.key() + " is being reallocated for a nominated pod");
       }
-      if (!claim.isAllocated() && (devices.claims().pending(claim.uid()) != null || lifecycle.waitsForHoldOfAnother(pod, claim))) {
+      if (!claim.isAllocated() && (devices.claims().pending(claim.uid()) != null || lifecycle.isHeldAnew(claim, pod))) {
         return skipPreemption("ResourceClaim is being allocated for another pod");
       }
     }

@@ -96,11 +96,22 @@ final class DeviceSimulator implements PreFilterExtensions {
   }
 
   private void addNominatedPod(Simulation simulation, PodInfo pod, String node) {
-    simulation.addNominatedPod(holds.find(pod.uid(), node), victims.settling(node));
-    if (!simulation.releasedClaims().isEmpty()) { // a claim that the nominated pod shares with a victim frees nothing
+    ClaimNomination hold = holds.find(pod.uid(), node);
+    simulation.addNominatedPod(hold, victims.settling(node));
+    // A claim that the nominated pod shares with a victim frees nothing.
+    if (!simulation.releasedClaims().isEmpty() && !coversAllClaims(hold)) {
       release.namedBy(pod).filter(claim -> holds.holders(claim.uid()).findAny().isEmpty() && !victims.isSettling(node, claim.uid()))
           .forEach(claim -> simulation.keep(claim.uid()));
     }
+  }
+
+  /** Returns whether devices are held for each claim that the pod names. A claim for extended resources would be the last. */
+  private static boolean coversAllClaims(@Nullable ClaimNomination hold) {
+    if (hold == null || !Holds.hasDevices(hold) || !ClaimRelease.hasClaims(hold.pod())) {
+      return false;
+    }
+    int named = hold.pod().pod().getSpec().getResourceClaims().size();
+    return hold.claims().size() >= named && !ClaimRelease.isUnwritten(hold.claims().get(named - 1));
   }
 
   /** The released claims follow from the set of removed pods alone, so adding a pod undoes its removal in any order. */

@@ -36,7 +36,7 @@ record FirstPass(Allocated found, AllocatedState allocated, List<TakenDevices> h
     }
     AllocatedState all = now;
     for (TakenDevices taken : held) {
-      all = all.with(taken);
+      all = all.withHeld(taken);
     }
     Result other = search.on(node, all, wanting);
     if (!(other.outcome() instanceof Allocated devices) || isFree(devices, now, search, node) && isFree(devices, allocated, search, node)) {

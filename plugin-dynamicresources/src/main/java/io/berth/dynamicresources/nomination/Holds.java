@@ -1,5 +1,6 @@
 package io.berth.dynamicresources.nomination;
 
+import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.framework.NodeChanges;
@@ -82,10 +83,11 @@ final class Holds {
     return byClaim.getOrDefault(claimUid, List.of()).stream().map(ClaimNomination::pod);
   }
 
-  /** Returns those of them whose hold replaces an allocation that the claim had then. */
-  List<PodInfo> holdersOfNewAllocation(String claimUid) {
-    return !byClaim.containsKey(claimUid) ? List.of() : byClaim.get(claimUid).stream()
-        .filter(hold -> hold.claims().stream().anyMatch(claim -> claim.uid().equals(claimUid) && claim.isAllocated()))
+  /** Returns those of them that wait for the claim's next allocation. A hold does not count if the claim was allocated after it began. */
+  List<PodInfo> holdersOfNextAllocation(ClaimInfo claim) {
+    return !byClaim.containsKey(claim.uid()) ? List.of() : byClaim.get(claim.uid()).stream()
+        .filter(
+            hold -> !claim.isAllocated() || hold.claims().stream().anyMatch(then -> then.uid().equals(claim.uid()) && then.isAllocated()))
         .map(ClaimNomination::pod).toList();
   }
 

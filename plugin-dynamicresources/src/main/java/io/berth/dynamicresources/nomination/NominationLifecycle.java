@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.allocator.Allocated;
+import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.claims.ClaimAllocation;
@@ -19,12 +20,14 @@ import io.berth.framework.NominationLoss;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
-import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RefusedNomination;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -88,13 +91,66 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     NodeInfo node = handle.snapshot().node(nodeName);
     List<PodInfo> unbound = start != null && node != null && isResumed(pod) ? unboundVictims(start, pod, node, victims) : List.of();
     List<PodInfo> leaving = Stream.concat(victims.stream(), unbound.stream()).toList();
+    RoomTracker room = RoomTracker.of(handle);
+    boolean preemptsInCycle = !victims.isEmpty() && !room.isManaged(pod) && !isResumed(pod);
+    if (room.isOpeningFor(pod)) {
+      renewEarlierHolds(pod, nodeName);
+    }
     Prepared prepared = computeHold(start, pod, node, leaving);
+    if (prepared.lacksDevices() && (room.isOpeningFor(pod) || preemptsInCycle) && !isLeftToOrderOfPlan(requireNonNull(prepared.hold))) {
+      return new RefusedNomination(
+          "no devices can be held for pod " + pod.key() + " on node " + nodeName + ", so no pod is evicted for it");
+    }
     List<ClaimInfo> own = devices.release().namedBy(pod).toList();
     recordClaims(leaving, nodeName, pod.uid(), claim -> !own.contains(claim), prepared.released);
     for (PodInfo victim : unbound) {
       devices.release().heldBy(victim).forEach(claim -> releases.scheduleIfSettling(victim, nodeName, claim.uid(), true));
     }
     return prepared.hold == null ? null : prepared;
+  }
+
+  /**
+   * Returns whether a plan puts pods with other claims on the node. They may fit only in the plan's order, which is not that of their
+   * nominations. The {@link DeviceSimulator} then keeps all devices of the node for the plan.
+   */
+  private boolean isLeftToOrderOfPlan(ClaimNomination hold) {
+    Reservation request = handle.room().reservationOf(hold.pod());
+    return request != null && request.request().cause().isPlan() && request.placements().stream()
+        .flatMap(sibling -> Stream.ofNullable(holds.find(sibling.pod().uid(), hold.node())))
+        .anyMatch(other -> Holds.hasDevices(other) && !specsOf(other).equals(specsOf(hold)));
+  }
+
+  private static List<ResourceClaimSpec> specsOf(ClaimNomination hold) {
+    return hold.claims().stream().map(claim -> claim.claim().getSpec()).toList();
+  }
+
+  /**
+   * Brings the holds of the node's earlier winners up to date, before a new request counts on the other devices.
+   *
+   * <p>For example, GPUs 1 and 2 are held for a preemptor, and a higher priority takes GPU 1. The preemptor will take GPU 3 instead, so a plan
+   * must not count on that one.
+   */
+  private void renewEarlierHolds(PodInfo winner, String node) {
+    for (PodInfo other : handle.nominator().nominatedPodsForNode(node)) {
+      ClaimNomination hold = holds.find(other.uid(), node);
+      if (hold != null && !other.uid().equals(winner.uid()) && !wide.areSiblings(other, winner) && isOutdated(hold)) {
+        renewHold(hold);
+      }
+    }
+  }
+
+  /** Returns whether a held device will not be free when the node's settling claims are released. */
+  private boolean isOutdated(ClaimNomination hold) {
+    NodeInfo node = handle.snapshot().node(hold.node());
+    AllocatedState later = devices.allocated();
+    for (String claim : victimClaims.settling(hold.node())) {
+      later = later.without(requireNonNull(devices.claims().booked(claim)).taken());
+    }
+    return node != null && hold.allocated() != null && !(newSearch().again(node, later, hold.allocated()).outcome() instanceof Allocated);
+  }
+
+  private DeviceSearch newSearch() {
+    return new DeviceSearch(devices.allocator(), devices.pools(), handle.timers(), SEARCH_LIMIT);
   }
 
   private boolean isResumed(PodInfo pod) {
@@ -122,7 +178,11 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   }
 
   /** A hold, and the UIDs of the victims' claims whose devices it counts as free. */
-  private record Prepared(@Nullable ClaimNomination hold, Set<String> released) {}
+  private record Prepared(@Nullable ClaimNomination hold, Set<String> released) {
+    boolean lacksDevices() {
+      return hold != null && !hold.claims().isEmpty() && hold.allocated() == null;
+    }
+  }
 
   /**
    * A preemption counts only on claims whose devices all belong to the node. The trial of a reclaim, a plan or a gang frees every claim,
@@ -171,17 +231,29 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   }
 
   /**
-   * Returns whether the pod must wait for the new allocation that is held for a claim which {@link #lapses}. Another pod would keep the old one
-   * alive, or make one elsewhere. Once the claim's users are gone, the holder itself would race the claim controller, and could lose its hold.
+   * Returns whether the pod must wait for the allocation that is held for a claim which has none, or {@link #lapses}. Another pod would keep the
+   * old one alive, or make one elsewhere, where the holder may not fit. Once the claim's users are gone, the holder itself would race the claim
+   * controller, and could lose its hold.
    */
   boolean isHeldAnew(ClaimInfo claim, PodInfo pod) {
-    List<PodInfo> holders = holds.holdersOfNewAllocation(claim.uid());
+    List<PodInfo> holders = holds.holdersOfNextAllocation(claim);
     if (holders.isEmpty() || (claim.isAllocated() && !lapses(claim, List.of()))) {
       return false;
     }
-    return holders.stream().anyMatch(holder -> holder.uid().equals(pod.uid()) || wide.areSiblings(holder, pod))
-        ? claim.isAllocated() && claim.reservedFor().stream().allMatch(consumer -> devices.release().known(claim, consumer) == null)
-        : holders.stream().anyMatch(holder -> handle.room().isHeldAgainst(holder, pod));
+    if (holders.stream().anyMatch(holder -> holder.uid().equals(pod.uid()) || wide.areSiblings(holder, pod))) {
+      return claim.isAllocated() && claim.reservedFor().stream().allMatch(consumer -> devices.release().known(claim, consumer) == null);
+    }
+    if (!claim.isAllocated() && hasHold(pod)) {
+      return false; // two pods with holds of their own must not wait for each other
+    }
+    List<PodInfo> ahead = holders.stream().filter(holder -> handle.room().isHeldAgainst(holder, pod)).toList();
+    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> HeldRoom.of(handle).retryAfter(holder, pod));
+    return !ahead.isEmpty();
+  }
+
+  private boolean hasHold(PodInfo pod) {
+    String node = handle.nominator().nominatedNode(pod.uid());
+    return node != null && holds.find(pod.uid(), node) != null;
   }
 
   /** A pod whose claims are all allocated has no search in its cycle, but needs one for a claim that {@link #lapses}. */
@@ -189,7 +261,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     PodDemand demand = start.demand();
     return demand.search() != null ? start
         : new Simulation(new PodDemand(demand.claims(), demand.extendedResourceClaim(), demand.extendedResourcesOn(), demand.wanting(),
-            new DeviceSearch(devices.allocator(), devices.pools(), handle.timers(), SEARCH_LIMIT), demand.allocated(), demand.booked()));
+            newSearch(), demand.allocated(), demand.booked()));
   }
 
   /** Holds devices for a greater demand of a nominated pod. The earlier hold stays if its node cannot meet that demand. */
@@ -201,13 +273,27 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     NodeInfo info = handle.snapshot().node(node);
     Set<String> staying = Stream.ofNullable(info).flatMap(each -> each.pods().stream()).filter(other -> !handle.room().isVictim(other))
         .map(PodInfo::uid).collect(Collectors.toSet());
-    List<PodInfo> leaving = Stream.ofNullable(handle.room().reservationOf(pod)).map(Reservation::request)
-        .flatMap(request -> Stream.concat(request.victims().stream().map(RoomRequest.Victim::pod), request.awaited().stream()))
+    List<PodInfo> leaving = RoomTracker.of(handle).leavingFor(pod).stream()
         .filter(other -> other.nodeName().equals(node) && !staying.contains(other.uid())).toList();
     Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
     if (Holds.hasDevices(prepared.hold)) {
       addNomination(pod, node, prepared);
     }
+  }
+
+  private void renewHold(ClaimNomination hold) {
+    List<ClaimInfo> named = devices.release().namedBy(hold.pod()).toList();
+    ClaimInfo extended = hold.claims().stream().filter(ClaimRelease::isUnwritten).findAny().orElse(null);
+    renewHold(hold.pod(),
+        () -> new PodDemand(named, extended, any -> extended, List.of(), null, besideWideHolds(hold.pod()), devices.claims().booked()));
+  }
+
+  private AllocatedState besideWideHolds(PodInfo pod) {
+    AllocatedState state = devices.allocated();
+    for (TakenDevices held : wide.against(pod).stream().flatMap(hold -> hold.devices().values().stream()).toList()) {
+      state = state.withHeld(held);
+    }
+    return state;
   }
 
   /** Records the included claims that the evictions free on the node, or that a hold counts on. */
@@ -277,9 +363,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     ClaimNomination hold = holds.find(pod.uid(), node);
     List<ClaimInfo> named = devices.release().namedBy(pod).toList();
     if (hold != null && named.stream().anyMatch(claim -> lapses(claim, List.of()) && holds.holders(claim.uid()).findAny().isEmpty())) {
-      ClaimInfo extended = hold.claims().stream().filter(ClaimRelease::isUnwritten).findAny().orElse(null);
-      renewHold(pod,
-          () -> new PodDemand(named, extended, any -> extended, List.of(), null, devices.allocated(), devices.claims().booked()));
+      renewHold(hold);
     }
   }
 
@@ -317,16 +401,6 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   private String claimName(String uid) {
     ClaimInfo claim = devices.claims().byUid(uid);
     return claim == null ? uid : claim.key();
-  }
-
-  /**
-   * Returns whether a pod of equal or higher priority is making room for one of this pod's claims. A pod with a hold of its own never
-   * waits for another, so two pods cannot wait for each other.
-   */
-  boolean waitsForHoldOfAnother(PodInfo pod, ClaimInfo claim) {
-    String node = handle.nominator().nominatedNode(pod.uid());
-    return (node == null || holds.find(pod.uid(), node) == null)
-        && holds.holders(claim.uid()).anyMatch(holder -> holder.priority() >= pod.priority() || handle.room().isHeldAgainst(holder, pod));
   }
 
   @Override

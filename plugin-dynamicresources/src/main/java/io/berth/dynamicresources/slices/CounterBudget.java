@@ -24,6 +24,11 @@ public final class CounterBudget {
 
   /** Starts over with what is free. */
   public void reset(PoolLedger ledger) {
+    reset(ledger, ledger.isOverdrawn());
+  }
+
+  /** Starts over with what is free, or with nothing if the pool is closed. */
+  public void reset(PoolLedger ledger, boolean closed) {
     long[] free = ledger.free();
     if (left.length < free.length) {
       left = new long[free.length];
@@ -32,7 +37,7 @@ public final class CounterBudget {
     exactLeft = ledger.exactFree() == null ? null : ledger.exactFree().clone();
     groups = ledger.groups() == null ? null : ledger.groups().clone();
     former.clear();
-    overdrawn = ledger.isOverdrawn();
+    overdrawn = closed;
   }
 
   /** Takes what a device draws, if there is enough and it goes with the others; else nothing changes. */

@@ -2,6 +2,7 @@ package io.berth.dynamicresources.scenarios;
 
 import static io.berth.dynamicresources.scenarios.DeviceObjects.claims;
 import static io.berth.dynamicresources.scenarios.DevicePreemptions.meek;
+import static io.berth.dynamicresources.scenarios.DevicePreemptions.only;
 import static io.berth.dynamicresources.scenarios.DevicePreemptions.user;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
@@ -92,5 +93,15 @@ class GangDevicesScenarioTest {
   void withoutClaimNominationAGangFreesNoDevice() {
     Scenario full = arrive(cluster(2).gate(FeatureGates.DRA_PREEMPTION, false).with(group("g", 2)), "low", 2, name -> user(name, 0, name));
     arrive(full.after(SETTLE), "g", 2, GangDevicesScenarioTest::member).after(Duration.ofMinutes(2)).then(evicted()).run();
+  }
+
+  /** If the search gave the first member the held device, the second would seem to fit on the same node. */
+  @Test
+  void aGangPreemptsBesideTheDeviceThatIsHeldForAnotherPod() {
+    Scenario held = DevicePreemptions.withNodes(node("n0").hostname(), node("n1").hostname()).gate(FeatureGates.GENERIC_WORKLOAD, true)
+        .inThisOrderOnly().with(slice("n0", "d0", "d1"), slice("n1", "d0")).with(group("g", 2)).with(claims("a", "b", "c", "first"))
+        .arrives(only("n0", user("a", 0, "a"))).arrives(only("n0", user("b", 1, "b"))).arrives(user("c", 2, "c"))
+        .arrives(user("first", 10, "first")).then(evicted("a"));
+    arrive(held, "g", 2, GangDevicesScenarioTest::member).after(Duration.ofSeconds(5)).then(evicted("a", "b", "c")).run();
   }
 }

@@ -14,6 +14,11 @@ import io.berth.framework.FeatureGates;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.resource.v1.CounterSet;
+import io.fabric8.kubernetes.api.model.resource.v1.Device;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,5 +67,26 @@ final class WideDevicesScenarioTest {
       assertThat(stage.pod("both")).evictsNobody();
       assertThat(stage.cluster().pod("both").getStatus().getConditions().toString()).contains("only a gang preempts for devices");
     }).run();
+  }
+
+  private static Device partOf(String card, String size, int slices) {
+    return CardObjects.partition(card + "-" + size, size, slices).edit().editFirstConsumesCounter().withCounterSet(card)
+        .endConsumesCounter()
+        .build();
+  }
+
+  /** The held card and the victim's half of it add up to more than its counters have. */
+  @Test
+  void aHoldOnOneCardLeavesTheOtherCardsOfItsPoolOpen() {
+    ResourceSlice[] pool = CardObjects.card("fabric", partOf("card", "half", 2), partOf("card", "whole", 4), partOf("spare", "small", 1));
+    List<CounterSet> cards = pool[0].getSpec().getSharedCounters();
+    cards.add(cards.get(0).edit().withName("spare").build());
+    Arrays.setAll(pool, i -> pool[i].edit().editSpec().withNodeName(null).withAllNodes(true).endSpec().build());
+    DevicePreemptions.withNodes(node("n1").cpu("8"), node("n2").cpu("8")).gate(FeatureGates.GENERIC_WORKLOAD, true).with(pool)
+        .with(CardObjects.sized("low", "half"), CardObjects.sized("a", "whole"), CardObjects.sized("rival", "small"))
+        .withPodGroups(podGroup("gang", 2).priority(50)).arrives(pod("low").claims("low"))
+        .arrives(member("a"), pod("b").priority(50).podGroupName("gang")).after(ofSeconds(1))
+        .arrives(pod("rival").claims("rival")).after(ofSeconds(1))
+        .then(stage -> assertThat(stage.pod("rival")).isScheduled().evictsExactly("low")).run();
   }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.ProtectionEnds;
@@ -46,6 +47,8 @@ final class Launcher {
   private final Alarm protectionEnd;
   private Instant nextRetry = Instant.MIN;
   private boolean reading;
+  /** True if a run has had to leave held room alone, since the solved states were last forgotten. */
+  private boolean metHeldRoom;
   private int failures;
   private long resumeAt;
 
@@ -59,14 +62,25 @@ final class Launcher {
     protectionEnd = new Alarm(handle, this::protectionEnded);
     ProtectionEnds.of(handle).onProtection(until -> {
       if ((reading || enforcer.state() != PlanState.IDLE) && until.isBefore(timers.now().plus(FORESIGHT))) {
-        protectionEnd.ringBy(until.isBefore(nextRetry) ? nextRetry : until);
+        retryFrom(until);
       }
     });
+    HeldRoom.of(handle).onGivenUp(hold -> {
+      // A single preemptor is in the way only while its victims terminate, and their end retries the waiting pods.
+      if (metHeldRoom && !hold.isOfSinglePreemptor() && !hold.plugin().equals(SnapshotReader.PLUGIN)) {
+        retryFrom(timers.now());
+      }
+    });
+  }
+
+  private void retryFrom(Instant time) {
+    protectionEnd.ringBy(time.isBefore(nextRetry) ? nextRetry : time);
   }
 
   /** The victim rules are no part of a fingerprint, so a solved state may have a plan now. The earlier remedies come first again. */
   private void protectionEnded() {
     solved.clear();
+    metHeldRoom = false;
     nextRetry = timers.now().plus(RETRY_PAUSE);
     List<PodInfo> pending = handle.planning().isRunning() ? reader.pending() : List.of();
     pending.forEach(RemedyOrder.of(handle).beforePlans()::startOver);
@@ -113,6 +127,7 @@ final class Launcher {
 
   void launch(PlanSnapshot snapshot, PlanObserver progress) {
     long fingerprint = snapshot.fingerprint();
+    metHeldRoom |= !HeldRoom.of(handle).isEmpty();
     enforcer.start(snapshot, event -> {
       switch (event.state()) {
         case DONE -> {

@@ -4,6 +4,11 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.solver.Planner;
@@ -53,5 +58,18 @@ class HeldRoomPlansScenarioTest {
 
     assertThat(w.nodesOf("three")).containsExactly("held");
     assertThat(w.nodesOf("four")).containsExactly("n2");
+  }
+
+  /** The hold is on the node to which another pod must move, so it has never rejected the waiting pod itself. */
+  @Test
+  void aPlanThatAHoldHasBlockedIsMadeWhenTheHoldEnds() {
+    w.figureOne();
+    PodInfo standIn = PodInfo.of(pod("stand-in").cpu("5").obj(), EffectiveRequests.upstream());
+    RoomRequest hold = RoomRequest.builder("Test", EvictionCause.PLAN_MOVE).placeStandIn(standIn, "n1").build();
+    w.handle.schedulingExecutor().execute(() -> w.handle.room().open(hold, new RoomListener() {}));
+    w.after(0).create(pod("four").cpu("7")).after(20);
+    assertThat(w.nodesOf("four")).containsExactly("");
+    w.handle.schedulingExecutor().execute(() -> w.handle.room().reservationOf(standIn).abandon("it is not needed"));
+    assertThat(w.after(20).nodesOf("four")).containsExactly("n2");
   }
 }

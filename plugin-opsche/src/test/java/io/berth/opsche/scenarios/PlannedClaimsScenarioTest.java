@@ -30,6 +30,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pod needs both devices of n1, so the pod that has one of them must move to n2. */
 class PlannedClaimsScenarioTest {
@@ -155,8 +157,9 @@ class PlannedClaimsScenarioTest {
   }
 
   /** In the queue's order both pods of 4 would share a device, and only one pod of 6 would fit. */
-  @Test
-  void podsWithDevicesArriveOnANodeInThePlansOrder() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10})
+  void podsWithDevicesArriveOnANodeInThePlansOrder(int priorityOfFour) {
     w.args.mode(Mode.PERIODIC);
     w.solver = PlanWorld.proposing("whole-0>n2", "six-0>n1", "six-1>n1", "four-0>n1", "four-1>n1");
     w.profile = builder -> builder.disable("DefaultPreemption");
@@ -165,7 +168,7 @@ class PlannedClaimsScenarioTest {
     w.workload(claiming("whole", 2, "10"), "").after(1);
     publish("n2", "a", "b");
     w.workload(claiming("six", 1, "6"), "", "").after(1);
-    w.workload(claiming("four", 1, "4").nodeSelector("kubernetes.io/hostname", "n1"), "", "");
+    w.workload(claiming("four", 1, "4").priority(priorityOfFour).nodeSelector("kubernetes.io/hostname", "n1"), "", "");
 
     assertThat(w.after(60).firstEnd()).isEqualTo("done: ");
     assertThat(w.settle().nodesOf("six")).containsExactly("n1", "n1");

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -68,6 +69,7 @@ public final class HeldRoom {
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
+  private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable TurnGiver turns;
   private boolean lastResortClosed;
   private boolean turnsIgnored;
@@ -96,6 +98,20 @@ public final class HeldRoom {
   /** Adds a callback for each hold that begins, changes or ends, and whether it is in force afterwards. */
   public void onChange(BiConsumer<RoomHold, Boolean> callback) {
     onChange = onChange.andThen(callback);
+  }
+
+  /** Adds a callback for each hold that ends unused. No event of the cluster shows that a search may now count on its room. */
+  public void onGivenUp(Consumer<RoomHold> callback) {
+    onGivenUp = onGivenUp.andThen(callback);
+  }
+
+  void givenUp(RoomHold hold) {
+    onGivenUp.accept(hold);
+  }
+
+  /** Returns whether no room is held. */
+  public boolean isEmpty() {
+    return byNode.isEmpty();
   }
 
   public void setTurnGiver(TurnGiver plugin) {
@@ -148,6 +164,9 @@ public final class HeldRoom {
   public void end(JobRoom hold, String reason) {
     remove(hold);
     room.notify(listener -> listener.holdEnded(hold.view(), reason));
+    if (hold.arriving().stream().map(RoomRequest.Placement::pod).noneMatch(pod -> room.isPlaced(pod) || slotOf(pod.uid()) != null)) {
+      givenUp(hold);
+    }
   }
 
   void add(RoomHold hold) {
@@ -260,6 +279,16 @@ public final class HeldRoom {
   /** Has a pod retried when room is no longer held for a winner. */
   public void retryAfter(PodInfo winner, PodInfo pod) {
     Optional.ofNullable(room.slotOf(winner)).ifPresent(slot -> slot.retryLater(pod));
+  }
+
+  /**
+   * Has a pod retried when a plan or a lower priority no longer holds room against it, for a search that has failed without a trial. The lost
+   * nomination of any other winner wakes the pod by itself.
+   */
+  public void retryAfterFirmHolds(PodInfo pod) {
+    Stream.concat(exclusive.stream(), raised.stream())
+        .filter(slot -> (slot.reservation.owner == Owner.PLUGIN || slot.pod().priority() < pod.priority()) && excludes(slot, pod, false))
+        .forEach(slot -> slot.retryLater(pod));
   }
 
   /** Runs a review of the turns. Its trials are about a later time, so a plugin that blocks all pods for a moment lets them pass. */
@@ -387,6 +416,11 @@ public final class HeldRoom {
   private boolean goesBeforeFirmHold(OpenReservation.Slot preemptor, List<RoomHold> here, PodInfo pod, boolean searching) {
     return here.stream().anyMatch(hold -> hold instanceof OpenReservation.Slot later && later.reservation.isExclusive()
         && goesFirst(preemptor, later) && waitsBeside(later, pod) && keepsOut(later, pod, searching));
+  }
+
+  /** Returns whether the slot keeps higher priorities from the room of an earlier preemptor. That ends as soon as its winner is placed. */
+  boolean shieldsPreemptor(OpenReservation.Slot slot) {
+    return exclusive.contains(slot) && room.slotsOn(slot.placement.node()).stream().anyMatch(other -> goesFirst(other, slot));
   }
 
   /** Returns whether the same reclaim or plan has won another node for the pod. The sibling may not fit there, so they do not swap. */

@@ -110,6 +110,11 @@ final class OpenReservation implements Reservation {
     }
 
     @Override
+    public boolean isOfSinglePreemptor() {
+      return reservation.owner == Owner.POD;
+    }
+
+    @Override
     public void retryLater(PodInfo pod) {
       reservation.excluded.put(pod.uid(), pod);
     }
@@ -383,6 +388,13 @@ final class OpenReservation implements Reservation {
       withdraw(slot);
     }
     notify(each -> each.released(this, slot.placement, !boundTo.isEmpty()));
+    retryExcluded();
+    if (boundTo.isEmpty()) {
+      room.held().givenUp(slot);
+    }
+  }
+
+  void retryExcluded() {
     room.retry(excluded);
   }
 

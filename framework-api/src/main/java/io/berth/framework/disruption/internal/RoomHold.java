@@ -29,4 +29,9 @@ public sealed interface RoomHold permits OpenReservation.Slot, JobRoom {
 
   /** Has a pod that the hold keeps out retried when the hold changes or ends. */
   void retryLater(PodInfo pod);
+
+  /** Returns whether a single pod has made the hold by a preemption in its own cycle. */
+  default boolean isOfSinglePreemptor() {
+    return false;
+  }
 }

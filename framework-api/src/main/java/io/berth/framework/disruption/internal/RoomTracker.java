@@ -435,6 +435,12 @@ public final class RoomTracker implements RoomService {
     return slot != null && slot.reservation.owner != Owner.POD;
   }
 
+  /** Returns whether the pod is being nominated for a new request of a search outside its cycle. No pod has been evicted for it yet. */
+  public boolean isOpeningFor(PodInfo pod) {
+    OpenReservation.Slot slot = slotOf(pod);
+    return slot != null && !open.contains(slot.reservation) && !slot.reservation.request().isResumed();
+  }
+
   OpenReservation.@Nullable Slot slotOf(PodInfo pod) {
     return held.slotOf(pod.uid());
   }
@@ -546,6 +552,9 @@ public final class RoomTracker implements RoomService {
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null && loss == NominationLoss.BOUND) {
       slot.wasAssumed = true;
+      if (held.shieldsPreemptor(slot)) {
+        slot.reservation.retryExcluded();
+      }
     } else {
       attemptFailed(pod);
     }

@@ -6,10 +6,18 @@ import static io.berth.resize.scenarios.queues.SharedCluster.queue;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
@@ -29,6 +37,7 @@ import io.berth.testkit.RecordingMetrics;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -143,6 +152,16 @@ final class BusyNodes implements AutoCloseable {
     assertThat(podsOf("urgent")).isNotEmpty().filteredOn(pod -> pod.getSpec().getNodeName() == null).extracting(BusyNodes::messageOf)
         .isEmpty();
     return victims;
+  }
+
+  /** Holds room as a plan does for a replacement without a queue. No object of the cluster changes when this hold ends. */
+  Reservation holdOneGpuOn(String node) {
+    RoomService room = requireNonNull(scheduler).room();
+    PodInfo standIn = PodInfo.of(pod("stand-in").request(SharedCluster.GPU, "1").obj(), EffectiveRequests.upstream());
+    time.executor().execute(() -> room.open(RoomRequest.builder("Test", EvictionCause.PLAN_MOVE).placeStandIn(standIn, node).build(),
+        new RoomListener() {}));
+    time.advance(Duration.ZERO);
+    return requireNonNull(room.reservationOf(standIn));
   }
 
   List<Pod> podsOf(String job) {

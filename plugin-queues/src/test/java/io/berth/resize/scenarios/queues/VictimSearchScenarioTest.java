@@ -8,6 +8,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.stream.IntStream.range;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.disruption.Reservation;
 import io.berth.preemption.PreemptionRules;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.SpecObject;
@@ -143,13 +144,66 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.podsOf("urgent")).filteredOn(pod -> "n0".equals(pod.getStatus().getNominatedNodeName())).hasSize(nominated);
   }
 
+  @ParameterizedTest(name = "{0}, {1} pods")
+  @CsvSource({"PREEMPTION, 2", "AT_LIMIT, 1", "AT_LIMIT, 2"})
+  void aJobTakesTheRoomThatALowerPreemptorHasWon(BusyNodes.Remedy remedy, int members) {
+    nodes.runEach("low", nodes.prepare(remedy, members), range(0, members), 1, 8, 1);
+    nodes.add(preemptor("middle", 10));
+    assertThat(nodes.victims()).isEqualTo(Map.of("low", 1L));
+    nodes.submit(members, 8);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("low", (long) members));
+  }
+
+  private static Pod preemptor(String name, int priority) {
+    return SharedCluster.in(OWN, name, 8).priority(priority).obj();
+  }
+
   @Test
-  void aGangTakesTheRoomThatALowerPreemptorHasWon() {
-    nodes.runEach("low", nodes.prepare(BusyNodes.Remedy.PREEMPTION, 2), range(0, 2), 1, 8, 1);
-    nodes.add(SharedCluster.in(OWN, "middle", 8).priority(10).obj());
+  void atALimitAGangLeavesTheRoomOfAnEqualPreemptorAlone() {
+    nodes.runEach("low", nodes.prepare(BusyNodes.Remedy.AT_LIMIT, 2), range(0, 2), 1, 8, 1);
+    nodes.add(preemptor("equal", 50));
     assertThat(nodes.victims()).isEqualTo(Map.of("low", 1L));
     nodes.submit(2, 8);
+    assertThat(nodes.victims()).isEqualTo(Map.of("low", 1L));
+  }
+
+  @Test
+  void atALimitOnlyAsManyLowerPreemptorsYieldAsMust() {
+    nodes.runEach("low", nodes.prepare(BusyNodes.Remedy.AT_LIMIT, 2), range(0, 2), 1, 8, 1);
+    nodes.add(preemptor("first", 20), preemptor("second", 10));
+    assertThat(nodes.victims()).isEqualTo(Map.of("low", 2L));
+    nodes.submit(1, 8);
+    nodes.victims();
+    assertThat(nodes.cluster.pod("first").getStatus().getNominatedNodeName()).isNotEmpty();
+    assertThat(nodes.cluster.pod("second").getStatus().getNominatedNodeName()).isNullOrEmpty();
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("low", 2L));
+  }
+
+  @ParameterizedTest(name = "{0}, {1} pods")
+  @CsvSource({"RECLAIM, 1", "RECLAIM, 2", "PREEMPTION, 1", "PREEMPTION, 2", "AT_LIMIT, 1", "AT_LIMIT, 2"})
+  void aSearchThatAHoldHasBlockedIsWokenWhenTheHoldEnds(BusyNodes.Remedy remedy, int members) {
+    nodes.addNodes(members);
+    nodes.add(SharedCluster.queue(OWN, "", 16).withLimit("gpu", remedy == BusyNodes.Remedy.AT_LIMIT ? 8 * members : -1),
+        SharedCluster.queue("borrower", "", 0));
+    nodes.runEach("low", remedy == BusyNodes.Remedy.RECLAIM ? "borrower" : OWN, range(0, members), 1, 8, 1);
+    assertThat(nodes.victims()).isEmpty();
+    Reservation hold = nodes.holdOneGpuOn("n0");
+    nodes.submit(members, 8);
+    assertThat(nodes.victims()).isEmpty();
+    nodes.time.executor().execute(() -> hold.abandon("the plan has failed"));
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("low", (long) members));
+  }
+
+  /** Either pod of the elastic job is spare by itself, but both are the whole job. */
+  @ParameterizedTest
+  @EnumSource
+  void sparePodsDoNotAddUpToTheEndOfAnElasticJob(BusyNodes.Remedy remedy) {
+    String queue = nodes.prepare(remedy, 1);
+    nodes.fairShare.put("reclaimPolicy", "kai");
+    nodes.add(KaiPodGroup.of("default", "elastic", queue).withMinMember(1), nodes.running("single", queue, 0, 2, 1).obj());
+    range(0, 2).forEach(i -> nodes.add(nodes.running("elastic", queue, 0, 2, 2).annotation(KaiPodGroup.ANNOTATION, "elastic").obj()));
+    nodes.submit(1, 6);
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("elastic", 1L, "single", 1L));
   }
 
   @Test

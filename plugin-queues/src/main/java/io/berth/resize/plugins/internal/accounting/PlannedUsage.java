@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
@@ -11,6 +13,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -76,8 +79,43 @@ public final class PlannedUsage {
         (pod, queue) -> reservedBefore(pod, queue).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue)));
   }
 
-  private QueueUsage reservedBefore(QueuePod pod, String queue) {
-    return !isReserved(pod) ? reserved(queue) : earlierWinners(pod).map(winner -> requireNonNull(byPodKey.get(winner.key())))
+  /** Returns the room of the winners that go before the pod in a queue. */
+  public QueueUsage reservedBefore(QueuePod pod, String queue) {
+    if (isReserved(pod)) {
+      return reservedFor(earlierWinners(pod).map(QueuePod::key), queue);
+    }
+    return !room.held().isSearchingByPriority() ? reserved(queue)
+        : reserved(queue).minus(reservedFor(yieldingTo(pod).map(winner -> winner.pod().key()), queue));
+  }
+
+  /**
+   * Returns the lower preemptors of the pod's queue whose room the present search may take at a limit. A pod in its cycle takes none, and a
+   * preemptor yields only when its evictions are made.
+   */
+  public Stream<RoomRequest.Placement> yieldingTo(QueuePod pod) {
+    PodInfo info = handle.pod(pod.key());
+    PodWait wait = handle.podWait(pod.uid());
+    if (info == null || wait == null || wait.stage() == PodWait.Stage.SCHEDULING) {
+      return Stream.empty();
+    }
+    PodJob job = accounting.job(pod);
+    return winners.values().stream().filter(winner -> room.held().yieldsTo(winner.pod(), info) && isWaitingBelow(winner.pod(), job));
+  }
+
+  private boolean isWaitingBelow(PodInfo winner, PodJob job) {
+    Correction correction = byPodKey.get(winner.key());
+    QueuePod counted = counted(winner.key());
+    Reservation request = room.reservationOf(winner);
+    if (correction == null || !correction.isReservation || counted == null || request == null) {
+      return false;
+    }
+    PodJob own = accounting.job(counted);
+    return own.membership().queue().equals(job.membership().queue()) && own.priority() < job.priority()
+        && request.request().cause().isPreemption() && request.state() != Reservation.State.EVICTING;
+  }
+
+  private QueueUsage reservedFor(Stream<String> winnerKeys, String queue) {
+    return winnerKeys.map(key -> requireNonNull(byPodKey.get(key)))
         .filter(other -> other.path.stream().anyMatch(level -> level.name().equals(queue)))
         .map(Correction::amount).reduce(QueueUsage.ZERO, QueueUsage::plus);
   }

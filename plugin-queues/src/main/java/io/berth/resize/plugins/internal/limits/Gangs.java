@@ -44,9 +44,11 @@ public final class Gangs {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final MinResources minResources;
+  private final HeldRoom held;
   private final LimitPreemption preemption;
   private final Map<String, QuotaStanding> standings = new HashMap<>();
   private long version;
+  private boolean byPriority;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
   private @Nullable Answer last;
   private @Nullable CoreInputs lastInputs;
@@ -61,6 +63,7 @@ public final class Gangs {
     this.handle = handle;
     this.queues = queues;
     minResources = MinResources.of(handle);
+    held = HeldRoom.of(handle);
   }
 
   /** Forgets the last answers. */
@@ -71,7 +74,8 @@ public final class Gangs {
   }
 
   private void invalidateIfOutdated() {
-    if (version != queues.version()) {
+    if (version != queues.version() || byPriority != held.isSearchingByPriority()) {
+      byPriority = held.isSearchingByPriority();
       version = queues.version();
       invalidate();
     }
@@ -145,7 +149,7 @@ public final class Gangs {
 
   /** A winner has a place among the reservations, and a named claim may be shared with other pods. */
   private @Nullable Object inputsOf(PodInfo pod, @Nullable QueuePod counted) {
-    Object admission = HeldRoom.of(handle).admissionOf(pod);
+    Object admission = held.admissionOf(pod);
     if (counted == null || admission == null || handle.room().reservationOf(pod) != null || queues.planned().isReserved(counted)
         || (counted.hasClaims() && namesAClaim(pod))) {
       return null;

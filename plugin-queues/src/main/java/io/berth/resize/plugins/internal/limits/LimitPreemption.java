@@ -6,7 +6,11 @@ import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.kai.KaiPodGroup;
@@ -29,6 +33,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -58,6 +63,7 @@ public final class LimitPreemption implements QueueListener {
     this.remedies = remedies;
     newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
     ticker = new Ticker(handle, this::searchAgain);
+    HeldRoom.of(handle).onGivenUp(hold -> changed());
   }
 
   private void searchAgain() {
@@ -170,8 +176,34 @@ public final class LimitPreemption implements QueueListener {
     remedies.searchBegins(pod);
     Choice found = remedies.searchInQueue(job, pod, steps).orElse(null);
     if (found == null || remedies.objectionToVictims(job, pod, found, steps) != null
-        || !remedies.open(found, "Preempted by " + job.name() + " at a limit of queue " + queue)) {
+        || !HeldRoom.of(handle).byPriority(() -> open(found, pod, "Preempted by " + job.name() + " at a limit of queue " + queue))) {
       refused.add(shape);
     }
+  }
+
+  /**
+   * Opens the job's request, and ends those of lower preemptors until the limits have room for it. The first to end are those on its nodes, and
+   * then the lowest priorities.
+   *
+   * <p>For example, two pods of eight GPUs fill a limit, and priority 10 has evicted one. A gang of priority 50 needs all 16. It evicts the
+   * other pod, and priority 10 waits, instead of starting only to be evicted.
+   */
+  private boolean open(Choice found, PodInfo lowest, String message) {
+    Set<String> nodes = found.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    List<RoomRequest.Placement> yielding = queues.planned().yieldingTo(requireNonNull(queues.counted(lowest)))
+        .sorted(Comparator.comparing((RoomRequest.Placement winner) -> !nodes.contains(winner.node()))
+            .thenComparingInt(winner -> queues.priority(winner.pod())))
+        .toList();
+    if (!remedies.open(found, message)) {
+      return false;
+    }
+    for (Reservation lower : yielding.stream().flatMap(winner -> Stream.ofNullable(handle.room().reservationOf(winner.pod()))).distinct()
+        .toList()) {
+      if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), queues.ended().all(), leaving -> {}).isSuccess()) {
+        break;
+      }
+      lower.abandon("pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
+    }
+    return true;
   }
 }

@@ -8,6 +8,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.refusals.Refusals;
@@ -69,7 +70,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
     Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
     var trials = new PlanningTrials(inventory, job, List.copyOf(leaving.values()), steps);
-    return search(inventory, job, possibleVictims(member, horizon, handle, steps), trials, steps);
+    return HeldRoom.of(handle).byPriority(() -> search(inventory, job, possibleVictims(member, horizon, handle, steps), trials, steps));
   }
 
   @Override
@@ -100,7 +101,11 @@ public final class QueuePreemption implements QueueVictims.Search {
       return Optional.empty();
     }
     Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
-    return search(inventory, job, possible, new PlanningTrials(inventory, job, leaving, steps), steps).map(choice -> {
+    Optional<Choice> found = search(inventory, job, possible, new PlanningTrials(inventory, job, leaving, steps), steps);
+    if (found.isEmpty()) {
+      HeldRoom.of(handle).retryAfterFirmHolds(job.head());
+    }
+    return found.map(choice -> {
       Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
       List<PodInfo> here = leaving.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
       boolean needsOthers = here.size() < leaving.size()

@@ -15,14 +15,17 @@ public record ReclaimChoice(PodInfo pod, String queue, String node, List<Victim>
   /** A pod to evict, with the rule that allows it in words. One of the winner's own queue is preempted. */
   public record Victim(PodInfo pod, String queue, String reason, boolean isPreempted) {}
 
-  /** Divides the victims of a job among its members. Each unit goes to the member on its nodes that has the fewest so far. */
+  /**
+   * Divides the victims of a job among its members, in the order in which the trial has given them devices.
+   * Each unit goes to the member on its nodes that has the fewest so far.
+   */
   static List<ReclaimChoice> divide(Choice choice, AskingJob job, Map<PricedUnit, List<Victim>> explained) {
-    Map<String, String> nodes = choice.placed().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
+    Map<String, Asker> members = job.core().stream().collect(Collectors.toMap(member -> member.pod().uid(), member -> member));
     List<ReclaimChoice> parts = new ArrayList<>();
-    for (Asker member : job.core()) {
-      String node = nodes.get(member.pod().uid());
-      if (node != null) {
-        parts.add(new ReclaimChoice(member.pod(), member.queue().name(), node, new ArrayList<>()));
+    for (PodInfo placed : choice.placed()) {
+      Asker member = members.get(placed.uid());
+      if (member != null) {
+        parts.add(new ReclaimChoice(member.pod(), member.queue().name(), placed.nodeName(), new ArrayList<>()));
       }
     }
     Map<String, List<ReclaimChoice>> byNode = parts.stream().collect(Collectors.groupingBy(ReclaimChoice::node));

@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Followers;
@@ -136,6 +137,7 @@ public final class SharedFairShare implements QueueListener {
     }
     queues.subscribe(this);
     queues.ended().onRelease(ticker::request);
+    HeldRoom.of(handle).onGivenUp(hold -> ticker.request());
     limits.held().rationPerLeaf(ticker::request);
     queues.planned().onChange(this::rankAgain);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, dividing(this::nodeChanged));

@@ -133,7 +133,7 @@ final class JobNeeds {
           : queues.demandOf(uncharged.stream().filter(isBelow).toList());
       QueueAmounts released = leaving.stream().filter(isBelow).flatMap(pod -> inventory.roomOfLeaving(pod).stream())
           .map(Inventory.PodRoom::charge).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-      QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reserved(queue.name()))
+      QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name()))
           .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
       for (Breach breach : Breach.ofPlacement(queue, used, demand, true)) {
         excesses.add(new Excess(queue.name(), breach.resource(), breach.used().add(breach.added()).subtract(breach.max())));

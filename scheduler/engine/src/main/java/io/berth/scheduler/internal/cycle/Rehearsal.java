@@ -234,7 +234,7 @@ public final class Rehearsal {
     throwOnError(choice.status());
     NodeInfo node = requireNonNull(choice.node());
     // The node may have passed by a cached result, but plugins are promised Filter's state in a trial.
-    Status status = runner.runFilterPlugins(state, pod, node);
+    Status status = runner.runFilterPluginsWithNominatedPods(state, pod, node);
     status = status.isSuccess() ? trial.reserve(state, pod.withNodeName(node.name())) : status;
     throwOnError(status);
     placements += status.isSuccess() ? 1 : 0;

@@ -347,7 +347,7 @@ final class Seating {
     throwOnError(choice.status());
     var seat = new Seat(pod.withNodeName(requireNonNull(choice.node()).name()), leaf, core, trial.mark());
     // The node may have passed by a cached result, but plugins are promised Filter's state in a trial.
-    throwOnError(trial.runnerOf(pod).runFilterPlugins(state, pod, requireNonNull(choice.node())));
+    throwOnError(trial.runnerOf(pod).runFilterPluginsWithNominatedPods(state, pod, requireNonNull(choice.node())));
     Status reserved = trial.reserve(state, seat.pod);
     if (reserved.isRejected()) {
       var diagnosis = new Diagnosis(ClusterSnapshot.EMPTY);

@@ -7,6 +7,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.disruption.internal.RefusedNomination;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // calls the deprecated callbacks beside their replacements
 public final class NominationRunner {
-
 
   private record Prepared(String nodeName, Map<String, Object> dataByPlugin) {}
 
@@ -54,10 +54,16 @@ public final class NominationRunner {
   private Status prepare(CycleState state, PodInfo pod, String nodeName, List<PodInfo> victims) {
     Map<String, Object> data = new HashMap<>();
     preparedByPod.put(pod.uid(), new Prepared(nodeName, data));
-    return runAll(
+    Status status = runAll(
         nominationPlugins,
         "PrepareNomination",
         plugin -> data.put(plugin.name(), plugin.prepareNomination(state, pod, nodeName, victims)));
+    for (NominationExtensions plugin : nominationPlugins) {
+      if (status.isSuccess() && data.get(plugin.name()) instanceof RefusedNomination refused) {
+        return Status.unschedulable(refused.reason()).withPlugin(plugin.name());
+      }
+    }
+    return status;
   }
 
   private @Nullable Prepared prepared(PodInfo pod, String nodeName) {
