@@ -31,6 +31,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -103,6 +104,7 @@ public final class Opsche
     this.parts = parts;
     this.enforcer = parts.enforcer();
     Refusals.of(handle).enableFor(handle.profileName());
+    StoredState.of(handle).enable();
   }
 
   /** Returns a factory of the plugin, with the solver that the arguments name. */

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,7 @@ public final class CapacityCheck {
     QueueAmounts againstQuota =
         member.preemptible() || pod.gpus().claims().isEmpty() ? demand : accounting.demand(pod, node, member.queue(), true);
     Breach overQuota = null;
+    Hold inDoubt = null;
     for (QueueInfo queue : tree.path(member.queue())) {
       if (!queue.bounds(member.preemptible())) {
         continue;
@@ -69,12 +71,13 @@ public final class CapacityCheck {
         }
         overQuota = requireNonNullElse(overQuota, breach);
       }
+      inDoubt = inDoubt == null ? accounting.unassigned.hold(queue, usage, demand, member.preemptible()) : inDoubt;
       if (overQuota == null && !againstQuota.equals(demand)) {
         overQuota = Breach.ofPlacement(queue, usage, againstQuota, false).stream().filter(breach -> breach.bound() == Bound.QUOTA)
             .findFirst().orElse(null);
       }
     }
-    return overQuota == null ? null : Hold.of(overQuota, 1);
+    return overQuota == null ? inDoubt : Hold.of(overQuota, 1);
   }
 
   /** Returns the first bound that pending pods exceed together, or {@code null}. A claim that they share counts once. */
@@ -100,15 +103,20 @@ public final class CapacityCheck {
       tree.path(member.queue()).forEach(queue -> sums.merge(queue.name(), usage, QueueUsage::plus));
     }
     List<Breach> breaches = new ArrayList<>();
+    List<Hold> inDoubt = new ArrayList<>();
     sums.forEach((name, sum) -> {
       QueueUsage usage = tree.usage(name).plus(reserved.apply(pods.get(0), name));
+      boolean preemptible = sum.allocatedNonPreemptible().isZero();
+      Optional.ofNullable(accounting.unassigned.hold(requireNonNull(tree.queue(name)), usage, sum.allocated(), preemptible))
+          .ifPresent(inDoubt::add);
       for (Bound bound : Bound.values()) {
         Breach.ofPlacement(requireNonNull(tree.queue(name)), usage, bound.used(sum), false).stream()
             .filter(breach -> breach.bound() == bound).forEach(breaches::add);
       }
     });
     return breaches.stream().min(Comparator.comparing(breach -> breach.bound() != Bound.LIMIT))
-        .map(breach -> Hold.of(breach, toCome.isZero() ? pods.size() : Hold.WHOLE_GROUP)).orElse(null);
+        .map(breach -> Hold.of(breach, toCome.isZero() ? pods.size() : Hold.WHOLE_GROUP))
+        .orElse(inDoubt.isEmpty() ? null : inDoubt.get(0));
   }
 
   /** Counts a pending pod as placed in later checks on this object. */

@@ -16,6 +16,7 @@ final class KeptJobs {
 
   private final Map<PodId, PodJob> jobs = new HashMap<>();
   private final Predicate<String> isCounted;
+  private Runnable onNewEntry = () -> {};
   private int sweepAt = FIRST_SWEEP;
 
   private record PodId(String key, String uid) {
@@ -34,10 +35,17 @@ final class KeptJobs {
     return jobs.isEmpty() ? null : jobs.get(new PodId(pod));
   }
 
+  void onNewEntry(Runnable callback) {
+    onNewEntry = callback;
+  }
+
   /** Records the job that a pod is charged for. */
   void set(QueuePod pod, PodJob job) {
-    if (job.lostOwner() != null) {
+    if (job.isKept()) {
       boolean isNew = jobs.put(new PodId(pod), job) == null;
+      if (isNew) {
+        onNewEntry.run();
+      }
       if (isNew && jobs.size() >= sweepAt) {
         jobs.keySet().removeIf(id -> !isCounted.test(id.key()));
         sweepAt = FIRST_SWEEP + 2 * jobs.size();

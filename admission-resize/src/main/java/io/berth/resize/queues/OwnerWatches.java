@@ -2,11 +2,13 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.Handle;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,6 +60,11 @@ public final class OwnerWatches {
     accounting.owners().lookUpWith(this::request);
   }
 
+  /** Has a scheduler store the jobs whose owners its successor may be unable to read. */
+  public void storeJobs(Handle handle) {
+    new StoredJobs(accounting).addTo(StoredState.of(handle));
+  }
+
   /** Returns whether an owner is being waited for, other than those of a kind whose watch fails. */
   public boolean isBusy() {
     return !lookUps.isEmpty() || kinds.values().stream().anyMatch(kind -> !kind.unlisted.isEmpty() && !kind.warned);
@@ -94,8 +101,8 @@ public final class OwnerWatches {
     if (pod == null || owner == null) {
       return null;
     }
-    return new Finding(pod.ref(), "OwnerLost", "pod " + key + " no longer belongs to " + owner + ", and is charged to queue "
-        + accounting.membership(pod).queue() + " only until the scheduler restarts; delete the pod, and put the label "
+    return new Finding(pod.ref(), "OwnerLost", "pod " + key + " no longer belongs to " + owner + ", and is still charged to queue "
+        + accounting.membership(pod).queue() + "; delete the pod, and put the label "
         + accounting.rules().queueLabel() + " into pod templates");
   }
 
@@ -163,6 +170,7 @@ public final class OwnerWatches {
     public void synced() {
       listed = true;
       unavailable = false;
+      accounting.unassigned.setFailing(kind.toString(), false);
       accounting.owners().setForbidden(groupKind, false);
       toLookUp.addAll(unlisted);
       unlisted.clear();
@@ -175,7 +183,10 @@ public final class OwnerWatches {
         warned = true;
         warnings.accept(failure.message() + (failure.isKindUnavailable()
             ? "; the labels of a " + kind.kind() + " do not count for the queues of its pods, only the pods' own"
-            : "; the pods of a new " + kind.kind() + " wait"));
+            : "; the pods of a new " + kind.kind() + " wait, and running pods whose queue is unknown count against every limit"));
+      }
+      if (!listed && failure.reason() != WatchFailure.Reason.UNREACHABLE) {
+        accounting.unassigned.setFailing(kind.toString(), !failure.isKindUnavailable());
       }
       if (failure.isKindUnavailable()) {
         unavailable = true;

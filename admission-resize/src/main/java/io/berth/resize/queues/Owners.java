@@ -32,16 +32,17 @@ final class Owners {
   private final Set<String> forbiddenKinds = new HashSet<>();
   private @Nullable Consumer<OwnerRef> lookUp;
 
-  record Owner(OwnerRef ref, Map<String, String> labels, Map<String, String> annotations, @Nullable OwnerRef owner) {
+  /** An owner. Unless it was {@code read}, only the reference to it is known. */
+  record Owner(OwnerRef ref, boolean read, Map<String, String> labels, Map<String, String> annotations, @Nullable OwnerRef owner) {
     static Owner of(HasMetadata object) {
       ObjectMeta meta = object.getMetadata();
       Map<String, String> annotations = new HashMap<>(QueuePod.copy(meta.getAnnotations()));
       annotations.values().removeIf(value -> value.length() > MAX_ANNOTATION_LENGTH);
-      return new Owner(OwnerRef.to(object), QueuePod.copy(meta.getLabels()), Map.copyOf(annotations), OwnerRef.ownerOf(meta));
+      return new Owner(OwnerRef.to(object), true, QueuePod.copy(meta.getLabels()), Map.copyOf(annotations), OwnerRef.ownerOf(meta));
     }
 
     static Owner withoutLabels(OwnerRef ref) {
-      return new Owner(ref, Map.of(), Map.of(), null);
+      return new Owner(ref, false, Map.of(), Map.of(), null);
     }
   }
 
@@ -55,6 +56,10 @@ final class Owners {
 
     boolean contains(OwnerRef ref) {
       return owners.stream().anyMatch(owner -> owner.ref.isSameObject(ref));
+    }
+
+    boolean hasLabelsOf(OwnerRef ref) {
+      return contains(ref) && (top().read || !top().ref.isSameObject(ref));
     }
   }
 
@@ -123,6 +128,12 @@ final class Owners {
       setAbsent(old);
     }
     return !exists || !owner.equals(old);
+  }
+
+  /** Returns whether the owner is in the cluster, as far as it is known. */
+  boolean exists(OwnerRef ref) {
+    Owner owner = existing.get(ref.key());
+    return owner != null && owner.ref.hasUidOf(ref);
   }
 
   void setAbsent(Owner owner) {

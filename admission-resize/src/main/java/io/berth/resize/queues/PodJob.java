@@ -74,18 +74,27 @@ public final class PodJob {
   /**
    * Returns the job of a pod that had the former job until now. The pod stays in its queue if it has lost the owner that named the queue.
    * Otherwise a tenant could pass a limit by having a controller release its pods. Only a pending pod follows a new owner to another queue,
-   * or becomes harder to evict through it.
+   * or becomes harder to evict through it. An owner that cannot be read counts as lost until it can.
    */
   PodJob after(PodJob former, boolean placed) {
-    boolean hasLostOwner = former.queueOwner != null && !owners.contains(former.queueOwner) && membership.podGroup().isEmpty();
+    boolean hasLostOwner = former.queueOwner != null && !owners.hasLabelsOf(former.queueOwner) && membership.podGroup().isEmpty();
     boolean leavesQueue = !membership.queue().equals(former.membership.queue()) && (placed || queueOwner == null);
     boolean gainsProtection = placed && (priority > former.priority || (former.membership.preemptible() && !membership.preemptible()));
-    return hasLostOwner && (leavesQueue || gainsProtection) ? new PodJob(this, former) : this;
+    return hasLostOwner && (leavesQueue || gainsProtection || (placed && awaitsOwner())) ? new PodJob(this, former) : this;
   }
 
   /** Returns the former owner in whose queue the pod stays, or {@code null}. */
   @Nullable OwnerRef lostOwner() {
-    return ownerLost ? queueOwner : null;
+    return ownerLost && queueOwner != null && !owners.contains(queueOwner) && !awaitsOwner() ? queueOwner : null;
+  }
+
+  /** Returns whether the values are those of a former job, because their owner is lost or cannot be read. */
+  boolean isKept() {
+    return ownerLost;
+  }
+
+  @Nullable OwnerRef queueOwner() {
+    return queueOwner;
   }
 
   /** Returns the queue, the PodGroup and the preemptibility. */

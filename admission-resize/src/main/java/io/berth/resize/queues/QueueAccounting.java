@@ -5,13 +5,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
-import io.berth.framework.internal.ModelJson;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -56,7 +54,8 @@ public final class QueueAccounting {
   private final Owners owners = new Owners();
   /** Also has the pods without a queue, which can get one from an owner or a new queue. */
   private final Map<String, Charge> charges = new LinkedHashMap<>();
-  private final KeptJobs kept = new KeptJobs(charges::containsKey);
+  final KeptJobs kept = new KeptJobs(charges::containsKey);
+  final UnassignedPods unassigned;
   private final PodIndex byGroup = new PodIndex();
   private final PodIndex byOwner = new PodIndex(owners::lastPodRemoved);
   private final PodIndex byProject = new PodIndex();
@@ -92,6 +91,7 @@ public final class QueueAccounting {
     this.listener = listener;
     this.tree = new QueueTree(listener);
     this.pools = new NodePools(tree);
+    this.unassigned = new UnassignedPods(tree, listener);
   }
 
   /** Returns the live view of the queues and their usage. */
@@ -344,31 +344,20 @@ public final class QueueAccounting {
 
   /** Adds or replaces an object. An object of another kind than those named above is kept as a possible owner of pods. */
   public void put(HasMetadata object, EffectiveRequests rule) {
-    if (typed(object) instanceof Pod pod) {
+    if (GenericObjects.typed(object) instanceof Pod pod) {
       setPod(QueuePod.keyOf(pod), rules.reads(pod) ? QueuePod.of(pod, rule) : null);
     } else {
-      set(typed(object), true);
+      set(GenericObjects.typed(object), true);
     }
   }
 
   /** Removes the object of this kind and name. */
   public void remove(HasMetadata object) {
-    if (typed(object) instanceof Pod) {
+    if (GenericObjects.typed(object) instanceof Pod) {
       removePod(QueuePod.keyOf(object));
     } else {
-      set(typed(object), false);
+      set(GenericObjects.typed(object), false);
     }
-  }
-
-  /** fabric8 reads a kind without a registered class, such as a Queue, as a generic object. */
-  private static HasMetadata typed(HasMetadata object) {
-    if (!(object instanceof GenericKubernetesResource)) {
-      return object;
-    }
-    return Stream.<ResourceKind<?>>of(KaiQueue.KIND, KaiPodGroup.KIND, ResourceKind.of(PriorityClass.class), ResourceKind.PODS,
-        ResourceKind.NODES, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES)
-        .filter(kind -> kind.kind().equals(object.getKind()) && kind.apiVersion().equals(object.getApiVersion()))
-        .<HasMetadata>map(kind -> ModelJson.shared().convertValue(object, kind.type())).findFirst().orElse(object);
   }
 
   private void set(HasMetadata object, boolean exists) {
@@ -517,13 +506,20 @@ public final class QueueAccounting {
   /** Charges pods anew after one of their inputs has changed. */
   private void recharge(List<String> keys) {
     for (String key : keys) {
-      Charge before = requireNonNull(charges.get(key));
-      PodJob job = resolve(before.pod());
-      update(before.pod(), job);
-      if (!job.isScheduledLike(before.job())) {
-        listener.jobChanged(before.pod());
-      }
+      setJob(key, resolve(requireNonNull(charges.get(key)).pod()));
     }
+  }
+
+  void setJob(String key, PodJob job) {
+    Charge before = requireNonNull(charges.get(key));
+    update(before.pod(), job);
+    if (!job.isScheduledLike(before.job())) {
+      listener.jobChanged(before.pod());
+    }
+  }
+
+  List<QueuePod> allPods() {
+    return charges.values().stream().map(Charge::pod).toList();
   }
 
   private void setPod(String key, @Nullable QueuePod pod) {
@@ -580,6 +576,7 @@ public final class QueueAccounting {
       owners.request(after.job().owners());
       kept.set(after.pod(), after.job());
     }
+    unassigned.set(key, after != null && UnassignedPods.includes(after.pod(), after.job()) ? after.usage().allocated() : null);
     if (!old.group.equals(now.group)) {
       old.group.forEach(listener::groupChanged);
     }

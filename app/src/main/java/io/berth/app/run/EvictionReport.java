@@ -6,6 +6,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
@@ -30,8 +31,7 @@ final class EvictionReport implements RoomListener {
     evictions = metrics.counter("berth_evictions_total", "Pods that the scheduler has evicted.", "cause");
     brakes = metrics.gauge("berth_eviction_braked_workloads", "Workloads that reclaims and plans leave alone after futile evictions.");
     brakes.set(0);
-    // The room service sets this one. Its alert needs the series from the start.
-    metrics.gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.").set(0);
+    EvictionGauges.stoppedWinners(metrics).set(0);
     for (EvictionCause cause : EvictionCause.values()) {
       evictions.add(0, label(cause));
     }

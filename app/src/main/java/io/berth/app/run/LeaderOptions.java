@@ -2,6 +2,10 @@ package io.berth.app.run;
 
 import io.berth.app.config.LeaderElectionSettings;
 import io.berth.cluster.LeaseOptions;
+import io.berth.framework.cluster.ClusterWrites;
+import io.berth.framework.internal.state.ConfigMapStorage;
+import io.berth.framework.internal.state.StateStorage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -39,14 +43,25 @@ final class LeaderOptions {
       return null;
     }
     try {
-      return LeaseOptions
-          .of(namespace == null ? file.resourceNamespace().orElse("kube-system") : namespace,
-              name == null ? file.resourceName().orElse(firstProfile) : name)
+      return LeaseOptions.of(namespace(file), name(file, firstProfile))
           .withTimes(file.leaseDuration().orElse(LeaseOptions.DEFAULT_LEASE_DURATION),
               file.renewDeadline().orElse(LeaseOptions.DEFAULT_RENEW_DEADLINE),
               file.retryPeriod().orElse(LeaseOptions.DEFAULT_RETRY_PERIOD));
     } catch (IllegalArgumentException e) {
       throw new UnusableException("leaderElection: " + e.getMessage());
     }
+  }
+
+  /** Returns the storage of the scheduler's state on a cluster. It is named after the Lease, also if there is no election. */
+  Function<ClusterWrites, StateStorage> stateStorage(LeaderElectionSettings file, String firstProfile) {
+    return cluster -> new ConfigMapStorage(cluster, namespace(file), name(file, firstProfile) + "-state");
+  }
+
+  private String namespace(LeaderElectionSettings file) {
+    return namespace == null ? file.resourceNamespace().orElse("kube-system") : namespace;
+  }
+
+  private String name(LeaderElectionSettings file, String firstProfile) {
+    return name == null ? file.resourceName().orElse(firstProfile) : name;
   }
 }

@@ -99,7 +99,7 @@ final class ChartOwners {
     debugged.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\": {\"labels\": {\"app\": \"debug\"}}}");
 
     await("the release of the pod", () -> debugged.require().getMetadata().getOwnerReferences().isEmpty());
-    awaitEvent(debugged.require().getMetadata().getName(), "OwnerLost", "charged to queue two-pods only until the scheduler restarts");
+    awaitEvent(debugged.require().getMetadata().getName(), "OwnerLost", "charged to queue two-pods; delete the pod");
     await("a replacement that waits at the limit", () -> count("web", ChartOwners::isAtLimit) == 1);
     debugged.delete();
     await("the binding of the replacement", () -> count("web", ChartOwners::isBound) == 2);

@@ -71,6 +71,7 @@ final class HistoryRun {
     themes.stream().flatMap(theme -> theme.moreProfiles(profiles).stream()).forEach(more -> world.addProfile(build(more, themes)));
     self.set(world);
     world.observe(ScriptedFailure.NO_OTHER);
+    world.observe(new StateKeeper());
     world.observe(naive);
     world.observe(waiting);
     world.observe(retries);

@@ -4,6 +4,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class PodAges {
   private final Handle handle;
   private @Nullable Function<PodInfo, @Nullable Instant> inherited;
+  private Consumer<List<PodInfo>> onChange = pods -> {};
 
   private PodAges(Handle handle) {
     this.handle = handle;
@@ -24,6 +27,17 @@ public final class PodAges {
   /** Sets the function that returns an inherited time or {@code null}. Call it while plugins are created. */
   public void inheritWith(Function<PodInfo, @Nullable Instant> function) {
     inherited = function;
+  }
+
+  /** Sets the callback for {@link #changed}. */
+  public void onChange(Consumer<List<PodInfo>> callback) {
+    onChange = callback;
+  }
+
+  /** Reports pending pods that have inherited an age after they were queued, which happens only before the first cycle. */
+  public void changed(List<PodInfo> pods) {
+    onChange.accept(pods);
+    handle.activator().activate(pods); // a plugin that blocks a pod reads its age in PreEnqueue
   }
 
   /** Returns whether pods inherit ages. Every order of waiting pods then goes by age. */

@@ -7,6 +7,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.HashMap;
@@ -28,9 +29,19 @@ final class MissingReplacements implements RoomListener {
   /** The moved pods of the active plan, less the replacements that it has seen, by workload. */
   private final Map<String, Integer> owed = new HashMap<>();
 
+  /** A workload with the UIDs of its pods, in the {@link StoredState}. */
+  private record Stored(String workload, List<String> pods) {}
+
   private MissingReplacements(Handle handle) {
     this.handle = handle;
     handle.room().addListener(this);
+    StoredState.of(handle).add("missingReplacements", Stored.class, this::save,
+        entries -> entries.forEach(entry -> podsByWorkload.put(entry.workload, Set.copyOf(entry.pods))));
+  }
+
+  private List<Stored> save() {
+    return podsByWorkload.entrySet().stream().sorted(Map.Entry.comparingByKey())
+        .map(entry -> new Stored(entry.getKey(), entry.getValue().stream().sorted().toList())).toList();
   }
 
   static MissingReplacements of(Handle handle) {
@@ -62,6 +73,7 @@ final class MissingReplacements implements RoomListener {
       podsOf(owed.keySet(), handle.snapshot().nodes())
           .forEach((workload, pods) -> podsByWorkload.put(workload, pods.stream().map(PodInfo::uid).collect(Collectors.toSet())));
       owed.clear();
+      StoredState.of(handle).changed();
     }
   }
 

@@ -310,6 +310,9 @@ public final class FairShare
   }
 
   private PreemptionEligibility protectionOfOrphan(PodInfo pod) {
+    if (queues.counted(pod) != null && queues.job(pod).awaitsOwner()) { // the owner may declare a gang
+      return new PreemptionEligibility.NotEligible("the owners of pods cannot be read yet", NAME);
+    }
     Instant end = queues.orphanProtectedUntil(pod);
     if (end == null) {
       return PreemptionEligibility.ELIGIBLE;

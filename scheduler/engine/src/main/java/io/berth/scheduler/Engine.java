@@ -244,6 +244,9 @@ final class Engine {
       return;
     }
     parts.lifecycle().startPlugins(parts.health());
+    if (!tookOver && isRunning()) {
+      parts.room().storedState().restore();
+    }
     queue.recheckGates(); // PreEnqueue saw the first pods while listers and usage were incomplete
     parts.holds().startReporting();
     if (!tookOver && isRunning()) {
@@ -347,10 +350,12 @@ final class Engine {
   }
 
   private void leaveStandby() {
-    standby = false;
-    if (watches.isSettled()) {
-      firstListsComplete();
-    }
+    parts.room().storedState().read(() -> {
+      standby = false;
+      if (watches.isSettled()) {
+        firstListsComplete();
+      }
+    });
   }
 
   private void openWatches() {
@@ -502,6 +507,7 @@ final class Engine {
   }
 
   private void stop() {
+    parts.room().storedState().close();
     watchdog.close();
     watches.close();
     cycle.close();

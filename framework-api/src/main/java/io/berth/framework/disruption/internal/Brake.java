@@ -1,5 +1,7 @@
 package io.berth.framework.disruption.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.EventNote;
@@ -8,6 +10,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
@@ -15,9 +18,11 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -73,8 +78,19 @@ final class Brake implements RoomListener {
     int brakings;
   }
 
+  /** A workload in the {@link StoredState}. {@code until} is in the past unless it is spared. */
+  private record Stored(String workload, int brakings, Instant until, List<StoredAttempt> attempts) {}
+
+  /** An attempt in the {@link StoredState}. {@code ended} is the time of its failure, or else of its opening. */
+  private record StoredAttempt(Instant opened, boolean failed, Instant ended) {
+    static StoredAttempt of(Attempt attempt) {
+      return new StoredAttempt(attempt.opened, attempt.failedAt != null, requireNonNullElse(attempt.failedAt, attempt.opened));
+    }
+  }
+
   Brake(RoomTracker room) {
     this.room = room;
+    room.storedState().add("victimBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   PreemptionEligibility mayEvict(PodInfo pod) {
@@ -139,6 +155,7 @@ final class Brake implements RoomListener {
   private void failed(Attempt attempt, Instant now) {
     if (attempt.failedAt == null) {
       attempt.failedAt = now;
+      room.storedState().changed();
       attempt.victimsByWorkload.forEach((name, victim) -> {
         Workload workload = workloads.get(name);
         if (workload != null && roundsInVain(workload, now) >= ROUNDS && !braked.containsKey(name)) {
@@ -168,17 +185,47 @@ final class Brake implements RoomListener {
   private void apply(String name, Workload workload, PodInfo victim) {
     Handle handle = room.handle();
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(workload.brakings++, DOUBLINGS));
-    braked.put(name, handle.timers().now().plus(pause));
     workload.attempts.clear();
     String message = "reclaims and plans evicted pods of " + name + " " + ROUNDS + " times without a lasting gain, and leave it alone for "
         + pause.toMinutes() + " minutes";
     LOG.warn("{}", message);
     counter().increment();
     handle.eventRecorder().event(victim, null, EventNote.warning("EvictionsStopped", "Evicting", message, victim.schedulerName()));
-    room.notify(listener -> listener.brakeApplied(name, handle.timers().now().plus(pause)));
-    handle.timers().schedule(pause, () -> handle.schedulingExecutor().execute(() -> {
+    spare(name, handle.timers().now().plus(pause));
+  }
+
+  private void spare(String name, Instant until) {
+    braked.put(name, until);
+    room.notify(listener -> listener.brakeApplied(name, until));
+    new Alarm(room.handle(), () -> {
       braked.remove(name);
       room.notify(listener -> listener.brakeReleased(name));
-    }));
+    }).ringBy(until);
+  }
+
+  private List<Stored> save() {
+    Instant oldest = room.handle().timers().now().minus(MEMORY);
+    List<Stored> entries = new ArrayList<>();
+    workloads.forEach((name, workload) -> {
+      List<StoredAttempt> recent = workload.attempts.stream().filter(each -> each.opened.isAfter(oldest)).map(StoredAttempt::of).toList();
+      if (workload.brakings > 0 || recent.stream().anyMatch(StoredAttempt::failed)) {
+        entries.add(new Stored(name, workload.brakings, braked.getOrDefault(name, Instant.EPOCH), recent));
+      }
+    });
+    return entries;
+  }
+
+  private void restore(Stored stored) {
+    var workload = new Workload();
+    workload.brakings = Math.max(0, stored.brakings);
+    for (StoredAttempt each : stored.attempts) {
+      var attempt = new Attempt(room.storedState().atMost(Duration.ZERO, each.opened));
+      attempt.failedAt = each.failed ? each.ended : null;
+      workload.attempts.add(attempt);
+    }
+    workloads.put(stored.workload, workload);
+    if (stored.until.isAfter(room.handle().timers().now())) {
+      spare(stored.workload, room.storedState().atMost(FIRST_PAUSE.multipliedBy(1L << DOUBLINGS), stored.until));
+    }
   }
 }

@@ -142,7 +142,7 @@ public final class Evictor {
   }
 
   /** Returns whether the pod's status shows a preemption, and not a reclaim. */
-  static boolean isPreempted(PodInfo pod) {
+  public static boolean isPreempted(PodInfo pod) {
     PodCondition condition = condition(pod.pod());
     return condition != null && isMarked(pod) && String.valueOf(condition.getMessage()).endsWith(PREEMPTING);
   }

@@ -26,6 +26,7 @@ import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -64,6 +65,7 @@ public final class RoomTracker implements RoomService {
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
   final LeavingPods victims = new LeavingPods(this::handle);
+  private final StoredState storedState = new StoredState(this::handle);
   final Brake brake = new Brake(this);
   final WinnerBrake winnerBrake = new WinnerBrake(this);
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
@@ -122,6 +124,11 @@ public final class RoomTracker implements RoomService {
   /** Returns the preemptors that wait for their evictions. */
   public Preemptors preemptors() {
     return preemptors;
+  }
+
+  /** Returns the state that the scheduler stores for its successor. */
+  public StoredState storedState() {
+    return storedState;
   }
 
   /** Returns the store of held room. */

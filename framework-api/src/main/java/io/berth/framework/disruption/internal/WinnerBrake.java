@@ -8,6 +8,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
@@ -21,6 +22,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -73,8 +75,13 @@ final class WinnerBrake {
     boolean waived;
   }
 
+  /** The {@link Failures} of a workload in the {@link StoredState}. So {@link #shapeOf} is part of a stored format. */
+  private record Stored(String workload, List<Integer> shapes, String pod, String cause, int rounds, int refusals, Instant lastRound,
+      Instant until, boolean waived) {}
+
   WinnerBrake(RoomTracker room) {
     this.room = room;
+    room.storedState().add("winnerBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   /** Returns whether the pod may evict, and records a refusal for its message. */
@@ -147,6 +154,7 @@ final class WinnerBrake {
     Failures failures = byWorkload.compute(workloadOf(winner),
         (name, known) -> known == null || known.until.plus(MEMORY).isBefore(now()) ? new Failures() : known);
     failures.shapes.add(shapeOf(winner));
+    room.storedState().changed();
     failures.until = Collections.max(List.of(failures.until, now()));
     return failures;
   }
@@ -164,6 +172,7 @@ final class WinnerBrake {
   private void pause(String workload, Failures failures, Duration pause, String cause) {
     failures.cause = cause;
     failures.until = now().plus(pause);
+    room.storedState().changed();
     measure();
     new Alarm(room.handle(), () -> resume(workload)).ringBy(failures.until);
   }
@@ -179,6 +188,7 @@ final class WinnerBrake {
     if (failures.pod.equals(pod.key()) || isSuccessor) {
       String workload = workloadOf(pod);
       byWorkload.remove(workload);
+      room.storedState().changed();
       if (now().isBefore(failures.until)) {
         room.handle().schedulingExecutor().execute(() -> resume(workload));
       }
@@ -202,8 +212,7 @@ final class WinnerBrake {
   }
 
   private void measure() {
-    room.handle().metrics()
-        .gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.")
+    EvictionGauges.stoppedWinners(room.handle().metrics())
         .set((double) byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
   }
 
@@ -227,6 +236,29 @@ final class WinnerBrake {
           .forEach(claim -> parts.add("template " + claim.getResourceClaimTemplateName()));
     }
     return parts.toString().hashCode();
+  }
+
+  private List<Stored> save() {
+    List<Stored> entries = new ArrayList<>();
+    byWorkload.forEach((workload, it) -> entries.add(new Stored(
+        workload, it.shapes.stream().sorted().toList(), it.pod, it.cause, it.rounds, it.refusals, it.lastRound, it.until, it.waived)));
+    entries.removeIf(entry -> entry.until.plus(MEMORY).isBefore(now()));
+    return entries;
+  }
+
+  private void restore(Stored stored) {
+    var failures = new Failures();
+    failures.shapes.addAll(stored.shapes);
+    failures.pod = stored.pod;
+    failures.rounds = Math.max(stored.waived ? 1 : 0, stored.rounds);
+    failures.refusals = stored.refusals;
+    failures.lastRound = room.storedState().atMost(Duration.ZERO, stored.lastRound);
+    failures.until = room.storedState().atMost(FIRST_PAUSE.multipliedBy(1L << DOUBLINGS), stored.until);
+    failures.waived = stored.waived;
+    byWorkload.put(stored.workload, failures);
+    if (now().isBefore(failures.until)) {
+      pause(stored.workload, failures, Duration.between(now(), failures.until), stored.cause);
+    }
   }
 
   private Instant now() {

@@ -255,8 +255,13 @@ public final class PodGroupIndex implements PodGroups {
 
   /** Returns the names of the gangs that run below their minimum, sorted. */
   public List<String> brokenGangs() {
+    return brokenGroups().stream().map(group -> group.root().name()).sorted().toList();
+  }
+
+  /** Returns the groups that run below their minimum, sorted by ID. */
+  public List<IndexedGroup> brokenGroups() {
     resolveMarked();
-    return List.copyOf(groups.values()).stream().filter(group -> !group.stranded().isEmpty()).map(group -> group.root().name()).sorted()
+    return List.copyOf(groups.values()).stream().filter(group -> !group.stranded().isEmpty()).sorted(Comparator.comparing(IndexedGroup::id))
         .toList();
   }
 
@@ -268,7 +273,23 @@ public final class PodGroupIndex implements PodGroups {
 
   /** Returns whether a source would still put a pod that is gone into a group. */
   public boolean isDeclared(PodInfo pod) {
-    return sourcesOf(pod).stream().anyMatch(source -> ask(source, pod) instanceof PodGroupSource.Resolution.Member);
+    return !declaredFor(pod).isEmpty();
+  }
+
+  /** Returns the groups into which the sources would put a pod that is gone. They may have no members. */
+  public List<IndexedGroup> declaredFor(PodInfo pod) {
+    List<IndexedGroup> declared = new ArrayList<>();
+    for (PodGroupSource source : sourcesOf(pod)) {
+      if (ask(source, pod) instanceof PodGroupSource.Resolution.Member found) {
+        String id = idOf(source, found);
+        declared.add(groups.getOrDefault(id, new IndexedGroup(this, id, source, found.root())));
+      }
+    }
+    return declared;
+  }
+
+  private static String idOf(PodGroupSource source, PodGroupSource.Resolution.Member member) {
+    return source.name() + " " + member.root();
   }
 
   private @Nullable Member member(PodInfo pod) {
@@ -483,7 +504,7 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   private void join(Member member, PodGroupSource source, PodGroupSource.Resolution.Member found) {
-    IndexedGroup group = groups.computeIfAbsent(source.name() + " " + found.root(), id -> new IndexedGroup(this, id, source, found.root()));
+    IndexedGroup group = groups.computeIfAbsent(idOf(source, found), id -> new IndexedGroup(this, id, source, found.root()));
     wakeUps.changing(group);
     if (group.setRoot(found.root())) {
       wakeUps.treeChanged(group);

@@ -70,7 +70,7 @@ final class PodOwnersScenarioTest {
           assertThat(stage.pod("next")).isHeldBecause("GPU limit");
           assertThat(events(stage.cluster(), "NoQueue")).isEmpty();
           assertThat(events(stage.cluster(), "OwnerLost")).singleElement().extracting(RecordedEvent::note).asString()
-              .contains("pod default/web no longer belongs to ReplicaSet web", "queue a only until the scheduler restarts", QUEUE);
+              .contains("pod default/web no longer belongs to ReplicaSet web", "queue a; delete the pod", QUEUE);
         })
         .when("the scheduler restarts", PodOwnersScenarioTest::restart).after(SETTLE)
         .then(placed("next", 1)).run();

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Gauge;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.Membership;
@@ -27,6 +28,7 @@ final class OrphanPods {
   private static final Duration GRACE = Duration.ofMinutes(10);
 
   private final Timers timers;
+  private final StoredState state;
   /** The queues that had a root when they were last looked at. */
   private final Set<String> rooted = new HashSet<>();
   private final Map<String, Instant> graceEnds = new HashMap<>();
@@ -36,11 +38,28 @@ final class OrphanPods {
   /** The keys of the pods, by the queue that they name. */
   private final Map<String, List<String>> byQueue = new HashMap<>();
 
+  /** A queue that has lost its root, in the {@link StoredState}. */
+  private record Stored(String queue, Instant until) {}
+
   OrphanPods(Handle handle, SchedulerQueues queues) {
     this.queues = queues;
     timers = handle.timers();
     gauge = handle.metrics().gauge("berth_orphan_pods", "Placed pods whose queue does not exist or has no root.", "queue_name");
     events = FindingReporter.withoutLog(handle, this::findings); // the queue's own finding is logged
+    state = StoredState.of(handle);
+    state.add("lostQueues", Stored.class, this::saveLost,
+        entries -> entries.forEach(entry -> graceEnds.put(entry.queue, state.atMost(GRACE, entry.until))));
+    state.add("queues", String.class, () -> rooted.stream().sorted().toList(), this::restoreRooted);
+  }
+
+  private List<Stored> saveLost() {
+    return graceEnds.entrySet().stream().sorted(Map.Entry.comparingByKey()).map(end -> new Stored(end.getKey(), end.getValue())).toList();
+  }
+
+  /** A queue may have lost its root while no scheduler was leading. */
+  private void restoreRooted(List<String> names) {
+    rooted.addAll(names);
+    names.forEach(this::observe);
   }
 
   /** Returns the end of the protection of the queue's pods, or {@code null} if they are no orphans or it has ended. */
@@ -52,11 +71,14 @@ final class OrphanPods {
 
   private void observe(String queue) {
     if (queues.accounting().tree().defect(queue) == null) {
-      rooted.add(queue);
+      if (rooted.add(queue)) {
+        state.changed();
+      }
       graceEnds.remove(queue);
     } else if (rooted.remove(queue)) {
       graceEnds.values().removeIf(timers.now()::isAfter);
       graceEnds.put(queue, timers.now().plus(GRACE));
+      state.changed();
     }
   }
 

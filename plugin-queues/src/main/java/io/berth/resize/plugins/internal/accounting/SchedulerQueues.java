@@ -19,6 +19,7 @@ import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -105,6 +106,8 @@ public final class SchedulerQueues implements QueueListener {
     groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
     FitCheckLink.of(handle).mayWatchOwners();
     owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
+    StoredState.of(handle).enable();
+    owners.storeJobs(handle);
     podWarnings = new PodWarnings(handle, accounting, owners, PUBLISH_DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));

@@ -10,10 +10,12 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IdleAllowance;
 import io.berth.framework.podgroup.internal.IndexedGroup;
@@ -40,22 +42,27 @@ import org.slf4j.event.Level;
  * Keeps the room of the members that gangs have lost, until their controllers have replaced them. The hold begins with the first loss of a
  * running gang, before any other pod has a cycle, and grows if the peers crash too. It ends when the gang is whole again, has been evicted,
  * or gets no replacements. Its period counts from the end of the last pod and of its Job's backoff, within an {@link IdleAllowance}.
+ *
+ * <p>A standby follows the losses too. A new leader adds those of the {@link StoredState}, and the members that are still terminating.
  */
 final class LostMembers {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
   private static final String JOB_SET_LABEL = "jobset.sigs.k8s.io/jobset-name";
   private static final String LEADER_WORKER_SET_LABEL = "leaderworkerset.sigs.k8s.io/name";
 
   private final Handle handle;
   private final OptionalQueues queues;
   private final Duration period;
+  private final Predicate<PodInfo> isServed;
   private final WatchedJobs jobs;
   private final Alarm alarm;
   private final IdleAllowance allowance = new IdleAllowance();
   /** By the ID of the gang. */
   private final Map<String, Loss> losses = new LinkedHashMap<>();
+  private boolean leading;
 
   /** The lost members of one gang, and when the first and the last of them are gone. */
   private record Loss(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone,
@@ -66,21 +73,30 @@ final class LostMembers {
     this.handle = handle;
     this.queues = queues;
     this.period = period;
+    this.isServed = isServed;
     jobs = WatchedJobs.of(handle);
     alarm = new Alarm(handle, this::review);
     if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
       jobs.addListener((uid, before, after) -> reviewLater());
       index.onMemberLost((gang, pod) -> {
-        if (isServed.test(pod) && !handle.room().isVictim(pod) && !Evictor.isMarked(pod) && !gang.wasEvicted()) {
+        if (isAccident(gang, pod) && handle.planning().isSynced() && !FitCheckLink.of(handle).isStarted()) {
           lost(gang, pod);
         }
       });
+      StoredState.of(handle).add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
     }
+  }
+
+  /** Only the leader can tell its own use of the Eviction API from a drain. */
+  private boolean isAccident(IndexedGroup gang, PodInfo pod) {
+    boolean mayBeVictim = leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod);
+    return isServed.test(pod) && !handle.room().isVictim(pod) && !mayBeVictim && !gang.wasEvicted();
   }
 
   private void lost(IndexedGroup gang, PodInfo pod) {
     Loss earlier = losses.get(gang.id());
-    if (gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete())) {
+    boolean isHeld = earlier != null && earlier.entry.isVacating(pod);
+    if (isHeld || (gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete()))) {
       return;
     }
     List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(pod)).toList();
@@ -88,21 +104,66 @@ final class LostMembers {
     Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
     holds.devicesOf(List.of(pod))
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
+    JobRoom entry = roomOf(gang, lost, devices);
+    Instant now = handle.timers().now();
+    Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
+    hold(earlier == null
+        ? new Loss(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
+        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));
+  }
+
+  private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
     var hold = new JobHold("a lost member of gang " + gang.root().name(),
         lost.stream().map(member -> new RoomRequest.Placement(member, member.nodeName(), true)).toList(), lost, null);
     int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
-    var entry = new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY),
+    return new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY),
         other -> accessOf(other, gang.id(), priority));
-    Instant now = handle.timers().now();
-    Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
-    losses.put(gang.id(), earlier == null
-        ? new Loss(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
-        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));
-    holds.put(earlier == null ? null : earlier.entry, entry);
+  }
+
+  private void hold(Loss loss) {
+    Loss earlier = losses.put(loss.gang.id(), loss);
+    HeldRoom.of(handle).put(earlier == null ? null : earlier.entry, loss.entry);
     if (earlier == null) {
-      DecisionLog.at(Level.INFO, LOG, handle.timers()).log("gang {} has lost pod {}, whose room is held", gang.root().name(), pod.key());
+      DecisionLog.at(Level.INFO, LOG, handle.timers())
+          .log("gang {} has lost pod {}, whose room is held", loss.gang.root().name(), loss.lost.get(0).key());
     }
+    StoredState.of(handle).changed();
     reviewLater();
+  }
+
+  private List<StoredLoss> save() {
+    return losses.values().stream().map(loss -> new StoredLoss(
+        loss.gang.id(), loss.lost.stream().map(StoredLoss::trimmed).toList(), loss.entry.devices(), loss.firstGone, loss.lastGone)).toList();
+  }
+
+  /** A standby may have seen the loss of further members. */
+  private void restore(StoredLoss stored) {
+    List<PodInfo> lost = stored.pods().stream().map(pod -> PodInfo.of(pod, handle.effectiveRequests())).toList();
+    for (IndexedGroup declared : index().declaredFor(lost.get(0))) {
+      if (declared.id().equals(stored.gang()) && isServed.test(lost.get(0))) {
+        IndexedGroup gang = index().current(declared);
+        Loss seen = losses.get(gang.id());
+        Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
+        Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
+        hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone,
+            queues.olderEqualsOf(gang.stranded().isEmpty() ? lost : gang.stranded())));
+        Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
+      }
+    }
+  }
+
+  /** Holds the room of the members that have begun to terminate before this scheduler could see it. Call it before the first cycle. */
+  void takeOver() {
+    if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
+      for (IndexedGroup gang : index.brokenGroups()) {
+        List<PodInfo> leaving = gang.leaving().stream().filter(pod -> !pod.nodeName().isEmpty() && handle.room().isLeaving(pod)).toList();
+        if (leaving.stream().allMatch(pod -> isAccident(gang, pod))) {
+          leaving.forEach(pod -> lost(gang, pod));
+        }
+      }
+      review();
+    }
+    leading = true;
   }
 
   /** An owner could reclaim a borrower's room if the gang ran, so idle room yields to it as well. */
@@ -207,6 +268,7 @@ final class LostMembers {
 
   private void end(Loss loss, String reason) {
     losses.remove(loss.gang.id());
+    StoredState.of(handle).changed();
     allowance.spend(loss.gang.id(), loss.firstGone, handle.timers().now());
     HeldRoom.of(handle).end(loss.entry, reason);
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", loss.entry.view().job(), reason);

@@ -97,7 +97,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     ends = new PodEnds(handle, args.progressDeadline(), new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
     waiting = new WaitingOrder(handle, queues, args.holdAfter());
     obstacles = new TurnObstacles(handle, queues, args.holdAfter());
-    lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> leading && profiles.contains(pod.schedulerName()));
+    lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
     parts = new Turn.Parts(handle, args, ends, queues, obstacles, lostMembers, new LaterPods(handle, queues));
     HoldMetrics.publish(handle, queues, turns);
     HeldRoom.of(handle).setTurnGiver(this);
@@ -227,6 +227,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public void takeOver() {
     leading = true;
+    lostMembers.takeOver();
     queues.follow(this::queuesEdited, this::reviewPauses, pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {
         waiting.put(pod);

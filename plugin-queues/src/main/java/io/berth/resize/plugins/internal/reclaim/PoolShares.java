@@ -63,7 +63,11 @@ final class PoolShares {
     return pastUsage;
   }
 
+  Optional<UsageHistory> history() {
+    return Optional.ofNullable(history);
+  }
+
   Optional<Instant> nextUsageStep() {
-    return Optional.ofNullable(history).map(UsageHistory::nextStep);
+    return history().map(UsageHistory::nextStep);
   }
 }

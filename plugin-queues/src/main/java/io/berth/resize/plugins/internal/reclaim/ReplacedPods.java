@@ -1,13 +1,19 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplacedPods {
   private static final int REMEMBERED_WORKLOADS = 10_000;
+  private static final Duration HEIR_AWAITED = Duration.ofDays(1);
+  /** Creation times are in whole seconds, and the watch shows an eviction a little late. */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
   private final Set<String> losers = new HashSet<>();
   private final Set<String> protectedUids = new HashSet<>();
@@ -40,15 +52,24 @@ public final class ReplacedPods {
   /** For each workload, the evicted pods whose replacement has not been created yet. */
   private final Map<String, Deque<Past>> missing = new LinkedHashMap<>();
   /** By the UID of a replacement. */
-  private final Map<String, Past> pasts = new HashMap<>();
+  private final Map<String, Past> pasts = new LinkedHashMap<>();
   private final Function<PodInfo, Instant> since;
+  private final Runnable onChange;
 
   /**
    * The evicted predecessors of a pod.
    *
+   * @param victim the UID of the last of them
+   * @param evicted when that pod was evicted
    * @param since when the first of them was created
    */
-  record Past(Instant since, Reclaimed reclaims) {}
+  record Past(String workload, String victim, Instant evicted, Instant since, Reclaimed reclaims) {}
+
+  /** A past in the stored state, with the UID of the pod that has inherited it, or the empty string. */
+  record StoredPast(String heir, Past past) {}
+
+  /** The protections in the stored state. They hold while the demand has this hash. */
+  record StoredProtections(int demand, List<String> losers, List<String> pods, List<String> winners) {}
 
   /** The number of reclaims among those evictions, and the time of the first. */
   record Reclaimed(int times, Instant first) {
@@ -59,8 +80,9 @@ public final class ReplacedPods {
     }
   }
 
-  /** Creates the record. The function returns the time from which a pod's age counts. */
-  ReplacedPods(Function<PodInfo, Instant> since) {
+  /** Creates the record. The function returns the time from which a pod's age counts, and the callback stores the record. */
+  ReplacedPods(Function<PodInfo, Instant> since, Runnable onChange) {
+    this.onChange = onChange;
     this.since = since;
   }
 
@@ -119,18 +141,24 @@ public final class ReplacedPods {
 
   void protect(PodInfo pod) {
     protectedUids.add(pod.uid());
+    onChange.run();
   }
 
   /** An eviction and the creation of its replacement are not changes of the workload. */
-  void left(PodInfo pod, boolean evicted) {
+  void left(PodInfo pod, boolean evicted, Instant now) {
     Instant reclaimedAt = victimsOfReclaims.remove(pod.uid());
     if (evicted) {
       Reclaimed reclaims = reclaimedAt == null ? earlierReclaims(pod) : earlierReclaims(pod).againAt(reclaimedAt);
-      missing.computeIfAbsent(workload(pod), workload -> new ArrayDeque<>()).add(new Past(since.apply(pod), reclaims));
+      awaitReplacement(new Past(workload(pod), pod.uid(), now, since.apply(pod), reclaims));
     } else {
       demandChanged();
     }
     pasts.remove(pod.uid());
+  }
+
+  private void awaitReplacement(Past past) {
+    missing.computeIfAbsent(past.workload, workload -> new ArrayDeque<>()).add(past);
+    onChange.run();
     if (missing.size() > REMEMBERED_WORKLOADS) {
       missing.remove(missing.keySet().iterator().next());
     }
@@ -143,8 +171,80 @@ public final class ReplacedPods {
       return;
     }
     pasts.put(pod.uid(), evicted.remove());
+    onChange.run();
     if (evicted.isEmpty()) {
       missing.remove(workload(pod));
+    }
+  }
+
+  /** Returns the pasts, without those that have had no heir for a day: a bare pod, for example, never gets one. */
+  List<StoredPast> savePasts(Instant now) {
+    Stream<Past> awaited = missing.values().stream().flatMap(Deque::stream).filter(past -> past.evicted.isAfter(now.minus(HEIR_AWAITED)));
+    return Stream.concat(awaited.map(past -> new StoredPast("", past)),
+        pasts.entrySet().stream().map(entry -> new StoredPast(entry.getKey(), entry.getValue()))).toList();
+  }
+
+  /**
+   * Replaces the pasts, and then catches up with the evictions and replacements that came after the last write.
+   *
+   * <p>For example, the leader reclaims a pod and is killed at once. The victim is still terminating and has the mark of a reclaim, so it
+   * counts now. Its Job has a pod that is younger than the eviction, which is taken for its replacement.
+   *
+   * @param pods the pods that are not terminating
+   * @param victims the pods that are terminating after an eviction
+   */
+  void restorePasts(List<StoredPast> stored, List<PodInfo> pods, List<PodInfo> victims) {
+    missing.clear();
+    pasts.clear();
+    for (StoredPast entry : stored) {
+      if (entry.heir.isEmpty()) {
+        awaitReplacement(entry.past);
+      } else {
+        pasts.put(entry.heir, entry.past);
+      }
+    }
+    Set<String> counted = stored.stream().map(entry -> entry.past.victim).collect(Collectors.toSet());
+    victims.stream().filter(victim -> !counted.contains(victim.uid())).forEach(this::leftEarlier);
+    pasts.keySet().retainAll(pods.stream().map(PodInfo::uid).collect(Collectors.toSet()));
+
+    List<PodInfo> heirs = pods.stream().filter(this::mayBeHeir).sorted(Comparator.comparing(since).thenComparing(PodInfo::key)).toList();
+    for (PodInfo pod : heirs) {
+      if (mayBeHeir(pod)) {
+        created(pod);
+      }
+    }
+  }
+
+  private void leftEarlier(PodInfo victim) {
+    ObjectMeta meta = victim.pod().getMetadata();
+    Instant evicted = RunningJobs.parseTime(meta.getDeletionTimestamp()).orElse(Instant.EPOCH)
+        .minusSeconds(requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L));
+    if (!Evictor.isPreempted(victim)) {
+      victimsOfReclaims.put(victim.uid(), evicted);
+    }
+    left(victim, true, evicted);
+  }
+
+  private boolean mayBeHeir(PodInfo pod) {
+    Deque<Past> awaited = pasts.containsKey(pod.uid()) ? null : missing.get(workload(pod));
+    return awaited != null && since.apply(pod).plus(CLOCK_TOLERANCE).isAfter(awaited.element().evicted);
+  }
+
+  List<StoredProtections> saveProtections(IntSupplier demand) {
+    return losers.isEmpty()
+        ? List.of()
+        : List.of(new StoredProtections(demand.getAsInt(), sorted(losers), sorted(protectedUids), sorted(winners)));
+  }
+
+  private static List<String> sorted(Set<String> names) {
+    return names.stream().sorted().toList();
+  }
+
+  void restoreProtections(StoredProtections stored, int demand) {
+    if (stored.demand == demand) {
+      losers.addAll(stored.losers);
+      protectedUids.addAll(stored.pods);
+      winners.addAll(stored.winners);
     }
   }
 

@@ -16,6 +16,7 @@ import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ReclaimablePods;
 import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.usage.Charge;
@@ -108,7 +109,7 @@ public final class SharedFairShare implements QueueListener {
     this.args = args;
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
-    replaced = new ReplacedPods(PodAges.of(handle)::since);
+    replaced = new ReplacedPods(PodAges.of(handle)::since, StoredState.of(handle)::changed);
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
@@ -149,6 +150,7 @@ public final class SharedFairShare implements QueueListener {
         before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue())));
     states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod), queues.isPlaceholder(pod)));
     states.addListener(this::charged);
+    new StoredFairShare(this, handle).addTo(StoredState.of(handle));
   }
 
   /** Returns a callback that also requests a division. */
@@ -222,7 +224,7 @@ public final class SharedFairShare implements QueueListener {
       replaced.created(pod);
     } else if (after == null || after.key().terminating) {
       if (!before.key().terminating) {
-        replaced.left(pod, PreemptionExecutor.isVictim(pod) || handle.room().isVictim(pod));
+        replaced.left(pod, PreemptionExecutor.isVictim(pod) || handle.room().isVictim(pod), handle.timers().now());
       }
     } else if (!before.amount().equals(after.amount()) || before.key().gated) {
       replaced.demandChanged();
@@ -326,6 +328,11 @@ public final class SharedFairShare implements QueueListener {
     afterRound = callback;
   }
 
+  /** Returns all pods that are pending or placed, and not terminating. */
+  List<PodInfo> stayingPods() {
+    return states.keys().stream().filter(key -> !key.terminating).flatMap(key -> states.charges(key).stream()).map(Charge::pod).toList();
+  }
+
   boolean hasPlaceholders() {
     return placedPlaceholders > 0;
   }
@@ -379,7 +386,7 @@ public final class SharedFairShare implements QueueListener {
     return totals;
   }
 
-  private void divide(Instant now) {
+  void divide(Instant now) {
     divided = true;
     Map<String, ShareAmounts> pastUsage = shares.pastUsage();
     if (shares.update(totalsByPool(), hopeless == null ? Map.of() : hopeless.requestsByQueue(), now)) {

@@ -20,6 +20,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,21 @@ public final class Shares {
       publish();
     }
     return changed;
+  }
+
+  /** Returns the past usage of all pools, oldest first. */
+  List<UsageHistory.Stored> saveUsage(Instant now) {
+    List<UsageHistory.Stored> steps = new ArrayList<>();
+    pools.forEach((name, pool) -> pool.history().ifPresent(history -> steps.addAll(history.save(name, now))));
+    steps.sort(Comparator.comparing(UsageHistory.Stored::start));
+    return steps;
+  }
+
+  /** Replaces the past usage of the pools that have steps among these. An {@link #update} must follow. */
+  void restoreUsage(List<UsageHistory.Stored> steps, Instant now) {
+    assignPools(now);
+    steps.stream().filter(step -> pools.containsKey(step.pool())).collect(Collectors.groupingBy(UsageHistory.Stored::pool))
+        .forEach((name, own) -> pool(name).history().ifPresent(history -> history.restore(own, now)));
   }
 
   private void assignPools(Instant now) {

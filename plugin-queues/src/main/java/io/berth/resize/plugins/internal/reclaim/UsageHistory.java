@@ -1,18 +1,23 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
-/** Each queue's usage over a sliding window, as a fraction of the cluster. It advances in sixtieths of the window, in memory. */
+/** Each queue's usage over a sliding window, as a fraction of the cluster. It advances in sixtieths of the window. */
 final class UsageHistory {
   private static final int STEPS = 60;
+  private static final MathContext STORED_DIGITS = new MathContext(4);
 
   private final long stepMillis;
   private final Deque<Step> window = new ArrayDeque<>();
@@ -34,6 +39,19 @@ final class UsageHistory {
 
     private static ShareAmounts plus(ShareAmounts sum, ShareAmounts term, long factor) {
       return ShareAmounts.of(resource -> sum.get(resource).add(term.get(resource).multiply(BigDecimal.valueOf(factor))));
+    }
+  }
+
+  /** A step of a node pool in the stored state. The amounts are CPU, memory and GPUs, integrated over milliseconds. */
+  record Stored(String pool, Instant start, List<Double> capacity, Map<String, List<Double>> used) {
+    Stored {
+      if (!Stream.concat(Stream.of(capacity), used.values().stream()).allMatch(Stored::isValid)) {
+        throw new IllegalArgumentException("amounts must be three numbers that are not negative");
+      }
+    }
+
+    private static boolean isValid(List<Double> amounts) {
+      return amounts.size() == QueueResource.values().length && amounts.stream().allMatch(each -> each >= 0 && Double.isFinite(each));
     }
   }
 
@@ -87,5 +105,57 @@ final class UsageHistory {
 
   Instant nextStep() {
     return Instant.ofEpochMilli(stepEnd());
+  }
+
+  /** Returns the steps until now, oldest first. It changes nothing, so storing them has no effect on the shares. */
+  List<Stored> save(String pool, Instant now) {
+    var copy = new UsageHistory(Duration.ofMillis(stepMillis * STEPS), Instant.ofEpochMilli(recordedUntil));
+    copy.window.addAll(window);
+    copy.current.add(current.used, current.capacity, 1);
+    copy.allocated = allocated;
+    copy.total = total;
+    copy.record(now, allocated, total);
+    copy.window.add(copy.current);
+
+    List<Stored> steps = new ArrayList<>();
+    long start = copy.stepEnd() - copy.window.size() * stepMillis;
+    for (Step step : copy.window) {
+      Map<String, List<Double>> used = new HashMap<>();
+      step.used.forEach((queue, amounts) -> used.put(queue, rounded(amounts)));
+      used.values().removeIf(rounded(ShareAmounts.ZERO)::equals);
+      steps.add(new Stored(pool, Instant.ofEpochMilli(start), rounded(step.capacity), used));
+      start += stepMillis;
+    }
+    return steps;
+  }
+
+  /**
+   * Replaces the history. Each stored step goes to the step in which it began, so the window may have another length now. The time without
+   * a leader has neither usage nor capacity, and so changes no fraction.
+   */
+  void restore(List<Stored> stored, Instant now) {
+    recordedUntil = now.toEpochMilli();
+    Instant oldest = Instant.ofEpochMilli(stepEnd() - (STEPS + 1) * stepMillis);
+    List<Step> steps = Stream.generate(Step::new).limit(STEPS + 1).toList();
+    for (Stored step : stored) {
+      if (!step.start.isBefore(oldest)) {
+        int index = step.start.isAfter(now) ? STEPS : (int) (Duration.between(oldest, step.start).toMillis() / stepMillis);
+        Map<String, ShareAmounts> used = new HashMap<>();
+        step.used.forEach((queue, amounts) -> used.put(queue, exact(amounts)));
+        steps.get(index).add(used, exact(step.capacity), 1);
+      }
+    }
+    window.clear();
+    window.addAll(steps.subList(0, STEPS));
+    current = steps.get(STEPS);
+    fractions = sumUp();
+  }
+
+  private static List<Double> rounded(ShareAmounts amounts) {
+    return Stream.of(QueueResource.values()).map(each -> Math.max(0, amounts.get(each).round(STORED_DIGITS).doubleValue())).toList();
+  }
+
+  private static ShareAmounts exact(List<Double> amounts) {
+    return ShareAmounts.of(resource -> BigDecimal.valueOf(amounts.get(List.of(QueueResource.values()).indexOf(resource))));
   }
 }

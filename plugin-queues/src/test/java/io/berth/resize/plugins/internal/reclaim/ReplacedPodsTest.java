@@ -15,11 +15,11 @@ final class ReplacedPodsTest {
 
   @Test
   void protectionOutlastsAnEvictionAndItsReplacementButNotAScaleUp() {
-    var pods = new ReplacedPods(pod -> Instant.EPOCH);
+    var pods = new ReplacedPods(pod -> Instant.EPOCH, () -> {});
     pods.reclaimed(replica("victim"), replica("winner"), Instant.EPOCH);
     assertThat(pods.isOfLoser(replica("placed"))).isTrue();
     pods.protect(replica("placed"));
-    pods.left(replica("victim"), true);
+    pods.left(replica("victim"), true, Instant.EPOCH);
     pods.created(replica("replacement"));
     assertThat(pods.isProtected(replica("placed"))).isTrue();
     pods.created(replica("additional"));

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -239,6 +240,12 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   /** Has pods of equal priority ordered by their age instead of their last attempt. Call it before the first pod is added. */
   public void orderByAge(PodAges source) {
     ages = source;
+    source.onChange(pods -> {
+      for (PodInfo pod : pods) {
+        Optional.ofNullable(places.known.find(pod.uid())).ifPresent(queued -> queued.keepPlace(source.since(pod)));
+      }
+      keysChanged(pods.stream().map(PodInfo::uid).toList());
+    });
   }
 
   /** Sets the function that tells the members of pod groups from single pods. It is asked whenever a pod becomes active or backs off. */

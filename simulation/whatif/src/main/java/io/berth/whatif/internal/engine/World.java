@@ -153,8 +153,12 @@ public final class World implements AutoCloseable {
       assembly.join(new FewerRetries());
       options.podMaxInUnschedulablePodsDuration(FewerRetries.WITHOUT_EVENT);
     }
-    assembly.buildScheduler(configuration.profiles(),
+    Runnable buildScheduler = () -> assembly.buildScheduler(configuration.profiles(),
         scheduler -> scheduler.featureGates(configuration.gates()).options(options.build()).random(ties(seed)));
+    if (Restarts.areRequested()) {
+      assembly.join(new Restarts(assembly, buildScheduler));
+    }
+    buildScheduler.run();
     world.kinds().forEach(assembly.cluster()::register);
     return world;
   }

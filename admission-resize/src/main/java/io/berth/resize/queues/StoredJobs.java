@@ -1,0 +1,78 @@
+package io.berth.resize.queues;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.internal.state.StoredState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The jobs that the next leader may be unable to derive, as a part of the {@link StoredState}: those of the pods that have lost the owner
+ * which names their queue, and those of the placed pods of deleted or custom owners. The list of a custom kind can fail while the API server
+ * works. A stored job counts only where its owner cannot be read.
+ */
+final class StoredJobs {
+  private static final Set<String> BUILT_IN = Set.of("v1", "apps/v1", "batch/v1");
+
+  private final QueueAccounting accounting;
+
+  /** The values that an owner has given to its pods. */
+  private record Values(OwnerRef owner, String queue, int priority, boolean preemptible) {
+    PodJob asJob() {
+      String source = "stored for " + owner;
+      return new PodJob(new Membership("", false, queue, preemptible, null), priority, PodJob.Role.WORKER, Owners.Chain.NONE, owner, "",
+          false, new PodJob.Sources(source, source, source, source));
+    }
+  }
+
+  /** A job with the UIDs of its pods. */
+  private record Stored(Values job, List<String> pods) {}
+
+  StoredJobs(QueueAccounting accounting) {
+    this.accounting = accounting;
+  }
+
+  /** Only a lost owner is stored at once. The pods of custom owners come and go too often, and {@link UnassignedPods} covers the latest. */
+  void addTo(StoredState state) {
+    state.add("jobs", Stored.class, this::save, this::restore);
+    accounting.kept.onNewEntry(state::changed);
+  }
+
+  /** The kept jobs come last, so that they are the last to be left out. */
+  private List<Stored> save() {
+    Map<Values, List<String>> byJob = new LinkedHashMap<>();
+    accounting.allPods().stream().filter(this::isAtRisk)
+        .sorted(Comparator.comparing((QueuePod pod) -> accounting.job(pod).isKept()).thenComparing(QueuePod::key))
+        .forEachOrdered(pod -> byJob.computeIfAbsent(valuesOf(accounting.job(pod)), job -> new ArrayList<>()).add(pod.uid()));
+    return byJob.entrySet().stream().map(entry -> new Stored(entry.getKey(), entry.getValue())).toList();
+  }
+
+  private boolean isAtRisk(QueuePod pod) {
+    PodJob job = accounting.job(pod);
+    return job.isKept() || (pod.placed() && job.queueOwner() != null && !job.owners().owners().stream().allMatch(this::canBeReadAgain));
+  }
+
+  private boolean canBeReadAgain(Owners.Owner owner) {
+    return BUILT_IN.contains(owner.ref().apiVersion()) && accounting.owners().exists(owner.ref());
+  }
+
+  private static Values valuesOf(PodJob job) {
+    return new Values(requireNonNull(job.queueOwner()), job.membership().queue(), job.priority(), job.membership().preemptible());
+  }
+
+  private void restore(List<Stored> entries) {
+    Map<String, Values> byUid = new HashMap<>();
+    entries.forEach(entry -> entry.pods.forEach(uid -> byUid.put(uid, entry.job)));
+    for (QueuePod pod : accounting.allPods()) {
+      Values stored = byUid.get(pod.uid());
+      if (stored != null) {
+        accounting.setJob(pod.key(), accounting.job(pod).after(stored.asJob(), pod.placed()));
+      }
+    }
+  }
+}

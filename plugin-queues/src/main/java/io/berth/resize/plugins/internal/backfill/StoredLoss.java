@@ -1,0 +1,48 @@
+package io.berth.resize.plugins.internal.backfill;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link LostMembers} of one gang in the stored state. No object shows the node and the size of a pod that was deleted.
+ *
+ * @param devices by node
+ */
+record StoredLoss(String gang, List<Pod> pods, Map<String, List<AllocationResult>> devices, Instant firstGone, Instant lastGone) {
+  /** Longer annotations are documents, such as the last applied configuration. */
+  private static final int MAX_ANNOTATION_LENGTH = 256;
+
+  StoredLoss {
+    if (pods.isEmpty() || !pods.stream().allMatch(pod -> pod.getMetadata() != null && pod.getSpec() != null)) {
+      throw new IllegalArgumentException("a loss needs complete pods");
+    }
+  }
+
+  /** Returns a copy without the parts that are large or may contain secrets, such as commands and environments. */
+  static Pod trimmed(PodInfo pod) {
+    Pod copy = pod.pod().edit().editMetadata().withManagedFields(List.of()).endMetadata()
+        .editSpec().withEphemeralContainers(List.of()).endSpec().build();
+    Map<String, String> annotations = new HashMap<>(requireNonNullElse(copy.getMetadata().getAnnotations(), Map.of()));
+    annotations.values().removeIf(value -> value.length() > MAX_ANNOTATION_LENGTH);
+    copy.getMetadata().setAnnotations(annotations);
+    copy.getSpec().setContainers(trimmed(copy.getSpec().getContainers()));
+    copy.getSpec().setInitContainers(trimmed(copy.getSpec().getInitContainers()));
+    return copy;
+  }
+
+  private static List<Container> trimmed(@Nullable List<Container> containers) {
+    return Stream.ofNullable(containers).flatMap(List::stream).map(each -> new ContainerBuilder().withName(each.getName())
+        .withResources(each.getResources()).withPorts(each.getPorts()).withRestartPolicy(each.getRestartPolicy()).build()).toList();
+  }
+}

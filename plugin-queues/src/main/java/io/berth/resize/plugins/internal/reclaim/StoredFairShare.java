@@ -1,0 +1,59 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.Evictor;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.state.StoredState;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.QueuePod;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The parts of the {@link StoredState} that fair share has: the {@link UsageHistory} and the {@link ReplacedPods}. */
+final class StoredFairShare {
+  private final SharedFairShare shared;
+  private final Handle handle;
+
+  StoredFairShare(SharedFairShare shared, Handle handle) {
+    this.shared = shared;
+    this.handle = handle;
+  }
+
+  /** The protections come last, because a change of the past usage ends them. */
+  void addTo(StoredState state) {
+    state.add("usage", UsageHistory.Stored.class, () -> shared.shares.saveUsage(handle.timers().now()), this::restoreUsage);
+    state.add("evictions", ReplacedPods.StoredPast.class, () -> shared.replaced.savePasts(handle.timers().now()), this::restorePasts);
+    state.add("protections", ReplacedPods.StoredProtections.class, () -> shared.replaced.saveProtections(this::hashOfDemand),
+        entries -> entries.forEach(entry -> shared.replaced.restoreProtections(entry, hashOfDemand())));
+  }
+
+  private void restoreUsage(List<UsageHistory.Stored> steps) {
+    if (!steps.isEmpty()) {
+      shared.shares.restoreUsage(steps, handle.timers().now());
+      shared.divide(handle.timers().now());
+    }
+  }
+
+  private void restorePasts(List<ReplacedPods.StoredPast> pasts) {
+    List<PodInfo> pods = shared.stayingPods();
+    shared.replaced.restorePasts(pasts, pods, RoomTracker.of(handle).leavingPods().stream().filter(Evictor::isMarked).toList());
+    PodAges.of(handle).changed(pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
+        .sorted(Comparator.comparing(PodInfo::key)).toList());
+  }
+
+  /** Returns a hash of the queues, the pools and the pods that is the same in each process. It shows a change between two leaders. */
+  private int hashOfDemand() {
+    Stream<String> queues = handle.lister(KaiQueue.KIND).list().stream().map(queue -> queue.getMetadata().getName() + queue.getSpec());
+    Stream<String> pools = shared.total.byPool().entrySet().stream().map(Object::toString);
+    Stream<String> pods = shared.stayingPods().stream().map(this::demandOf);
+    return Stream.of(queues, pools, pods).flatMapToInt(texts -> texts.mapToInt(String::hashCode)).sum();
+  }
+
+  private String demandOf(PodInfo pod) {
+    QueuePod counted = shared.queues.counted(pod);
+    return counted == null ? pod.uid() : "" + shared.queues.job(pod).membership() + counted.requests() + pod.schedulingGates() + pod.uid();
+  }
+}
