@@ -79,3 +79,39 @@ tests:
         eval_time: 36m
         exp_samples:
           - {labels: '{alertname="BerthGangEvicted"}', value: 1}
+  # Replica a schedules nothing from minute 30 on. An optional kind, single errors and a lost API server raise none of these alerts.
+  - interval: 1m
+    input_series:
+      - series: berth_apiserver_up{namespace="berth-system", job="berth-scheduler", instance="a"}
+        values: 1x60
+      - series: berth_apiserver_up{namespace="berth-system", job="berth-scheduler", instance="b"}
+        values: 0x60
+      - series: berth_watch_up{namespace="berth-system", job="berth-scheduler", instance="b", resource="nodes.v1"}
+        values: 0x60
+      - series: berth_watch_up{namespace="berth-system", job="berth-scheduler", instance="a", resource="pods.v1"}
+        values: 1x30 0x30
+      - series: berth_watch_up{namespace="berth-system", job="berth-scheduler", instance="a", resource="jobsets.jobset.x-k8s.io/v1alpha2"}
+        values: _x31 0x30
+      - series: berth_watch_up{namespace="berth-system", job="berth-scheduler", instance="a", resource="devicetaintrules.resource.k8s.io/v1"}
+        values: 0x60
+      - series: scheduler_schedule_attempts_total{namespace="berth-system", job="berth-scheduler", result="scheduled"}
+        values: 0+10x30 300x30
+      - series: scheduler_schedule_attempts_total{namespace="berth-system", job="berth-scheduler", result="error"}
+        values: 0+1x30 36+6x30
+      - series: berth_abandoned_requests_total{namespace="berth-system", job="berth-scheduler", cause="reclaim"}
+        values: 0x15 1x15 2+1x30
+    promql_expr_test:
+      - expr: &stalled count by (alertname, resource, cause) (ALERTS{alertstate="firing", alertname=~"Berth(Watch|Attempts|Requests).*"})
+        eval_time: 30m
+        exp_samples: []
+      - expr: *stalled
+        eval_time: 33m
+        exp_samples:
+          - {labels: '{alertname="BerthWatchLost", resource="pods.v1"}', value: 1}
+      - expr: *stalled
+        eval_time: 55m
+        exp_samples:
+          - {labels: '{alertname="BerthWatchLost", resource="pods.v1"}', value: 1}
+          - {labels: '{alertname="BerthWatchFailing", resource="jobsets.jobset.x-k8s.io/v1alpha2"}', value: 1}
+          - {labels: '{alertname="BerthAttemptsFailing"}', value: 1}
+          - {labels: '{alertname="BerthRequestsAbandoned", cause="reclaim"}', value: 1}

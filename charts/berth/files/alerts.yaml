@@ -16,6 +16,40 @@ groups:
         annotations:
           summary: "{{ $labels.pod }} cannot reach the API server."
           description: The pod's log and /readyz name the cause.
+      - alert: BerthWatchLost
+        expr: >-
+          berth_watch_up{$SCHEDULER, resource=~"pods.v1|nodes.v1|.*scheduling.run.ai.*"} == 0
+          and on (instance) berth_apiserver_up{$SCHEDULER} == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.pod }} cannot watch {{ $labels.resource }}, so it cannot schedule."
+          description: The pod's log and /readyz name the cause, such as a missing right.
+      # A healthy cluster may lack DeviceTaintRules and Topologies.
+      - alert: BerthWatchFailing
+        expr: >-
+          berth_watch_up{$SCHEDULER, resource!~"pods.v1|nodes.v1|.*scheduling.run.ai.*|devicetaintrules.*|topologies.*"} == 0
+          and on (instance) berth_apiserver_up{$SCHEDULER} == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} cannot watch {{ $labels.resource }}, so the pods that depend on this kind may wait."
+          description: The pod's log names the cause. A kind that owns pods must be in the chart's queues.ownerKinds.
+      - alert: BerthAttemptsFailing
+        expr: >-
+          sum(rate(scheduler_schedule_attempts_total{$SCHEDULER, result="error"}[5m]))
+          > sum(rate(scheduler_schedule_attempts_total{$SCHEDULER, result="scheduled"}[5m]))
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: For 15 minutes, more attempts of $RELEASE-scheduler have ended in an error than in a binding.
+          description: The log and the events FailedScheduling have the errors, such as a refused binding.
+      - alert: BerthRequestsAbandoned
+        expr: sum by (cause) (increase(berth_abandoned_requests_total{$SCHEDULER}[30m])) >= 5
+        labels: {severity: warning}
+        annotations:
+          summary: $RELEASE-scheduler keeps giving up requests for room by {{ $labels.cause }} after it has chosen their victims.
+          description: The log has a line with "abandoned, because" for each.
       - alert: BerthEvictionLoop
         expr: max(berth_eviction_braked_workloads{$SCHEDULER}) > 0
         labels: {severity: warning}

@@ -61,6 +61,19 @@ kind: Role
 rules:
   - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
   - {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [{{ quote $lease.resourceName }}], verbs: [get, update]}
+{{- if or (has "QueueCapacity" $rights) (has "OPSche" $rights) }}
+{{- $state := printf "%s-state" $lease.resourceName }}
+  - {apiGroups: [""], resources: [configmaps], resourceNames: [{{ quote $state }}], verbs: [get, update]}
+---
+# The leader stores its state here for the next one. Upgrades leave the content as it is.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ quote $state }}
+  namespace: {{ quote $lease.resourceNamespace }}
+  labels:
+    {{- include "berth.labels" . | nindent 4 }}
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -17,23 +17,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts every eviction, whatever its cause, and publishes the number of workloads under the eviction brake. */
+/** Logs and counts every eviction, whatever its cause, and counts abandoned requests and the workloads under the brake. */
 final class EvictionReport implements RoomListener {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.Evictions");
   private static final String STALE_GANG = "stale_gang";
 
   private final Counter evictions;
+  private final Counter abandoned;
   private final Gauge brakes;
   private int braked;
 
   EvictionReport(SchedulerMetrics metrics) {
     evictions = metrics.counter("berth_evictions_total", "Pods that the scheduler has evicted.", "cause");
+    abandoned = metrics.counter("berth_abandoned_requests_total", "Requests for room that had victims, and were given up.", "cause");
     brakes = metrics.gauge("berth_eviction_braked_workloads", "Workloads that reclaims and plans leave alone after futile evictions.");
     brakes.set(0);
     EvictionGauges.stoppedWinners(metrics).set(0);
     for (EvictionCause cause : EvictionCause.values()) {
       evictions.add(0, label(cause));
+      abandoned.add(0, label(cause));
     }
     evictions.add(0, STALE_GANG);
   }
@@ -50,6 +53,13 @@ final class EvictionReport implements RoomListener {
     evictions.increment(preemptor == null ? STALE_GANG : label(EvictionCause.ofPreemptor(preemptor)));
     LOG.info("evicted pod {} from node {} {}", victim.key(), victim.nodeName(),
         preemptor == null ? "as a member of a stale gang" : "by " + EvictionCause.ofPreemptor(preemptor) + " for " + preemptor.key());
+  }
+
+  @Override
+  public void ended(Reservation reservation) {
+    if (reservation.state() == Reservation.State.ABANDONED && !reservation.request().victims().isEmpty()) {
+      abandoned.increment(label(reservation.request().cause()));
+    }
   }
 
   @Override

@@ -109,7 +109,7 @@ final class RunningScheduler implements AutoCloseable {
 
   private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
     var waiting = new WaitingPodsEndpoint(scheduler, waitingJobs);
-    var answers = new Endpoints.Answers(scheduler::problem, this::notReadyReason, registry::scrape, waiting::answer);
+    var answers = new Endpoints.Answers(scheduler::problem, this::notReadyReason, this::scrape, waiting::answer);
     var authorization = DelegatedAuthorization.of(client);
     try {
       Endpoints endpoints =
@@ -120,6 +120,11 @@ final class RunningScheduler implements AutoCloseable {
       close();
       throw e;
     }
+  }
+
+  private String scrape() {
+    WatchMetrics.registerFailing(scheduler, registry);
+    return registry.scrape();
   }
 
   /** The API server, and where the metrics are. */

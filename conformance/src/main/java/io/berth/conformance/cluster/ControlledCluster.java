@@ -31,7 +31,7 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
         var definitions = new WebhookInstallation(world.client(), berth);
         var cluster = new SharedCluster(world)) {
       definitions.apply();
-      for (String rights : List.of("queues-rbac.yaml", "opsche-rbac.yaml")) {
+      for (String rights : List.of("queues-rbac.yaml", "opsche-rbac.yaml", "state-rbac.yaml")) {
         world.client().resourceList(Files.readString(berth.script().resolveSibling("examples/config").resolve(rights))).create();
       }
       Controller kubelets = new SimulatedKubelet(world.cluster(), new RealTime(thread), thread, options);

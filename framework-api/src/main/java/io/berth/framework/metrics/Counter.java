@@ -10,4 +10,7 @@ public interface Counter {
   default void increment(String... labelValues) {
     add(1, labelValues);
   }
+
+  /** Removes a series, for example when the object that it describes is deleted. The default keeps it. */
+  default void remove(String... labelValues) {}
 }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /**
  * Places the pods of a cluster on its nodes.
@@ -87,9 +88,9 @@ public final class Scheduler implements AutoCloseable {
         : engine.watches().notReadyReason().or(() -> Optional.ofNullable(engine.parts().health().stall()));
   }
 
-  /** Returns the failures of the watches that are interrupted now, including those of optional kinds. Any thread. */
+  /** Returns the failures of the watches that are interrupted now, including those of optional kinds and of pods' owners. Any thread. */
   public List<WatchFailure> watchFailures() {
-    return engine.watches().failures();
+    return Stream.concat(engine.watches().failures().stream(), engine.watches().extraKindFailures().stream()).toList();
   }
 
   /**

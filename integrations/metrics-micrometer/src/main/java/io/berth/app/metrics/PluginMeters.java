@@ -22,6 +22,7 @@ final class PluginMeters {
   private final MeterRegistry registry;
   private final GaugeOwner owner;
   private final Map<String, String> declarations = new ConcurrentHashMap<>();
+  private final Map<String, Counter> counters = new ConcurrentHashMap<>();
   private final Map<String, SettableGauge> gauges = new ConcurrentHashMap<>();
 
   PluginMeters(MeterRegistry registry, GaugeOwner owner) {
@@ -35,7 +36,7 @@ final class PluginMeters {
         new Family<>(
             name, labels, tags -> io.micrometer.core.instrument.Counter.builder(name).description(help).tags(tags).register(registry));
     family.registerIfUnlabelled();
-    return (amount, values) -> family.get(values).increment(amount);
+    return counters.computeIfAbsent(name, same -> new RemovableCounter(family));
   }
 
   Histogram histogram(String name, String help, double[] buckets, List<String> labels) {
@@ -71,6 +72,27 @@ final class PluginMeters {
     String earlier = declarations.putIfAbsent(name, declaration);
     if (earlier != null && !earlier.equals(declaration)) {
       throw new IllegalArgumentException("metric " + name + " is already a " + earlier + "; use another name for a " + declaration);
+    }
+  }
+
+  private final class RemovableCounter implements Counter {
+    private final Family<io.micrometer.core.instrument.Counter> family;
+
+    RemovableCounter(Family<io.micrometer.core.instrument.Counter> family) {
+      this.family = family;
+    }
+
+    @Override
+    public void add(double amount, String... labelValues) {
+      family.get(labelValues).increment(amount);
+    }
+
+    @Override
+    public void remove(String... labelValues) {
+      family.series().computeIfPresent(List.of(labelValues), (values, counter) -> {
+        registry.remove(counter);
+        return null;
+      });
     }
   }
 

@@ -1,12 +1,17 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.queues.QueueResource;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -17,7 +22,11 @@ final class FairShareMetrics {
   private final List<Series> series = new ArrayList<>();
   private final Counter evicted;
   private final Counter reclaims;
+  /** The series of the counters, by queue. */
+  private final Map<String, Set<Count>> counts = new HashMap<>();
   private Set<String> published = Set.of();
+
+  private record Count(Counter counter, List<String> labels) {}
 
   private record Series(QueueResource resource, int decimals, Gauge share, Gauge usage) {}
 
@@ -47,13 +56,21 @@ final class FairShareMetrics {
       });
     }
     published = shares.byName().keySet();
+    for (String deleted : counts.keySet().stream().filter(queue -> !queue.isEmpty() && !published.contains(queue)).toList()) {
+      requireNonNull(counts.remove(deleted)).forEach(count -> count.counter.remove(count.labels.toArray(String[]::new)));
+    }
   }
 
   void evicted(ReclaimChoice.Victim victim) {
-    evicted.increment(victim.pod().namespace(), victim.queue(), victim.isPreempted() ? "preempt" : "reclaim");
+    increment(victim.queue(), evicted, victim.pod().namespace(), victim.queue(), victim.isPreempted() ? "preempt" : "reclaim");
   }
 
   void finished(Reclaim reclaim, boolean bound) {
-    reclaims.increment(reclaim.queue(), bound ? "bound" : "abandoned");
+    increment(reclaim.queue(), reclaims, reclaim.queue(), bound ? "bound" : "abandoned");
+  }
+
+  private void increment(String queue, Counter counter, String... labels) {
+    counter.increment(labels);
+    counts.computeIfAbsent(queue, name -> new HashSet<>()).add(new Count(counter, List.of(labels)));
   }
 }

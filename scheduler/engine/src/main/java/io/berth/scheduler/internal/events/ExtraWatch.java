@@ -22,7 +22,7 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
   private ClusterEvents.Watch source = () -> {};
   /** The delivered objects by namespace and name, if a {@link Hypothesis} may have to restore them. */
   private @Nullable Map<String, T> delivered;
-  private @Nullable WatchFailure failure;
+  private volatile @Nullable WatchFailure failure;
   private boolean awaited;
   private boolean answered;
   private boolean closed;
@@ -50,7 +50,7 @@ final class ExtraWatch<T extends HasMetadata> implements EventSink<T>, ClusterEv
     return answered;
   }
 
-  /** Returns why no changes arrive, or {@code null}. */
+  /** Returns why no changes arrive, or {@code null}. Any thread. */
   @Nullable WatchFailure failure() {
     return failure;
   }

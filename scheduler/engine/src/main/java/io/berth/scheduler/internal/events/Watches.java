@@ -49,6 +49,7 @@ public final class Watches {
   private final List<ClusterEvents.Watch> open = new ArrayList<>();
   private final List<WatchState> states = new CopyOnWriteArrayList<>();
   private final Set<ExtraWatch<?>> extras = new LinkedHashSet<>();
+  private final List<ExtraWatch<?>> extraKinds = new CopyOnWriteArrayList<>();
   private final List<Runnable> awaitingExtras = new ArrayList<>();
   private long extrasOpened;
   private boolean keepsExtraObjects;
@@ -124,6 +125,9 @@ public final class Watches {
   public <T extends HasMetadata> ClusterEvents.Watch openExtra(WatchScope<T> scope, EventSink<T> sink) {
     var extra = new ExtraWatch<>(scope, sink, thread, !settled, this::extraChanged);
     extras.add(extra);
+    if (scope.isAll()) {
+      extraKinds.add(extra);
+    }
     extrasOpened++;
     extra.open(cluster, keepsExtraObjects);
     return extra;
@@ -142,6 +146,12 @@ public final class Watches {
   /** Returns the present failures of those watches. */
   public List<WatchFailure> extraFailures() {
     return extras.stream().flatMap(extra -> Stream.ofNullable(extra.failure())).toList();
+  }
+
+  /** Returns the failures of those watches that cover a whole kind which the server has, such as a kind of owners. Any thread. */
+  public List<WatchFailure> extraKindFailures() {
+    return extraKinds.stream().flatMap(extra -> Stream.ofNullable(extra.failure()))
+        .filter(failure -> failure.reason() == WatchFailure.Reason.FORBIDDEN || failure.reason() == WatchFailure.Reason.ERROR).toList();
   }
 
   /** Returns how many watches plugins have opened so far. */
@@ -165,6 +175,7 @@ public final class Watches {
   private void extraChanged(ExtraWatch<?> extra) {
     if (extra.isClosed()) {
       extras.remove(extra);
+      extraKinds.remove(extra);
     }
     postIfExtrasListed();
     if (!settled && !open.isEmpty()) {

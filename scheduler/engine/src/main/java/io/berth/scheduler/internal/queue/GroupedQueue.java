@@ -35,6 +35,7 @@ final class GroupedQueue<K> implements ActiveQueue {
   private final List<Deque<Group>> stale = new ArrayList<>();
   private long turns;
   private int size;
+  private boolean wasRanked;
 
   final class Group {
     final String name;
@@ -138,11 +139,32 @@ final class GroupedQueue<K> implements ActiveQueue {
     if (group == null) {
       return false;
     }
+    leaveGroup(pod);
+    if (!wasRanked) {
+      dropIfEmpty(group);
+    }
+    return true;
+  }
+
+  private void leaveGroup(QueuedPod pod) {
+    Group group = requireNonNull(groupOf(pod));
     pod.group = null;
     size--;
     invalidate(group);
     group.pods.remove(pod);
-    return true;
+  }
+
+  /** A standby pops no pod, and would keep the group of each deleted queue. */
+  private void dropIfEmpty(Group from) {
+    for (Group group = from; group.parent != null && group.pods.isEmpty() && group.children.isEmpty(); group = group.parent) {
+      stale.get(group.depth - 1).remove(group);
+      drop(group);
+    }
+  }
+
+  private void drop(Group group) {
+    requireNonNull(group.parent).children.remove(group.name);
+    byName.computeIfPresent(group.name, (name, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
   }
 
   @SuppressWarnings("unchecked") // a pod is in one scheduler's queue only
@@ -159,8 +181,10 @@ final class GroupedQueue<K> implements ActiveQueue {
   public void repositionAll(Collection<QueuedPod> pods) {
     // Removing a pod compares others, so each heap is repaired before any pod changes its group.
     pods.stream().collect(Collectors.groupingBy(this::groupOf)).forEach((group, members) -> group.pods.repositionAll(members));
-    pods.forEach(this::remove);
+    List<Group> left = wasRanked ? List.of() : pods.stream().map(pod -> requireNonNull(groupOf(pod))).distinct().toList();
+    pods.forEach(this::leaveGroup);
     pods.forEach(this::add);
+    left.forEach(this::dropIfEmpty);
   }
 
   /** Only records the name, so that the plugin may call this while it computes a key. */
@@ -181,6 +205,7 @@ final class GroupedQueue<K> implements ActiveQueue {
   }
 
   private void rank() {
+    wasRanked = true;
     if (!changed.isEmpty()) {
       changed.forEach(name -> byName.getOrDefault(name, List.of()).forEach(this::invalidate));
       changed.clear();
@@ -197,8 +222,7 @@ final class GroupedQueue<K> implements ActiveQueue {
     group.isStale = false;
     group.next = group.first();
     if (group.next == null) {
-      parent.children.remove(group.name);
-      byName.computeIfPresent(group.name, (name, groups) -> groups.remove(group) && groups.isEmpty() ? null : groups);
+      drop(group);
     } else {
       group.isElastic = group.next.isElastic();
       group.key = keyOf(group.name, group.next);
@@ -248,7 +272,7 @@ final class GroupedQueue<K> implements ActiveQueue {
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private Stream<Group> groups() {
+  Stream<Group> groups() {
     return Stream.concat(Stream.of(root), byName.values().stream().flatMap(List::stream));
   }
 
