@@ -24,7 +24,17 @@ public final class RecordingMetrics implements SchedulerMetrics {
 
   @Override
   public Counter counter(String name, String help, String... labelNames) {
-    return (amount, labelValues) -> values.merge(series(name, labelNames, labelValues), amount, Double::sum);
+    return new Counter() {
+      @Override
+      public void add(double amount, String... labelValues) {
+        values.merge(series(name, labelNames, labelValues), amount, Double::sum);
+      }
+
+      @Override
+      public void remove(String... labelValues) {
+        values.remove(series(name, labelNames, labelValues));
+      }
+    };
   }
 
   @Override

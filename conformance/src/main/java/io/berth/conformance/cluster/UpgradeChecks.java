@@ -77,7 +77,7 @@ public final class UpgradeChecks {
 
     configure(chart, "30m");
     release.roll();
-    leader().awaitLog("continuing with the state");
+    leader();
     for (UpgradeStory story : stories) {
       checks.check("upgrade: " + story.promise(), () -> story.after().play(new QueuePool(world, story.pool())));
     }

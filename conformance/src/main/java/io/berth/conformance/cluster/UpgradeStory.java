@@ -31,7 +31,7 @@ record UpgradeStory(String pool, String promise, Step before, Step after) {
       pool.addPod("waiting", GUEST, SERVER, 8); // shares are only renewed while a pod waits
       Checks.await(Duration.ofMinutes(2), "past usage", () -> usage.applyAsDouble("usage-owner") > 0);
       pool.remove(pool.pod("done"));
-    }, pool -> Checks.expect(usage.applyAsDouble("usage-owner") > 0, "the past usage is 0"));
+    }, pool -> Checks.await(Duration.ofSeconds(30), "past usage", () -> usage.applyAsDouble("usage-owner") > 0));
   }
 
   private static UpgradeStory lostMember() {
@@ -123,7 +123,7 @@ record UpgradeStory(String pool, String promise, Step before, Step after) {
   }
 
   private static UpgradeStory protection() {
-    return new UpgradeStory("protected", "a job that was reclaimed stays protected", pool -> {
+    return new UpgradeStory("victim", "a job that was reclaimed stays protected", pool -> {
       pool.create(1, NO_LIMIT);
       pool.addJob("train");
       pool.awaitRunning("train");

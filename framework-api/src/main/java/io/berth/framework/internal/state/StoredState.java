@@ -47,6 +47,7 @@ public final class StoredState {
   private static final int BYTES_PER_SECOND = 20 * 1024;
 
   private final Supplier<Handle> handle;
+  private final Consumer<String> warnings;
   private final List<Part<?>> parts = new ArrayList<>();
   private final Set<Problem> warned = EnumSet.noneOf(Problem.class);
   private @Nullable StateStorage storage;
@@ -70,7 +71,12 @@ public final class StoredState {
   }
 
   public StoredState(Supplier<Handle> handle) {
+    this(handle, warning -> LOG.warn("{}", warning));
+  }
+
+  StoredState(Supplier<Handle> handle, Consumer<String> warnings) {
     this.handle = handle;
+    this.warnings = warnings;
   }
 
   /** Returns the instance of the handle's scheduler. */
@@ -230,7 +236,7 @@ public final class StoredState {
 
   private void warn(Problem problem, String text) {
     if (warned.add(problem)) {
-      LOG.warn("the state in {} {}", storage, text);
+      warnings.accept("the state in " + storage + " " + text);
     }
   }
 

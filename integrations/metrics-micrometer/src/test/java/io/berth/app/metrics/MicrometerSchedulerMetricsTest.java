@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.util.List;
@@ -169,5 +170,18 @@ final class MicrometerSchedulerMetricsTest {
     scheduler.gauge("team_pods", "Pods by team.", "team").set(pods, "a");
     scheduler.preemptionAttempt();
     return scheduler;
+  }
+
+  @Test
+  void aRemovedSeriesOfACounterLeavesTheRegistryAndStartsAgainAtZero() {
+    var own = new SimpleMeterRegistry();
+    var counter = new MicrometerSchedulerMetrics(own).counter("jobs", "Jobs.", "team");
+    counter.add(5, "a");
+
+    counter.remove("a");
+    assertThat(own.find("jobs").counters()).isEmpty();
+
+    counter.increment("a");
+    assertThat(own.get("jobs").counter().count()).isOne();
   }
 }

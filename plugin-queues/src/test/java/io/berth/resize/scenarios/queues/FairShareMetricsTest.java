@@ -62,6 +62,8 @@ final class FairShareMetricsTest {
     cluster.remove(queue("b", "", 0));
     time.advance(SharedCluster.SETTLE);
     assertThat(metrics.value("queue_fair_share_gpu", "b")).isNaN();
+    assertThat(metrics.value("pod_group_evicted_pods_total", "default", "b", "reclaim")).isNaN();
+    assertThat(metrics.value("berth_reclaims_total", "a", "bound")).isOne();
     scheduler.close();
     time.advance(Duration.ofMinutes(1));
     assertThat(time.nextEvent()).isEmpty();

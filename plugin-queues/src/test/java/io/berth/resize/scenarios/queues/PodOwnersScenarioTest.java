@@ -64,7 +64,7 @@ final class PodOwnersScenarioTest {
   }
 
   @Test
-  void aReleasedPodCountsAgainstTheLimitUntilARestartAndGetsOneWarning() {
+  void aReleasedPodCountsAgainstTheLimitUntilARestartWithoutStateAndGetsOneWarning() {
     withReleasedPod(Map.of()).arrives(in("a", "next", 1)).after(SETTLE)
         .then(stage -> {
           assertThat(stage.pod("next")).isHeldBecause("GPU limit");

@@ -16,14 +16,18 @@ import io.berth.framework.disruption.EvictionLimits;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.state.MemoryStorage;
+import io.berth.framework.internal.state.StateStorage;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeTimers;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The brake, an operator's limits and the rules of plugins, each of which refuses a request. */
 class EvictionLimitsTest {
-  private final RoomBench bench = new RoomBench();
+  private RoomBench bench = new RoomBench();
   private int pods;
 
   private PodInfo replica() {
@@ -73,6 +77,32 @@ class EvictionLimitsTest {
       bench.pass(1);
       assertThat(mayEvictReplica(RECLAIM)).as("after %s minutes", minutes).isTrue();
     }
+  }
+
+  private void restartWith(StateStorage storage) {
+    Duration elapsed = Duration.between(FakeTimers.START, bench.handle.time().now());
+    bench = new RoomBench();
+    bench.handle.time().advance(elapsed);
+    StoredState state = bench.room.storedState();
+    state.enable();
+    state.keepIn(storage);
+    state.read(state::restore);
+    bench.pass(1);
+  }
+
+  @Test
+  void theRoundsAndThePauseOfTheBrakeOutlastRestarts() {
+    var storage = new MemoryStorage();
+    restartWith(storage);
+    for (int round = 0; round < 3; round++) {
+      reclaimInVain(1);
+      restartWith(storage);
+    }
+
+    bench.pass(598);
+    assertThat(mayEvictReplica(RECLAIM)).isFalse();
+    bench.pass(1);
+    assertThat(mayEvictReplica(RECLAIM)).isTrue();
   }
 
   @Test

@@ -129,4 +129,17 @@ final class GroupedQueueTest {
     queue.add(QueueHarness.pod("pathless"));
     assertThat(popAll()).containsExactly("pathless", "a0", "b0", "a1");
   }
+
+  @Test
+  void aQueueThatIsNeverPoppedKeepsNoEmptyGroup() {
+    var standby = new GroupedQueue<>(plugin, (a, b) -> Long.compare(a.sequence, b.sequence));
+    plugin.paths.putAll(Map.of("gone", List.of("east", "a"), "waiting", List.of("west", "b")));
+    var gone = new QueuedPod(QueueHarness.pod("gone", 0), time.now());
+    standby.add(gone);
+    standby.add(new QueuedPod(QueueHarness.pod("waiting", 0), time.now()));
+
+    standby.remove(gone);
+
+    assertThat(standby.groups().map(group -> group.name)).containsExactlyInAnyOrder("", "west", "b");
+  }
 }

@@ -1,0 +1,356 @@
+package io.berth.resize.scenarios.queues;
+
+import static io.berth.resize.scenarios.queues.SharedCluster.GPU;
+import static io.berth.resize.scenarios.queues.SharedCluster.SETTLE;
+import static io.berth.resize.scenarios.queues.SharedCluster.in;
+import static io.berth.resize.scenarios.queues.SharedCluster.queue;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+import static java.time.Duration.ofMinutes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ClusterEvents.Watch;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.cluster.WatchFailure.Reason;
+import io.berth.framework.internal.ForwardingCluster;
+import io.berth.framework.internal.state.ConfigMapStorage;
+import io.berth.framework.internal.state.StoredState;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.profile.DefaultProfile;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scheduler.Scheduler;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
+import io.berth.simulator.WriteInterceptor.Verb;
+import io.berth.simulator.WriteInterceptor.WriteDecision;
+import io.berth.testkit.PodFixture;
+import io.berth.testkit.RecordingMetrics;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Schedulers that follow each other with their state in a ConfigMap. The tests play the controllers and kubelets. */
+final class HandoverScenarioTest {
+  private static final ResourceKind<ConfigMap> CONFIG_MAPS = ResourceKind.of(ConfigMap.class);
+
+  private final VirtualTime time = VirtualTime.create();
+  private int writes;
+  private boolean dropsWrites;
+  private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND)
+      .kind(CONFIG_MAPS).writeInterceptor(request -> {
+        boolean isState = request.name().equals("state") && request.verb() != Verb.GET;
+        writes += isState ? 1 : 0;
+        return isState && dropsWrites ? new WriteDecision.Fail("killed") : WriteDecision.PROCEED;
+      }).build();
+  private final Map<String, Object> fairShare = new HashMap<>(Map.of("reclaimPolicy", "leastLostWork"));
+  private RecordingMetrics metrics = new RecordingMetrics();
+  private final List<Scheduler> schedulers = new ArrayList<>();
+  private WatchFailure.@Nullable Reason failureOfJobSets;
+  private Runnable listJobSets = () -> {};
+
+  private void standBy() {
+    metrics = new RecordingMetrics();
+    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
+        .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h"))).build();
+    Scheduler scheduler = Scheduler.builder().cluster(new FailingJobSets()).profile(profile).metrics(metrics).strict()
+        .singleThreaded(time, time.executor()).build();
+    StoredState.of(scheduler.room()).keepIn(new ConfigMapStorage(cluster, "default", "state"));
+    schedulers.add(scheduler);
+    scheduler.startStandby();
+    time.advance(Duration.ofSeconds(2));
+  }
+
+  private final class FailingJobSets extends ForwardingCluster {
+    FailingJobSets() {
+      super(cluster);
+    }
+
+    @Override
+    public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+      if (failureOfJobSets == null || !kind.kind().equals("JobSet")) {
+        return cluster.watch(kind, sink);
+      }
+      sink.interrupted(new WatchFailure(kind, failureOfJobSets, ""));
+      listJobSets = () -> cluster.watch(kind, sink);
+      return () -> {};
+    }
+  }
+
+  private void lead() {
+    if (schedulers.isEmpty()) {
+      standBy();
+    }
+    schedulers.get(0).start();
+    time.advance(Duration.ofSeconds(5));
+  }
+
+  private void stop() {
+    schedulers.remove(0).close();
+    time.advance(Duration.ZERO);
+  }
+
+  private void kill() {
+    dropsWrites = true;
+    stop();
+    dropsWrites = false;
+  }
+
+  /** Starts a leader on one node with two GPUs, which are the quota of the queue "owner". */
+  private void begin(int limitOfGuest) {
+    cluster.createAll(List.of(node("n").cpu("8").resource(GPU, "2").obj(), queue("owner", "", 2),
+        queue("guest", "", 0).withLimit("gpu", limitOfGuest)));
+    lead();
+  }
+
+  private void add(PodFixture... pods) {
+    Stream.of(pods).forEach(pod -> cluster.create(pod.obj()));
+    time.advance(Duration.ofSeconds(5));
+  }
+
+  private void remove(String pod) {
+    cluster.remove(cluster.pod(pod));
+    time.advance(SETTLE);
+  }
+
+  private List<String> running() {
+    return cluster.list(ResourceKind.PODS).stream().filter(pod -> pod.getSpec().getNodeName() != null && !pod.isMarkedForDeletion())
+        .map(pod -> pod.getMetadata().getName()).toList();
+  }
+
+  private static PodFixture ofJob(String name) {
+    return in("guest", name, 2).restartPolicy("Never").ownerReference("batch/v1", "Job", name.replaceFirst("-.*", ""));
+  }
+
+  private enum Moment { BEFORE_THE_WRITE, BEFORE_THE_REPLACEMENT, AFTER_THE_REPLACEMENT }
+
+  @ParameterizedTest
+  @CsvSource({"BEFORE_THE_WRITE, false, -1", "BEFORE_THE_REPLACEMENT, false, -1", "AFTER_THE_REPLACEMENT, false, -1",
+    "BEFORE_THE_REPLACEMENT, true, -1", "AFTER_THE_REPLACEMENT, true, 2", "AFTER_THE_REPLACEMENT, false, 2"})
+  void aReclaimedJobKeepsItsPlaceAndEightMinutesOfProtection(Moment killed, boolean withStandby, int limit) {
+    begin(limit);
+    if (withStandby) {
+      standBy();
+    }
+    add(ofJob("old-0"));
+    add(ofJob("young-0"));
+    dropsWrites = killed == Moment.BEFORE_THE_WRITE;
+    add(in("owner", "first", 2));
+    if (killed == Moment.AFTER_THE_REPLACEMENT) {
+      add(ofJob("old-1"));
+      kill();
+    } else {
+      kill();
+      add(ofJob("old-1"));
+    }
+    lead();
+    remove("old-0");
+    remove("first");
+    kill();
+    lead();
+
+    add(in("owner", "second", 2));
+    time.advance(ofMinutes(7));
+    assertThat(running()).containsExactly("old-1");
+    time.advance(ofMinutes(1));
+    assertThat(running()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplacementIsNotReclaimedUnlessTheDemandChangesBetweenTheLeaders(boolean changes) {
+    fairShare.clear();
+    cluster.createAll(List.of(node("m").cpu("8").label("disk", "ssd").resource(GPU, "2").obj().edit().editOrNewSpec()
+        .addNewTaint().withKey("new").withEffect("NoSchedule").endTaint().endSpec().build(), queue("third", "", 2)));
+    begin(-1);
+    add(ofJob("old-0"), in("third", "picky", 2).nodeSelector("disk", "ssd"));
+    add(in("owner", "first", 2));
+    cluster.create(ofJob("old-1").obj().edit().editSpec().addNewToleration().withOperator("Exists").endToleration().endSpec().build());
+    remove("old-0");
+    kill();
+    cluster.update(cluster.pod("picky").edit().editSpec().addNewToleration().withOperator("Exists").endToleration().endSpec().build());
+    if (changes) {
+      add(in("guest", "more", 1));
+    }
+    lead();
+
+    assertThat(cluster.pod("old-1").isMarkedForDeletion()).isEqualTo(changes);
+  }
+
+  private static PodFixture member(String name) {
+    return pod(name).annotation(KaiPodGroup.ANNOTATION, "gang").request(GPU, "1");
+  }
+
+  private void beginWithGang() {
+    begin(-1);
+    cluster.create(KaiPodGroup.of("default", "gang", "owner").withMinMember(2));
+    cluster.create(member("g0").obj().edit().editSpec().editFirstContainer().addNewEnv().withName("TOKEN").withValue("secret").endEnv()
+        .withArgs("secret").endContainer().endSpec().build());
+    add(member("g1"));
+    add(in("guest", "small", 1));
+  }
+
+  @Test
+  void aLostMembersRoomIsHeldUntilTheSameTimeAndItsSecretsAreNotStored() throws IOException {
+    beginWithGang();
+    remove("g0");
+    time.advance(ofMinutes(1));
+    kill();
+    lead();
+
+    assertThat(running()).containsExactly("g1");
+    assertThat(storedText()).contains("g0").doesNotContain("secret");
+    time.advance(ofMinutes(1));
+    assertThat(running()).contains("small");
+  }
+
+  private String storedText() throws IOException {
+    byte[] bytes = Base64.getDecoder().decode(cluster.list(CONFIG_MAPS).get(0).getBinaryData().get("state.json.gz"));
+    try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+
+  @Test
+  void aStandbyHoldsTheRoomOfAMemberThatIsLostBetweenTheLeaders() {
+    beginWithGang();
+    standBy();
+    kill();
+    remove("g0");
+    lead();
+    add(member("g2"));
+
+    assertThat(running()).containsExactly("g1", "g2");
+    assertThat(cluster.pod("small").isMarkedForDeletion()).isFalse();
+  }
+
+  @Test
+  void aNewSchedulerHoldsTheRoomOfAMemberThatIsTerminating() {
+    beginWithGang();
+    kill();
+    cluster.delete(cluster.pod("g0"));
+    lead();
+    remove("g0");
+
+    assertThat(running()).containsExactly("g1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeletedQueueKeepsItsTenMinutes(boolean betweenLeaders) {
+    begin(-1);
+    add(ofJob("job"));
+    if (betweenLeaders) {
+      kill();
+    }
+    cluster.remove(queue("guest", "", 0));
+    lead();
+    add(in("owner", "owner", 2));
+    time.advance(ofMinutes(9));
+    kill();
+    lead();
+
+    assertThat(running()).containsExactly("job");
+    time.advance(ofMinutes(1));
+    assertThat(running()).isEmpty();
+  }
+
+  /** The pod "set" fills the guest's limit of one GPU. Only its JobSet names the queue. */
+  private void beginWithJobSet() {
+    cluster.register(new ResourceKind<>("jobset.x-k8s.io", "v1alpha2", "jobsets", "JobSet", true, GenericKubernetesResource.class));
+    cluster.create(new GenericKubernetesResourceBuilder().withApiVersion("jobset.x-k8s.io/v1alpha2").withKind("JobSet").withNewMetadata()
+        .withNamespace("default").withName("set").withUid("set").addToLabels("kai.scheduler/queue", "guest").endMetadata().build());
+    cluster.create(queue("other", "", 0).withLimit("gpu", 1));
+    begin(1);
+    add(pod("set").request(GPU, "1").ownerReference("jobset.x-k8s.io/v1alpha2", "JobSet", "set"));
+    add(in("guest", "next", 1));
+  }
+
+  @Test
+  void aReleasedPodStaysInItsQueue() {
+    beginWithJobSet();
+    cluster.update(cluster.pod("set").edit().editMetadata().withOwnerReferences().endMetadata().build());
+    time.advance(SETTLE);
+    for (int i = 0; i < 2; i++) {
+      kill();
+      lead();
+    }
+
+    assertThat(running()).containsExactly("set");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"ERROR", "FORBIDDEN"})
+  void aPodWhoseOwnerCannotBeListedStaysInItsQueue(WatchFailure.Reason reason) {
+    beginWithJobSet();
+    stop();
+    failureOfJobSets = reason;
+    lead();
+    add(in("other", "other", 1));
+
+    assertThat(running()).containsExactlyInAnyOrder("set", "other");
+    assertThat(schedulers.get(0).watchFailures()).map(failure -> failure.kind().kind()).containsExactly("JobSet");
+    assertThat(cluster.events()).noneMatch(event -> event.reason().equals("OwnerLost"));
+  }
+
+  @Test
+  void aPodWhoseQueueWasNotStoredCountsAgainstEveryLimitUntilItsOwnerIsListed() {
+    beginWithJobSet();
+    kill();
+    failureOfJobSets = WatchFailure.Reason.ERROR;
+    lead();
+    add(in("other", "other", 1));
+    assertThat(running()).containsExactly("set");
+    assertThat(cluster.pod("other").getStatus().getConditions().toString()).contains("until the API server can list jobsets");
+
+    listJobSets.run();
+    time.advance(SETTLE);
+    assertThat(running()).containsExactlyInAnyOrder("set", "other");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 10h, 59", "true, 10h, 55", "false, 20h, 59"})
+  void anIdleClusterWritesItsUsageEveryFiveMinutesAndAtAStop(boolean killed, String nextWindow, double minutesKept) {
+    fairShare.put("usageWindow", "10h");
+    begin(-1);
+    time.advance(ofMinutes(60));
+    add(ofJob("job"));
+    writes = 0;
+    time.advance(ofMinutes(59));
+    assertThat(writes).isEqualTo(11);
+    dropsWrites = killed;
+    stop();
+    time.advance(ofMinutes(21));
+    fairShare.put("usageWindow", nextWindow);
+    lead();
+
+    assertThat(metrics.value("queue_gpu_usage", "guest")).isCloseTo(minutesKept / (60 + minutesKept), within(0.002));
+  }
+}

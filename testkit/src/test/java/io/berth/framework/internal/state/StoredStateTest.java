@@ -1,0 +1,217 @@
+package io.berth.framework.internal.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.cluster.WriteOutcome;
+import io.berth.testkit.FakeCache;
+import io.berth.testkit.FakeHandle;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A state with one part, on a storage that can fail. */
+final class StoredStateTest {
+  private static final Entry ENTRY = new Entry("a", List.of(Instant.MIN, Instant.MAX));
+
+  private final FakeHandle handle = new FakeHandle(new FakeCache());
+  private final Storage storage = new Storage();
+  private final List<String> warnings = new ArrayList<>();
+  private final List<Entry> entries = new ArrayList<>();
+  private boolean leads;
+
+  private record Entry(String name, List<Instant> times) {}
+
+  private static final class Storage implements StateStorage {
+    byte[] content = {};
+    String failure = "";
+    boolean silent;
+    int writes;
+
+    @Override
+    public CompletionStage<WriteOutcome<byte[]>> read() {
+      WriteOutcome<byte[]> outcome = failure.isEmpty() ? new WriteOutcome.Done<>(content) : new WriteOutcome.Failed<>(failure, null);
+      return silent ? new CompletableFuture<>() : completedFuture(outcome);
+    }
+
+    @Override
+    public CompletionStage<WriteOutcome<byte[]>> write(byte[] bytes) {
+      writes++;
+      content = failure.isEmpty() ? bytes : content;
+      return read();
+    }
+  }
+
+  private StoredState start() {
+    entries.clear();
+    leads = false;
+    var state = new StoredState(() -> handle, warnings::add);
+    state.keepIn(storage);
+    state.enable();
+    state.add("part", Entry.class, () -> entries, entries::addAll);
+    state.read(() -> {
+      state.restore();
+      leads = true;
+    });
+    pass(0);
+    return state;
+  }
+
+  private void store(List<Entry> content) {
+    StoredState state = start();
+    entries.addAll(content);
+    state.close();
+  }
+
+  private void pass(long seconds) {
+    handle.time().advance(Duration.ofSeconds(seconds));
+  }
+
+  private static byte[] gzip(String json) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new GZIPOutputStream(bytes)) {
+      out.write(json.replace('\'', '"').getBytes(UTF_8));
+    }
+    return bytes.toByteArray();
+  }
+
+  @Test
+  void theNextLeaderGetsTheLastEntriesWithoutAWarning() {
+    store(List.of(ENTRY));
+    start();
+
+    assertThat(entries).containsExactly(ENTRY);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aStateThatNoPluginAsksForIsNotWritten() {
+    var state = new StoredState(() -> handle, warnings::add);
+    state.keepIn(storage);
+    state.read(state::restore);
+    pass(600);
+    state.close();
+
+    assertThat(storage.writes).isZero();
+  }
+
+  @Test
+  void changesAreWrittenOnceASecondAndAnUnchangedStateNever() {
+    StoredState state = start();
+    for (int i = 0; i < 100; i++) {
+      entries.add(ENTRY);
+      state.changed();
+      handle.time().advance(Duration.ofMillis(100));
+    }
+    pass(3600);
+
+    assertThat(storage.writes).isEqualTo(11);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "null", "[]", "{", "{'version': 2, 'parts': {}}", "{'version': '1', 'parts': {}}", "{'version': 1}",
+    "PART 7", "PART [null]", "PART [{'name': 'a'}]", "PART [{'name': null, 'times': []}]", "PART [{'name': 'a', 'times': [null]}]",
+    "PART [{'name': 'a', 'times': []}, {'name': 'b', 'times': ['noon']}]"})
+  void damagedOrNewerContentGivesOneWarningAndIsReplaced(String json) throws IOException {
+    storage.content = gzip(json.replaceFirst("PART(.*)", "{'version': 1, 'parts': {'part': $1}}"));
+    start().close();
+    assertThat(entries).isEmpty();
+    start();
+
+    assertThat(warnings).singleElement().asString().contains(json.contains("2") ? "has version 2" : "damaged");
+  }
+
+  @Test
+  void aCutOrAChangedByteNeverGivesWrongEntries() {
+    store(List.of(ENTRY));
+    byte[] whole = storage.content;
+    for (int i = 1; i < whole.length; i++) {
+      byte[] changed = whole.clone();
+      changed[i]++;
+      for (byte[] damaged : List.of(changed, Arrays.copyOf(whole, i))) {
+        warnings.clear();
+        storage.content = damaged;
+        start().close();
+        assertThat(entries).as("byte %s", i).isEqualTo(warnings.isEmpty() ? List.of(ENTRY) : List.of());
+      }
+    }
+  }
+
+  @Test
+  void contentThatUnpacksToTooMuchIsRefused() throws IOException {
+    storage.content = gzip(" ".repeat(17 << 20));
+    start();
+
+    assertThat(warnings).singleElement().asString().contains("unpacks to more than");
+  }
+
+  @Test
+  void unknownPartsAndFieldsAreIgnored() throws IOException {
+    storage.content = gzip("{'version': 1, 'parts': {'new': 1, 'part': [{'name': 'a', 'times': [], 'new': 1}]}}");
+    start();
+
+    assertThat(entries).containsExactly(new Entry("a", List.of()));
+  }
+
+  @Test
+  void aStateThatIsTooLargeKeepsItsLaterEntries() {
+    List<Entry> many = new Random(1).longs(70_000).mapToObj(number -> new Entry(Long.toHexString(number), List.of())).toList();
+    store(many);
+    start();
+
+    assertThat(storage.content.length).isLessThanOrEqualTo(StateFormat.MAX_BYTES);
+    assertThat(entries).isEqualTo(many.subList(35_000, 70_000));
+    assertThat(warnings).singleElement().asString().contains("512 KiB");
+  }
+
+  @Test
+  void aMissingRightGivesOneWarningNoDelayAndOneAttemptInFiveMinutes() {
+    storage.failure = "configmaps is forbidden";
+    start();
+    assertThat(leads).isTrue();
+    pass(3599);
+    assertThat(storage.writes).isEqualTo(12);
+
+    storage.failure = "";
+    pass(1);
+    assertThat(storage.content).isNotEmpty();
+    assertThat(warnings).singleElement().asString().contains("forbidden");
+  }
+
+  @Test
+  void aShortFailureOfTheReadLosesNothing() {
+    store(List.of(ENTRY));
+    storage.failure = "etcd has no leader";
+    start();
+    pass(3);
+    storage.failure = "";
+    pass(1);
+
+    assertThat(entries).containsExactly(ENTRY);
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aReadWithoutAnAnswerDelaysTheLeaderByTenSeconds() {
+    storage.silent = true;
+    start();
+    pass(9);
+    assertThat(leads).isFalse();
+    pass(1);
+
+    assertThat(leads).isTrue();
+    assertThat(warnings).hasSize(1);
+  }
+}
