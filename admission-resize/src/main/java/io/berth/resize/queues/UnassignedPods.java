@@ -60,7 +60,8 @@ final class UnassignedPods {
     if (failingKinds.isEmpty() || Breach.ofPlacement(queue, usage.plus(QueueUsage.placed(sum, false)), demand, preemptible).isEmpty()) {
       return null;
     }
-    return Hold.of(queue.name(), "queue " + queue + " may be full: the queues of some running pods are unknown until the API server can list "
-        + String.join(" and ", failingKinds) + "; the scheduler's log has the error");
+    return Hold.of(queue.name(),
+        "queue " + queue + " may be full: the queues of some running pods are unknown until the API server can list "
+            + String.join(" and ", failingKinds) + "; the scheduler's log has the error");
   }
 }

@@ -83,7 +83,8 @@ final class RunningSchedulerTest {
       var configuration = SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), new Problems());
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
-      try (var running = RunningScheduler.start(configuration, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, NO_STATE, endpoint)) {
+      try (var running =
+          RunningScheduler.start(configuration, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, NO_STATE, endpoint)) {
         server.nextWrite("/binding");
         String metrics = running.describe().replaceFirst(".*; ", "");
 

@@ -44,7 +44,8 @@ record QueuePool(World world, String name) {
   }
 
   void addPod(String metadata, String restartPolicy, int gpus) {
-    apply("{apiVersion: v1, kind: Pod, metadata: {generateName: pod-, %s}, spec: %s}".formatted(metadata, POD_SPEC.formatted(restartPolicy, gpus)));
+    apply("{apiVersion: v1, kind: Pod, metadata: {generateName: pod-, %s}, spec: %s}".formatted(metadata,
+        POD_SPEC.formatted(restartPolicy, gpus)));
   }
 
   /** Adds the owner's workload {@code gang}, whose two members take a node each. */

@@ -127,7 +127,8 @@ public final class UpgradeChecks {
   private void ownersFail() throws IOException, InterruptedException {
     custom.create(2, 8);
     HasMetadata owner =
-        custom.apply("{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: set, labels: {kai.scheduler/queue: " + GUEST + "}}}");
+        custom.apply(
+            "{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: set, labels: {kai.scheduler/queue: " + GUEST + "}}}");
     custom.addPod("labels: {app: set}, ownerReferences: [{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, name: set, uid: "
         + owner.getMetadata().getUid() + "}]", SERVER, 8);
     custom.awaitRunning("set");
@@ -160,7 +161,8 @@ public final class UpgradeChecks {
 
   private void rollBack(Path clone) throws IOException, InterruptedException {
     release.helm("rollback", "1");
-    var command = new BerthProcess.Command(clone.resolve("berth"), berth.kubeconfig(), Files.createDirectory(berth.folder().resolve("earlier")));
+    var command =
+        new BerthProcess.Command(clone.resolve("berth"), berth.kubeconfig(), Files.createDirectory(berth.folder().resolve("earlier")));
     release.stop("scheduler");
     try (var earlier = new ChartRelease(world.client(), command, kubeconfig)) {
       earlier.roll();

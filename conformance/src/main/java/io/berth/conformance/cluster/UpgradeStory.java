@@ -85,7 +85,8 @@ record UpgradeStory(String pool, String promise, Step before, Step after) {
       pool.create(2, 8);
       pool.addReplicas("web", 1);
       pool.awaitRunning("web");
-      pool.world().client().resource(pool.pod("web")).edit(pod -> pod.edit().editMetadata().addToLabels("app", "free").endMetadata().build());
+      pool.world().client().resource(pool.pod("web"))
+          .edit(pod -> pod.edit().editMetadata().addToLabels("app", "free").endMetadata().build());
       pool.awaitMessage("web", "limit");
     }, pool -> {
       pool.addPod("later", GUEST, BATCH, 1);

@@ -30,7 +30,8 @@ public final class ConfigMapStorage implements StateStorage {
 
   @Override
   public CompletionStage<WriteOutcome<byte[]>> read() {
-    return cluster.get(ref).thenApply(found -> found instanceof WriteOutcome.NotFound ? new WriteOutcome.Done<>(new byte[0]) : content(found));
+    return cluster.get(ref)
+        .thenApply(found -> found instanceof WriteOutcome.NotFound ? new WriteOutcome.Done<>(new byte[0]) : content(found));
   }
 
   /** The ConfigMap is read first, because Helm edits its labels and annotations. */

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A new leader {@linkplain #read reads} the state once, and {@linkplain #restore restores} it before its first cycle. It writes all parts
  * after a {@linkplain #changed change}, five minutes after its last write, and when it closes, unless they are as it has written them. After
- * each write it pauses for a second, or for a second per 20 KiB. For example, a state of 100 KiB is at most five seconds behind.
+ * each write it pauses for a second, or for a second per 20 KiB. For example, a state of 100 KiB is about five seconds behind.
  *
  * <p>The scheduler can always work without the state, so each failure is one warning. Owned by the scheduler's thread.
  */
@@ -45,6 +45,8 @@ public final class StoredState {
   private static final Duration READ_RETRY = Duration.ofSeconds(1);
   private static final Duration WRITE_RETRY = Duration.ofSeconds(10);
   private static final int BYTES_PER_SECOND = 20 * 1024;
+  /** The parts read all pods, which may take at most about 2 % of the thread's time. */
+  private static final int PAUSE_PER_WORK = 50;
 
   private final Supplier<Handle> handle;
   private final Consumer<String> warnings;
@@ -59,7 +61,7 @@ public final class StoredState {
   /** Set while the scheduler leads. */
   private @Nullable Alarm nextWrite;
   private Instant pausedUntil = Instant.MIN;
-  private volatile CompletableFuture<?> lastWrite = completedFuture(true);
+  private volatile CompletableFuture<WriteOutcome<byte[]>> lastWrite = completedFuture(new WriteOutcome.Done<>(stored));
 
   private enum Problem { ACCESS, CONTENT, SIZE }
 
@@ -194,11 +196,13 @@ public final class StoredState {
   }
 
   private void write() {
+    Instant start = now();
     Map<String, List<?>> entries = new HashMap<>();
     parts.forEach(part -> entries.put(part.name, part.save.get()));
     byte[] bytes = StateFormat.write(entries, part -> warn(Problem.SIZE,
         "would exceed " + StateFormat.MAX_BYTES / 1024 + " KiB, so a restart forgets the older entries of its part " + part));
-    pausedUntil = now().plusSeconds(Math.max(1, bytes.length / BYTES_PER_SECOND));
+    pausedUntil = now().plusSeconds(Math.max(1, bytes.length / BYTES_PER_SECOND))
+        .plus(Duration.between(start, now()).multipliedBy(PAUSE_PER_WORK));
     if (!Arrays.equals(bytes, stored)) {
       stored = bytes;
       CompletionStage<WriteOutcome<byte[]>> sent = lastWrite.thenCompose(earlier -> requireNonNull(storage).write(bytes));
@@ -208,11 +212,14 @@ public final class StoredState {
   }
 
   private void written(WriteOutcome<byte[]> outcome) {
+    if (nextWrite == null) {
+      return;
+    }
     if (outcome.isDone()) {
       if (warned.remove(Problem.ACCESS)) {
         LOG.info("the state is stored in {} again", storage);
       }
-    } else if (nextWrite != null) {
+    } else {
       stored = new byte[0];
       warn(Problem.ACCESS, "cannot be written, so a restart would forget protections, brakes and past usage: " + outcome.describe());
       pausedUntil = now().plus(isForbidden(outcome) ? PERIOD : WRITE_RETRY);
@@ -226,6 +233,11 @@ public final class StoredState {
       nextWrite.cancel();
       nextWrite = null;
       PluginExceptions.run("", "the last write of the stored state", this::write);
+      lastWrite = lastWrite.whenComplete((outcome, never) -> { // the scheduler's thread runs no further task
+        if (!outcome.isDone()) {
+          warn(Problem.ACCESS, "lacks the latest changes: " + outcome.describe());
+        }
+      });
     }
   }
 

@@ -39,6 +39,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -49,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,7 +133,7 @@ final class HandoverScenarioTest {
   }
 
   private void add(PodFixture... pods) {
-    Stream.of(pods).forEach(pod -> cluster.create(pod.obj()));
+    Stream.of(pods).forEach(pod -> cluster.create(pod.terminationGracePeriodSeconds(30).obj()));
     time.advance(Duration.ofSeconds(5));
   }
 
@@ -184,24 +186,27 @@ final class HandoverScenarioTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aReplacementIsNotReclaimedUnlessTheDemandChangesBetweenTheLeaders(boolean changes) {
+  @ValueSource(strings = {"nothing", "pods", "queues"})
+  void aReplacementIsNotReclaimedUnlessTheDemandChangesBetweenTheLeaders(String changed) {
     fairShare.clear();
     cluster.createAll(List.of(node("m").cpu("8").label("disk", "ssd").resource(GPU, "2").obj().edit().editOrNewSpec()
         .addNewTaint().withKey("new").withEffect("NoSchedule").endTaint().endSpec().build(), queue("third", "", 2)));
     begin(-1);
     add(ofJob("old-0"), in("third", "picky", 2).nodeSelector("disk", "ssd"));
     add(in("owner", "first", 2));
-    cluster.create(ofJob("old-1").obj().edit().editSpec().addNewToleration().withOperator("Exists").endToleration().endSpec().build());
+    cluster.create(ofJob("old-1").terminationGracePeriodSeconds(30).obj().edit().editSpec().addNewToleration().withOperator("Exists")
+        .endToleration().endSpec().build());
     remove("old-0");
     kill();
     cluster.update(cluster.pod("picky").edit().editSpec().addNewToleration().withOperator("Exists").endToleration().endSpec().build());
-    if (changes) {
+    if (changed.equals("pods")) {
       add(in("guest", "more", 1));
+    } else if (changed.equals("queues")) {
+      cluster.update(queue("third", "", 3));
     }
     lead();
 
-    assertThat(cluster.pod("old-1").isMarkedForDeletion()).isEqualTo(changes);
+    assertThat(cluster.pod("old-1").isMarkedForDeletion()).isEqualTo(!changed.equals("nothing"));
   }
 
   private static PodFixture member(String name) {
@@ -211,7 +216,8 @@ final class HandoverScenarioTest {
   private void beginWithGang() {
     begin(-1);
     cluster.create(KaiPodGroup.of("default", "gang", "owner").withMinMember(2));
-    cluster.create(member("g0").obj().edit().editSpec().editFirstContainer().addNewEnv().withName("TOKEN").withValue("secret").endEnv()
+    cluster.create(member("g0").terminationGracePeriodSeconds(30).obj().edit().editSpec().editFirstContainer().addNewEnv().withName("TOKEN")
+        .withValue("secret").endEnv()
         .withArgs("secret").endContainer().endSpec().build());
     add(member("g1"));
     add(in("guest", "small", 1));
@@ -352,5 +358,35 @@ final class HandoverScenarioTest {
     lead();
 
     assertThat(metrics.value("queue_gpu_usage", "guest")).isCloseTo(minutesKept / (60 + minutesKept), within(0.002));
+  }
+
+  /** One invalid entry would discard the whole state, and so the usage too. */
+  @Test
+  void eachPartOfVersionOneStaysReadable() throws IOException {
+    String json = """
+        {"version": 1, "parts": {
+          "victimBrake": [{"workload": "w", "brakings": 1, "until": "TIME",
+            "attempts": [{"opened": "TIME", "failed": true, "ended": "TIME"}]}],
+          "winnerBrake": [{"workload": "w", "shapes": [1], "pod": "p", "cause": "c", "rounds": 1, "refusals": 0, "lastRound": "TIME",
+            "until": "TIME", "waived": false}],
+          "queues": ["guest"], "lostQueues": [{"queue": "q", "until": "TIME"}],
+          "jobs": [{"pods": ["u"], "job": {"queue": "q", "priority": 1, "preemptible": true,
+            "owner": {"apiVersion": "batch/v1", "kind": "Job", "namespace": "n", "name": "j", "uid": "u"}}}],
+          "usage": [{"pool": "", "start": "TIME", "capacity": [8, 8, 8], "used": {"guest": [0, 0, 2]}}],
+          "evictions": [{"heir": "u", "past": {"workload": "w", "victim": "v", "evicted": "TIME", "since": "TIME",
+            "reclaims": {"times": 1, "first": "TIME"}}}],
+          "protections": [{"demand": 1, "losers": ["w"], "pods": ["u"], "winners": ["u"]}],
+          "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
+            "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""
+        .replace("TIME", time.now().minus(ofMinutes(60)).toString());
+    var bytes = new ByteArrayOutputStream();
+    try (var out = new GZIPOutputStream(bytes)) {
+      out.write(json.getBytes(StandardCharsets.UTF_8));
+    }
+    new ConfigMapStorage(cluster, "default", "state").write(bytes.toByteArray());
+    fairShare.put("usageWindow", "10h");
+    begin(-1);
+
+    assertThat(metrics.value("queue_gpu_usage", "guest")).isEqualTo(0.25);
   }
 }

@@ -132,8 +132,8 @@ final class LostMembers {
   }
 
   private List<StoredLoss> save() {
-    return losses.values().stream().map(loss -> new StoredLoss(
-        loss.gang.id(), loss.lost.stream().map(StoredLoss::trimmed).toList(), loss.entry.devices(), loss.firstGone, loss.lastGone)).toList();
+    return losses.values().stream()
+        .map(loss -> StoredLoss.of(loss.gang.id(), loss.lost, loss.entry.devices(), loss.firstGone, loss.lastGone)).toList();
   }
 
   /** A standby may have seen the loss of further members. */

@@ -66,7 +66,12 @@ public final class ReplacedPods {
   record Past(String workload, String victim, Instant evicted, Instant since, Reclaimed reclaims) {}
 
   /** A past in the stored state, with the UID of the pod that has inherited it, or the empty string. */
-  record StoredPast(String heir, Past past) {}
+  record StoredPast(String heir, Past past) {
+    /** Returns whether times can be added to the age without an overflow. */
+    boolean isPlausibleAt(Instant now) {
+      return !past.since.isBefore(Instant.EPOCH) && past.since.isBefore(now.plus(HEIR_AWAITED));
+    }
+  }
 
   /** The protections in the stored state. They hold while the demand has this hash. */
   record StoredProtections(int demand, List<String> losers, List<String> pods, List<String> winners) {}

@@ -7,7 +7,10 @@ import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,7 +40,8 @@ final class StoredFairShare {
     }
   }
 
-  private void restorePasts(List<ReplacedPods.StoredPast> pasts) {
+  private void restorePasts(List<ReplacedPods.StoredPast> stored) {
+    List<ReplacedPods.StoredPast> pasts = stored.stream().filter(entry -> entry.isPlausibleAt(handle.timers().now())).toList();
     List<PodInfo> pods = shared.stayingPods();
     shared.replaced.restorePasts(pasts, pods, RoomTracker.of(handle).leavingPods().stream().filter(Evictor::isMarked).toList());
     PodAges.of(handle).changed(pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
@@ -46,14 +50,23 @@ final class StoredFairShare {
 
   /** Returns a hash of the queues, the pools and the pods that is the same in each process. It shows a change between two leaders. */
   private int hashOfDemand() {
-    Stream<String> queues = handle.lister(KaiQueue.KIND).list().stream().map(queue -> queue.getMetadata().getName() + queue.getSpec());
-    Stream<String> pools = shared.total.byPool().entrySet().stream().map(Object::toString);
+    Stream<String> queues =
+        handle.lister(KaiQueue.KIND).list().stream().map(queue -> queue.getMetadata().getGeneration() + queue.getMetadata().getUid());
+    Stream<String> pools = shared.total.byPool().entrySet().stream().map(pool -> pool.getKey() + numbers(pool.getValue()));
     Stream<String> pods = shared.stayingPods().stream().map(this::demandOf);
     return Stream.of(queues, pools, pods).flatMapToInt(texts -> texts.mapToInt(String::hashCode)).sum();
   }
 
   private String demandOf(PodInfo pod) {
     QueuePod counted = shared.queues.counted(pod);
-    return counted == null ? pod.uid() : "" + shared.queues.job(pod).membership() + counted.requests() + pod.schedulingGates() + pod.uid();
+    if (counted == null) {
+      return pod.uid();
+    }
+    Membership member = shared.queues.job(pod).membership();
+    return member.queue() + member.preemptible() + numbers(counted.requests()) + pod.schedulingGates() + pod.uid();
+  }
+
+  private static List<Double> numbers(QueueAmounts amounts) {
+    return Stream.of(QueueResource.values()).map(resource -> amounts.get(resource).doubleValue()).toList();
   }
 }
