@@ -1,7 +1,5 @@
 package io.berth.framework.internal.state;
 
-import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.Nulls;
 import io.berth.framework.internal.ModelJson;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -34,7 +32,6 @@ final class StateFormat {
   private static final int VERSION = 1;
   private static final JsonMapper JSON = ModelJson.builder()
       .enable(DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES, DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-      .changeDefaultNullHandling(usual -> JsonSetter.Value.forContentNulls(Nulls.FAIL))
       .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build();
 
   private final JsonNode parts;
@@ -97,10 +94,18 @@ final class StateFormat {
 
   /** Returns the entries of a part, or throws IllegalArgumentException with the reason. */
   <T> List<T> entries(String part, Class<T> type) {
+    String invalid = "it is damaged: the part " + part + " has an invalid entry";
+    if (hasNullElement(parts.path(part))) {
+      throw new IllegalArgumentException(invalid);
+    }
     try {
       return parts.hasNonNull(part) ? JSON.readerForListOf(type).readValue(parts.get(part)) : List.of();
     } catch (JacksonException e) {
-      throw new IllegalArgumentException("it is damaged: the part " + part + " has an invalid entry", e);
+      throw new IllegalArgumentException(invalid, e);
     }
+  }
+
+  private static boolean hasNullElement(JsonNode node) {
+    return node.valueStream().anyMatch(child -> (node.isArray() && child.isNull()) || hasNullElement(child));
   }
 }
