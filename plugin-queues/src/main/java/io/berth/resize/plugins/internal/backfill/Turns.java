@@ -18,15 +18,14 @@ import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
+import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.plugins.internal.reasons.TurnRefusals;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -126,13 +125,14 @@ public final class Turns implements HeldRoom.TurnGiver {
       }
     });
     EmptyCluster.of(handle).onChange(this::reviewPauses);
-    ObjectChanges.follow(handle.informer(ResourceKind.PODS), Turns::readiness, (before, after) -> reviewPauses());
+    handle.usage(Turns::readiness).addListener((before, after) -> reviewPauses());
   }
 
-  /** Returns the parts of a pod that let it begin to wait for room. */
-  private static Object readiness(Pod pod) {
-    return Arrays.asList(pod.getSpec() == null ? null : pod.getSpec().getSchedulingGates(),
-        pod.getStatus() == null ? null : pod.getStatus().getResourceClaimStatuses());
+  /** Returns a value that changes when a pending pod loses a scheduling gate or gets a claim, or {@code null} if it has neither. */
+  private static @Nullable List<Integer> readiness(PodInfo pod) {
+    int gates = pod.schedulingGates().size();
+    int claims = PodNeeds.generatedClaims(pod).size();
+    return pod.nodeName().isEmpty() && gates + claims > 0 ? List.of(gates, claims) : null;
   }
 
   public void addProfile(String name, BackfillArgs own) {

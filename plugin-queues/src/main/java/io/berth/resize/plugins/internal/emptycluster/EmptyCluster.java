@@ -186,6 +186,7 @@ public final class EmptyCluster {
   private void dropExpired() {
     if (!handle.timers().now().isBefore(expiry) && EnginePlanning.canBeginTrial(handle)) {
       expiry = handle.timers().now().plus(KEPT_FOR);
+      ofCores.clear();
       nodeChanged(null);
     }
   }
