@@ -10,6 +10,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -18,6 +19,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Waits with a second cause that does not decide, and jobs that could never run. */
 class TrueCausesScenarioTest {
   private static final String ONE_RACK = "kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack";
+  private static final String DISKS =
+      "{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: disk}, provisioner: disk.example.com}";
+  private static final String SCRATCH = "volumes: [{name: scratch, ephemeral: {volumeClaimTemplate: "
+      + "{spec: {storageClassName: disk, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}}}]";
   private static final String BESIDE_CACHE = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
       + "[{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cache}}}]}}";
 
@@ -51,6 +56,14 @@ class TrueCausesScenarioTest {
             new GpuStory().node(8, "", "taints: [{key: gpu, effect: NoSchedule}]").node(0, "").queue("a", 8).at("1m", me(1))),
         Arguments.of("The job would fit with node n1, which is cordoned",
             nodes(1).node(8, "", "unschedulable: true").queue("a", 16).at("1m", me(8).gang(2))),
+        Arguments.of("The gang needs 3 pods with 8 GPUs each, but its nodes hold only 2",
+            nodes(2).queue("a", 24).add(DISKS).at("1m", me(8).gang(3).spec(SCRATCH))),
+        Arguments.of("The gang needs 3 pods with 8 GPUs each, but its nodes hold only 2 even",
+            nodes(2).queue("a", 24)
+                .add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {queue: a, minMember: 3}}")
+                .at("1m", me(8).cpus(16).inPodGroup("g"), job("worker", "a", 8).pods(2).inPodGroup("g"))),
+        Arguments.of("The gang needs 2 pods with 8 GPUs each in one rack, but no such domain",
+            nodes(2).node(0, "rack: r0").queue("a", 16).at("1m", me(8).gang(2).annotated(ONE_RACK))),
         Arguments.of("It is the job's turn", halfBorrowed().at("0s", job("z", "c", 4)).at("1m", me(8))),
         Arguments.of("The job can evict other pods from 2026-01-01T01:07:00Z", halfBorrowed().at("7m", job("z", "b", 4)).at("8m", me(8))),
         Arguments.of("The job needs 8 GPUs in the rack of its running members (r0)",
@@ -90,6 +103,20 @@ class TrueCausesScenarioTest {
     assertThat(GpuOutcome.of(story, "20m", folder).starts("z")).hasSize(ofSecondTeam);
   }
 
+  private GpuOutcome besideDaemonSet(String labels) throws IOException {
+    GpuStory story = nodes(1).queue("a", 8).queue("b", 0).add("""
+        {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: x}, spec: {selector: {matchLabels: {app: x}}, template: {
+         metadata: {labels: {app: x, %s}}, spec: {schedulerName: berth, priorityClassName: best-effort,
+         containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 1}}}]}}}}""".formatted(labels));
+    return GpuOutcome.of(story.at("10m", me(8)), "12m", folder);
+  }
+
+  @Test
+  void aDaemonSetMakesItsNodeSmallerUnlessItMayBeEvicted() throws IOException {
+    assertThat(besideDaemonSet("").message("me")).contains("the largest node that it may use has 7");
+    assertThat(besideDaemonSet("kai.scheduler/queue: b").starts("me")).containsExactly(10);
+  }
+
   static Stream<Arguments> repairs() {
     return Stream.of(
         Arguments.of(me(8).spec("nodeSelector: {disk: ssd}"), "patch: node/n0, with: {metadata: {labels: {disk: ssd}}}"),
@@ -107,7 +134,7 @@ class TrueCausesScenarioTest {
   void aHopelessJobReclaimsAsSoonAsItsNodeClassDeviceOrVolumeIsThere(Work job, String repair) throws IOException {
     GpuStory story = GpuStory.nodeWithClaims().template("t", "deviceClassName: gpus, count: 8")
         .template("nic", "deviceClassName: gpu, selectors: [{cel: {expression: 'device.driver == \"nic.example.com\"'}}]")
-        .add("{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: disk}, provisioner: disk.example.com}")
+        .add(DISKS)
         .queue("a", 9).queue("b", 0).at("0s", job("x", "b", 8).cpus(64)).at("10m", job).step("11m", repair);
 
     GpuOutcome outcome = GpuOutcome.of(story, "13m", folder);

@@ -61,6 +61,7 @@ public record WaitReason(List<Entry> entries) {
           second.kind() == RefusalKind.ABOVE_SHARE || second.subject().equals(Refusal.SHARE)
               || second.kind() == RefusalKind.PASSED_OVER || second.kind().isTimed();
       case FILTERED -> second.kind() == RefusalKind.PASSED_OVER;
+      case OWN_TURN -> first.until() != null && second.kind() == RefusalKind.FILTERED;
       default -> false;
     };
   }

@@ -110,7 +110,8 @@ final class SoonestRoom {
   /** Returns pods that are not expected to end, and without which the job would find room. They are none if that is not its obstacle. */
   List<PodInfo> endlessPodsInTheWay() {
     List<PodInfo> endless =
-        snapshot.nodes().stream().flatMap(this::otherPodsOn).filter(pod -> ends.of(pod) == null && !EmptyCluster.stays(pod)).toList();
+        snapshot.nodes().stream().flatMap(this::otherPodsOn).filter(pod -> ends.of(pod) == null && !EmptyCluster.of(handle).stays(pod))
+            .toList();
     if (endless.isEmpty() || !placeWithout(order).isEmpty()) {
       return List.of();
     }

@@ -33,16 +33,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +70,7 @@ public final class EmptyCluster {
     this.handle = handle;
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), EmptyCluster::filteredFields,
         eachVersion(node -> nodeChanged(node.getMetadata().getName())));
-    handle.usage(pod -> !pod.nodeName().isEmpty() && stays(pod) ? pod.nodeName() : null).addListener((before, after) -> {
+    handle.usage(pod -> !pod.nodeName().isEmpty() && comesBack(pod) ? pod.nodeName() : null).addListener((before, after) -> {
       if (!handle.planning().isInTrial()) {
         nodeChanged(requireNonNull(after == null ? before : after).key());
       }
@@ -102,7 +99,7 @@ public final class EmptyCluster {
   public void use(SchedulerQueues all) {
     if (queues == null) {
       queues = all;
-      all.onJobChange(pod -> ofCores.clear());
+      all.onJobChange(this::jobChanged);
       all.subscribe(new QueueListener() {
         @Override
         public void specChanged(String queue) {
@@ -117,8 +114,20 @@ public final class EmptyCluster {
     listeners.add(callback);
   }
 
-  /** Returns whether the pod is part of the empty cluster, as that of a DaemonSet or a static pod is. */
-  public static boolean stays(PodInfo pod) {
+  private void jobChanged(PodInfo pod) {
+    ofCores.clear();
+    if (comesBack(pod) && !pod.nodeName().isEmpty()) {
+      nodeChanged(pod.nodeName());
+    }
+  }
+
+  /** Returns whether the pod is part of the empty cluster. The pod of a queue never is, since it may become a victim. */
+  public boolean stays(PodInfo pod) {
+    return comesBack(pod) && (queues == null || !queues.usesQueues(pod));
+  }
+
+  /** Returns whether the pod is that of a DaemonSet, or a static pod. */
+  private static boolean comesBack(PodInfo pod) {
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     return owner != null && !pod.terminating() && ("DaemonSet".equals(owner.getKind()) || "Node".equals(owner.getKind()));
   }
@@ -180,7 +189,7 @@ public final class EmptyCluster {
   /** Returns the verdict on the pod without its gang. */
   public Verdict ofPod(PodInfo pod) {
     dropExpired();
-    return pod.nodeName().isEmpty() ? answer(needsOf(pod), List.of(pod), List.of()) : Verdict.IN_DOUBT;
+    return pod.nodeName().isEmpty() ? answer(new MemberKind(needsOf(pod), List.of(pod)), List.of()) : Verdict.IN_DOUBT;
   }
 
   private void dropExpired() {
@@ -191,33 +200,57 @@ public final class EmptyCluster {
     }
   }
 
-  /** Each kind of member is judged by itself. A gang that can choose among unequal members is hopeless only if no core fits pod by pod. */
+  /** Each {@link MemberKind} is counted by itself, and then the volumes of each member are checked. */
   private Verdict ofGang(PodGroupState gang) {
     List<PodInfo> core = gang.missingCore();
-    if (gang.pending().size() > core.size() && byNeeds(gang.pending()).size() > 1) {
-      Predicate<PodInfo> mayFit = pod -> !(ofPod(pod) instanceof Verdict.Hopeless);
-      boolean hasChoiceOfSubgroups = gang.root().tree().anyMatch(node -> node.minChildren() < node.children().size());
-      return hasChoiceOfSubgroups ? Verdict.IN_DOUBT
-          : worstOf(IndexedGroup.missingCorePreferring(gang, mayFit).stream().map(this::ofPod).toList());
+    if (gang.pending().size() > core.size() && gang.pending().stream().map(this::needsOf).distinct().count() > 1) {
+      return ofGangWithChoice(gang);
     }
-    List<Verdict> verdicts = new ArrayList<>();
-    byNeeds(core).forEach((needs, members) -> verdicts.add(answer(needs, members, gang.root().requiredKeys())));
-    return worstOf(verdicts);
+    Verdict counted = worstOf(MemberKind.of(core, this::needsOf), kind -> ofKind(kind, gang));
+    List<PodInfo> withVolumes = core.stream().filter(pod -> !needsOf(pod).volumes().isEmpty()).toList();
+    return !(counted instanceof Verdict.Hopeless) && worstOf(withVolumes, this::ofPod) instanceof Verdict.Hopeless ofMember ? ofMember
+        : counted;
   }
 
-  private Map<PodNeeds, List<PodInfo>> byNeeds(List<PodInfo> pods) {
-    return pods.stream().collect(Collectors.groupingBy(this::needsOf, LinkedHashMap::new, Collectors.toList()));
+  /** Unless its members differ only in their volumes, a gang that can choose among them is hopeless only if no core fits pod by pod. */
+  private Verdict ofGangWithChoice(PodGroupState gang) {
+    List<MemberKind> kinds = MemberKind.of(gang.pending(), this::needsOf);
+    if (gang.root().tree().anyMatch(node -> node.minChildren() < node.children().size())) {
+      return Verdict.IN_DOUBT;
+    }
+    if (kinds.size() == 1) {
+      return ofKind(new MemberKind(kinds.get(0).needs(), gang.missingCore()), gang);
+    }
+    return worstOf(IndexedGroup.missingCorePreferring(gang, pod -> !(ofPod(pod) instanceof Verdict.Hopeless)), this::ofPod);
   }
 
-  private static Verdict worstOf(List<Verdict> verdicts) {
-    return verdicts.stream().filter(Verdict.Hopeless.class::isInstance).findFirst()
-        .orElse(verdicts.isEmpty() || verdicts.contains(Verdict.IN_DOUBT) ? Verdict.IN_DOUBT : verdicts.get(0));
+  /** If not even one member fits, that says more than the count. */
+  private Verdict ofKind(MemberKind kind, PodGroupState gang) {
+    Verdict together = answer(kind, gang.root().requiredKeys());
+    boolean isUnexplained = together instanceof Verdict.Hopeless hopeless && hopeless.places() == 0 && hopeless.closed().isEmpty();
+    return isUnexplained && ofPod(kind.members().get(0)) instanceof Verdict.Hopeless alone ? alone : together;
   }
 
-  private Verdict answer(PodNeeds needs, List<PodInfo> members, List<String> topology) {
-    var question = new Question(needs, members.size(), topology);
+  /** Stops at the first hopeless part, since each of them costs a pass over all nodes. */
+  private static <T> Verdict worstOf(List<T> parts, Function<T, Verdict> judge) {
+    Verdict worst = null;
+    for (T part : parts) {
+      Verdict next = judge.apply(part);
+      if (next instanceof Verdict.Hopeless) {
+        return next;
+      }
+      worst = worst instanceof Verdict.InDoubt ? worst : next;
+    }
+    return requireNonNullElse(worst, Verdict.IN_DOUBT);
+  }
+
+  private Verdict answer(MemberKind kind, List<String> topology) {
+    var question = new Question(kind.needs(), kind.members().size(), topology);
     Verdict verdict = answers.get(question);
-    if (verdict == null && canTry(members.get(0))) {
+    if (verdict == null && canTry(kind.members().get(0))) {
+      List<PodInfo> members =
+          kind.members().stream().map(pod -> needsOf(pod).equals(kind.needs()) ? pod : kind.reduce(pod, handle.effectiveRequests()))
+              .toList();
       verdict = inTrial(trial -> trial.judge(members, topology));
       answers.put(question, verdict);
     }
@@ -236,7 +269,7 @@ public final class EmptyCluster {
 
   private <T> T inTrial(Function<EmptyTrial, T> question) {
     Function<Trial, T> counted = trial -> {
-      var empty = new EmptyTrial(handle, trial);
+      var empty = new EmptyTrial(handle, trial, this::stays);
       T answer = question.apply(empty);
       steps += empty.steps();
       return answer;

@@ -19,12 +19,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
  * A trial in which no room is held and all devices are free. It empties a node only when the pods on it are in the way, so that the usual
- * answer costs a few nodes. The pods of DaemonSets and static pods stay, since they would come back.
+ * answer costs a few nodes.
  *
  * <p>The places for equal members are counted node by node, which never gives too few. For example, three members with four GPUs each
  * have two places on a node of eight. They are hopeless if they need one rack, and no rack has two such nodes.
@@ -44,6 +45,7 @@ final class EmptyTrial {
 
   private final Handle handle;
   private final Trial trial;
+  private final Predicate<PodInfo> stays;
   private final List<NodeInfo> nodes;
   private final Set<String> emptied = new HashSet<>();
   private final Map<Status, List<NodeInfo>> rejections = new LinkedHashMap<>();
@@ -52,7 +54,8 @@ final class EmptyTrial {
 
   private record Places(int count, List<NodeInfo> nodes) {}
 
-  EmptyTrial(Handle handle, Trial trial) {
+  EmptyTrial(Handle handle, Trial trial, Predicate<PodInfo> stays) {
+    this.stays = stays;
     this.handle = handle;
     this.trial = trial;
     nodes = trial.snapshot().nodes();
@@ -139,7 +142,7 @@ final class EmptyTrial {
   /** In doubt, the node counts as having room for all. */
   private int placesOn(NodeInfo node, List<PodInfo> members) {
     if (emptied.add(node.name())) {
-      node.pods().stream().filter(pod -> !EmptyCluster.stays(pod)).forEach(trial::remove);
+      node.pods().stream().filter(stays.negate()).forEach(trial::remove);
     }
     Status status = Status.SUCCESS;
     int placed = 0;

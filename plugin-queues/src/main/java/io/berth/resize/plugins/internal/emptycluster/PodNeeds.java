@@ -74,6 +74,10 @@ public record PodNeeds(String profile, NodeNeeds nodes, Resources requests, Node
     return keys;
   }
 
+  PodNeeds with(Resources otherRequests, List<String> otherVolumes) {
+    return new PodNeeds(profile, nodes, otherRequests, pool, gpuFractions, claims, otherVolumes);
+  }
+
   public boolean isInPool(NodeInfo node) {
     return pool == null || pool.allows(node.labels());
   }

@@ -46,8 +46,7 @@ final class HopelessRefusals {
     if (all.stream().noneMatch(needs::isInPool)) {
       return noSuitableNode("nodes", (all.isEmpty() ? "The cluster" : "The node pool of the pod's queue") + " has no node; add one.");
     }
-    long inDomains = all.stream().filter(node -> node.labels().keySet().containsAll(verdict.topology())).count();
-    if (inDomains == 0 || rejectedBy(any -> true).count() < inDomains) {
+    if (verdict.members().size() > 1 || !verdict.topology().isEmpty()) {
       return gangTooLarge();
     }
     List<NodeInfo> selected = rejectedBy(plugin -> !plugin.equals("NodeAffinity")).toList();
@@ -68,16 +67,18 @@ final class HopelessRefusals {
 
   /** A taint that the node keeps comes before its cordon. */
   private Refusal closedNodes() {
-    NodeTaint taint = verdict.closed().stream().flatMap(node -> Stream.ofNullable(untolerated(node))).findFirst().orElse(null);
-    List<String> names = verdict.closed().stream().filter(node -> taint == null || untolerated(node) != null).map(NodeInfo::name).toList();
+    List<String> taints = verdict.closed().stream().flatMap(node -> Stream.ofNullable(untolerated(node))).map(NodeTaint::key).distinct()
+        .limit(NAMED_NODES).toList();
+    List<String> names = verdict.closed().stream().map(NodeInfo::name).toList();
     String needed = "The job would fit with " + Figures.nodes(names, NAMED_NODES);
-    if (taint == null) {
+    if (taints.isEmpty()) {
       return noSuitableNode("cordon",
           needed + ", which " + (names.size() == 1 ? "is" : "are") + " cordoned; wait for that to end, or add nodes.");
     }
     String wayOut =
-        taint.key().startsWith("node.kubernetes.io/") ? "wait for a repair, or add nodes." : "add a toleration, or other nodes.";
-    return noSuitableNode("taints", needed + ", but does not tolerate the taint " + taint.key() + "; " + wayOut);
+        taints.stream().allMatch(key -> key.startsWith("node.kubernetes.io/")) ? "wait for a repair, or add nodes."
+            : "add a toleration, or other nodes.";
+    return noSuitableNode("taints", needed + ", but does not tolerate the taint " + String.join(" or ", taints) + "; " + wayOut);
   }
 
   private @Nullable NodeTaint untolerated(NodeInfo node) {

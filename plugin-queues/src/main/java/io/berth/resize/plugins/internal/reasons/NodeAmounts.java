@@ -23,9 +23,11 @@ final class NodeAmounts implements QueueListener {
   private final Map<String, FreeRoom.Node> byName = new HashMap<>();
   private final Map<QueueResource, List<NodeInfo>> withFree = new EnumMap<>(QueueResource.class);
   private final @Nullable SchedulerQueues queues;
+  private final EmptyCluster emptyCluster;
   private long snapshotVersion = -1;
 
-  NodeAmounts(@Nullable SchedulerQueues queues) {
+  NodeAmounts(@Nullable SchedulerQueues queues, EmptyCluster emptyCluster) {
+    this.emptyCluster = emptyCluster;
     this.queues = queues;
   }
 
@@ -73,7 +75,7 @@ final class NodeAmounts implements QueueListener {
   }
 
   private QueueAmounts sum(NodeInfo node, boolean staying) {
-    return node.pods().stream().filter(pod -> EmptyCluster.stays(pod) == staying).map(this::of)
+    return node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).map(this::of)
         .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 

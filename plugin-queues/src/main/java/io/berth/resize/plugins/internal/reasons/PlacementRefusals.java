@@ -31,7 +31,8 @@ final class PlacementRefusals {
     QueueResource scarce = job.scarce();
     String free = Figures.amount(scarce, room.free());
     if (room.free().compareTo(job.total()) < 0) {
-      return Refusal.of(RefusalKind.CLUSTER_FULL, scarce.key(), needs(job) + ", but its nodes have " + free + " free" + WAY_OUT);
+      String wayOut = job.domain().isEmpty() ? WAY_OUT : "; wait for room or a node there, or restart the whole gang.";
+      return Refusal.of(RefusalKind.CLUSTER_FULL, scarce.key(), needs(job) + ", but its nodes have " + free + " free" + wayOut);
     }
     int slots = room.inBestDomain(node -> room.slots(node.free(), scarce));
     if (slots >= job.pods()) {

@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
@@ -72,7 +74,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   private final IdentityHashMap<List<PodInfo>, Optional<Refusal>> heldAgainstGangs = new IdentityHashMap<>();
   private long snapshotVersion = -1;
   private Instant surveyedAt = Instant.MIN;
-  private NodeAmounts amounts = new NodeAmounts(null);
+  private NodeAmounts amounts;
   private @Nullable SchedulerQueues queues;
   private @Nullable EvictionOutlook outlook;
   private Function<PodInfo, @Nullable Hold> holdInQueue = pod -> null;
@@ -89,6 +91,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     refusals = Refusals.of(handle);
     refusals.setSurvey(this);
     emptyCluster = EmptyCluster.of(handle);
+    amounts = new NodeAmounts(null, emptyCluster);
     var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
     emptyCluster.onChange(() -> {
       if (!ofHopeless.isEmpty()) {
@@ -109,7 +112,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
     if (queues == null) {
       queues = all;
-      amounts = new NodeAmounts(all);
+      amounts = new NodeAmounts(all, emptyCluster);
       all.subscribe(amounts);
       holdInQueue = holds;
       outlook = new EvictionOutlook(handle, searches);
@@ -139,10 +142,14 @@ public final class PlacementSurvey implements Refusals.Survey {
   @Override
   public void check(PodInfo pod) {
     Hold hold = holdInQueue.apply(pod);
-    Refusal hopeless = hold != null && hold.isOverBound() ? whyHopeless(pod) : null;
-    if (hopeless != null) {
-      refusals.record(pod, Remedy.PLACEMENT, hopeless);
-    } else if (outlook != null) {
+    if (hold != null && hold.isOverBound()) {
+      Refusal hopeless = whyHopeless(pod);
+      Refusal told = refusals.answer(pod, Remedy.PLACEMENT);
+      if (hopeless != null || (told != null && told.kind().isHopeless())) {
+        refusals.record(pod, Remedy.PLACEMENT, requireNonNullElse(hopeless, Refusal.NOT_NEEDED));
+      }
+    }
+    if (outlook != null) {
       Optional.ofNullable(outlook.check(pod, refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION)))
           .ifPresent(correction -> refusals.correct(pod, correction));
     }
