@@ -92,6 +92,9 @@ record EngineParts(
     Map<String, Handle> roomHandles = new LinkedHashMap<>();
     var room = new RoomTracker(
         name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
+    if (builder.stateStorage != null) {
+      room.storedState().keepIn(builder.stateStorage.apply(Objects.requireNonNull(builder.cluster)));
+    }
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
     var lifecycle = new Lifecycle(thread);

@@ -203,9 +203,9 @@ public final class Scheduler implements AutoCloseable {
   }
 
   /**
-   * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent; writes in flight may still take effect
-   * until {@link #closed()} completes. Calls that still block a thread of the scheduler are interrupted.
-   * The cluster and its client stay open. Idempotent. Any thread.
+   * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent, except that of the stored state.
+   * Writes in flight may still take effect until {@link #closed()} completes. Calls that still block a thread of the scheduler are
+   * interrupted. The cluster and its client stay open. Idempotent. Any thread.
    */
   @Override
   public void close() {
@@ -213,11 +213,13 @@ public final class Scheduler implements AutoCloseable {
   }
 
   /**
-   * Returns a stage that completes after {@link #close()}, when the watches and plugins are closed and the writes in flight have ended. Do
-   * not wait for it on the scheduler's thread. Any thread.
+   * Returns a stage that completes after {@link #close()}, when the watches and plugins are closed and the writes in flight have ended,
+   * including the last one of the {@linkplain SchedulerBuilder#storedState stored state}. Do not wait for it on the scheduler's thread.
+   * Any thread.
    */
   public CompletionStage<Void> closed() {
-    return engine.parts().lifecycle().ended();
+    return engine.parts().lifecycle().ended()
+        .thenCompose(nothing -> engine.parts().room().storedState().writesEnded().handle((outcome, failure) -> null));
   }
 
   Engine engine() {

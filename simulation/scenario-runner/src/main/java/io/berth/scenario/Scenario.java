@@ -75,6 +75,7 @@ public final class Scenario {
   private List<Path> manifests = List.of();
   private List<Profile> furtherProfiles = List.of();
   private boolean played;
+  private boolean storesState;
 
   private Scenario() {
     ScenarioExtension.built(this);
@@ -183,6 +184,18 @@ public final class Scenario {
             + "Give it after that call, or in the second argument."));
     settings = settings.withProfile(profiles.get(0)).withOptions(options.build());
     furtherProfiles = profiles.subList(1, profiles.size());
+    return this;
+  }
+
+  /**
+   * Gives the scenario's schedulers the {@linkplain io.berth.scheduler.SchedulerBuilder#storedState stored state} of {@code berth run}, in
+   * the ConfigMap {@code kube-system/berth-state}. Without this call a restarted scheduler knows only the cluster's other objects.
+   *
+   * <p>After {@link Stage#crashScheduler} and {@link Stage#startScheduler}, the changes since the last write are lost.
+   * {@link World#replaceScheduler} is an orderly restart, which loses none.
+   */
+  public Scenario withStoredState() {
+    storesState = true;
     return this;
   }
 
@@ -323,6 +336,9 @@ public final class Scenario {
     try (World world = input == null ? new World(settings) : World.forManifests(settings, input)) {
       ScenarioExtension.opened(world, order.toString());
       world.reportTo(faults);
+      if (storesState) {
+        world.storeState();
+      }
       furtherProfiles.forEach(world::addProfile);
       if (input == null) {
         createObjects(order, world);

@@ -73,6 +73,7 @@ public final class World implements AutoCloseable {
   private @Nullable SchedulerProcess process;
   private int starts;
   private boolean replacing;
+  private boolean storesState;
 
   /** A world without a scheduler yet; the kubelets work. */
   public World(WorldSettings settings) {
@@ -169,7 +170,12 @@ public final class World implements AutoCloseable {
     pluginFaults = reported;
   }
 
-  Scheduler buildScheduler(List<Profile> witnessed, Consumer<SchedulerBuilder> wiring) {
+  void storeState() {
+    storesState = true;
+  }
+
+  Scheduler buildScheduler(List<Profile> witnessed, Consumer<SchedulerBuilder> ports) {
+    Consumer<SchedulerBuilder> wiring = storesState ? ports.andThen(builder -> builder.storedState("kube-system", "berth-state")) : ports;
     if (manifests != null) {
       return manifests.buildScheduler(witnessed, wiring);
     }
@@ -255,14 +261,20 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** The scheduler is told to end, and another one is started at once. */
+  /** The scheduler is told to end, and another one is started at once; with a stored state, as soon as the first has written it. */
   public void replaceScheduler() {
-    if (process != null) {
+    Scheduler old = scheduler();
+    if (old != null) {
       story.tell("scheduler is closed");
-      process.scheduler.close();
+      old.close();
       process = null;
     }
-    startScheduler();
+    Scheduler next = createScheduler();
+    if (old != null && storesState) {
+      old.closed().thenRun(next::start);
+    } else {
+      next.start();
+    }
   }
 
   /** A plugin of the scheduler wants the pod tried at once. */

@@ -118,6 +118,10 @@ public final class StoredState {
   /** Runs the task when the state has been read, or after ten seconds; at once if no state is kept. */
   public void read(Runnable then) {
     if (!isKept()) {
+      if (enabled && !handle.get().timers().isVirtual()) {
+        warnings.accept("this scheduler has queues or plans and no stored state, so a restart forgets protections, brakes and past usage, "
+            + "and can evict a job again; call storedState(namespace, name) on its SchedulerBuilder");
+      }
       then.run();
       return;
     }

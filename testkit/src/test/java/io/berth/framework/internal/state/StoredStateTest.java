@@ -96,6 +96,21 @@ final class StoredStateTest {
     assertThat(warnings).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutAStorageThereIsOneWarningIfAPluginAsksForTheState(boolean asked) {
+    var state = new StoredState(() -> handle, warnings::add);
+    if (asked) {
+      state.enable();
+    }
+    state.read(state::restore);
+    state.changed();
+    pass(600);
+    state.close();
+
+    assertThat(warnings).hasSize(asked ? 1 : 0).allMatch(warning -> warning.contains("call storedState(namespace, name)"));
+  }
+
   @Test
   void aStateThatNoPluginAsksForIsNotWritten() {
     var state = new StoredState(() -> handle, warnings::add);
