@@ -58,7 +58,7 @@ final class ModuleBoundariesTest {
   private static final Map<String, Set<String>> FRIENDS = Map.of(
       "scheduler", Set.of("fit-check"),
       "api-defaults", Set.of("simulator", "fit-check", "whatif"),
-      "manifests", Set.of("whatif", "app"),
+      "manifests", Set.of("config", "whatif", "app"),
       "simulator", Set.of("whatif"),
       "scenario-runner", Set.of("testkit-scenario"),
       "cluster-fabric8", Set.of("app"),

@@ -8,6 +8,7 @@ import io.berth.framework.Profile;
 import io.berth.scenario.internal.ManifestCluster;
 import io.berth.scenario.internal.ManifestSupport;
 import io.berth.scheduler.SchedulerOptions;
+import io.berth.scheduler.SchedulerSettings;
 import io.berth.simulator.KubeletOptions;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,6 +71,7 @@ public final class Scenario {
   private final List<Pod> running = new ArrayList<>();
   private final List<Consumer<Stage>> steps = new ArrayList<>();
   private final Set<PluginFactory> givenFactories = new HashSet<>();
+  private final Map<Feature, Boolean> givenGates = new LinkedHashMap<>();
   private final PluginFaults faults = new PluginFaults();
   private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
   private boolean shuffled = true;
@@ -177,14 +180,36 @@ public final class Scenario {
    * @param plugins for each name, a function from the plugin's {@code args} in the file to its factory
    */
   public Scenario withConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins) {
-    SchedulerOptions.Builder options = settings.options().toBuilder();
-    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), options, PluginFaults::warn);
+    return withConfiguration(ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), PluginFaults::warn));
+  }
+
+  /**
+   * As {@link #withConfiguration(Path)}, for a configuration that is loaded already, such as
+   * {@code SchedulerConfiguration.load(file, plugins)} with the {@code PluginRegistry} of your program. Its feature gates apply too,
+   * except those that the scenario sets with {@link #gate}.
+   */
+  public Scenario withConfiguration(SchedulerSettings configuration) {
+    List<Profile> profiles = List.copyOf(configuration.profiles());
+    if (profiles.isEmpty()) {
+      throw new IllegalArgumentException("the configuration has no profile");
+    }
     settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
         .forEach(plugin -> PluginFaults.warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. "
             + "Give it after that call, or in the second argument."));
-    settings = settings.withProfile(profiles.get(0)).withOptions(options.build());
+    settings = settings.withProfile(profiles.get(0)).withOptions(withEarlierTestOptions(configuration.options()));
     furtherProfiles = profiles.subList(1, profiles.size());
+    settings = settings.withGates(configuration.gates());
+    givenGates.forEach((feature, enabled) -> settings = settings.withGates(settings.gates().with(feature, enabled)));
     return this;
+  }
+
+  /** A file has no field for these two options, so its defaults must not replace what the test has set. */
+  private SchedulerOptions withEarlierTestOptions(SchedulerOptions configured) {
+    SchedulerOptions.Builder options = configured.toBuilder().manualCycles(configured.manualCycles() || settings.options().manualCycles());
+    if (configured.podMaxInUnschedulablePodsDuration().equals(SchedulerOptions.defaults().podMaxInUnschedulablePodsDuration())) {
+      options.podMaxInUnschedulablePodsDuration(settings.options().podMaxInUnschedulablePodsDuration());
+    }
+    return options.build();
   }
 
   /**
@@ -215,6 +240,7 @@ public final class Scenario {
 
   /** Switches a feature of the scheduler on or off. */
   public Scenario gate(Feature feature, boolean enabled) {
+    givenGates.put(feature, enabled);
     settings = settings.withGates(settings.gates().with(feature, enabled));
     return this;
   }
