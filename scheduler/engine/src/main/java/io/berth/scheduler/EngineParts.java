@@ -51,7 +51,7 @@ record EngineParts(
     SchedulingObserver observer,
     Timers timers,
     SchedulingThread thread,
-    Executor workExecutor,
+    WorkPool work,
     RandomGenerator random,
     SchedulerCache cache,
     PodStore pods,
@@ -117,7 +117,7 @@ record EngineParts(
         observer,
         timers,
         thread,
-        work,
+        new WorkPool(work, timers, metrics, LoggerFactory.getLogger(Scheduler.class)::warn),
         builder.random == null ? OwnThreads.random() : builder.random,
         cache,
         pods,
@@ -151,6 +151,7 @@ record EngineParts(
   }
 
   void releaseResources() {
+    work.close();
     metrics.schedulerClosed();
     if (ownThreads != null) {
       ownThreads.close();

@@ -334,7 +334,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Executor workExecutor() {
-    return callbacks.guard(parts.guards().workExecutor(parts.workExecutor()));
+    return callbacks.guard(parts.guards().workExecutor(parts.work().of(pluginName)));
   }
 
   @Override
