@@ -17,7 +17,7 @@ import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.plan.PlanAnswer;
 import io.berth.whatif.internal.plan.PlanPage;
-import io.berth.whatif.internal.plan.PlanReport;
+import io.berth.whatif.internal.report.Guesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,7 +117,7 @@ public final class PlanCommand implements Callable<Integer> {
       failure.ifPresent(reason -> Output.error(reason, console));
       return failure.isPresent() ? ExitCodes.FAILED : status;
     }
-    writePage(answer.report(), problems);
+    writePage(answer, problems);
     Output output = Output.of(script ? "table" : format.name());
     Runnable print = () -> output.print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, console);
     int status = Output.printWithProblems(print, format == Format.TABLE, problems, console);
@@ -137,9 +137,9 @@ public final class PlanCommand implements Callable<Integer> {
     }
   }
 
-  private void writePage(PlanReport report, Problems problems) {
+  private void writePage(PlanAnswer answer, Problems problems) {
     if (html != null) {
-      PageOutput.write(html, PlanPage.of(String.join(", ", cluster.and(inputs)), report), problems);
+      PageOutput.write(html, PlanPage.of(String.join(", ", cluster.and(inputs)), answer.report(), new Guesses(answer.guesses())), problems);
     }
   }
 }

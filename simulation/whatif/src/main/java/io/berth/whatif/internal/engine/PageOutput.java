@@ -10,6 +10,7 @@ import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimelineText;
 import io.berth.app.timeline.internal.Timeline;
+import io.berth.whatif.internal.report.Guesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class PageOutput {
 
   /** Writes the page after {@link #end}; reports if it cannot be written. */
   public void write(String title, Problems problems) {
-    write(file, HtmlPage.of(title, Objects.requireNonNull(timeline), explanations), problems);
+    write(file, HtmlPage.of(title, Objects.requireNonNull(timeline), explanations, new Guesses(problems.guesses()).html()), problems);
   }
 
   /** Writes any page; reports if it cannot be written. */
