@@ -2,15 +2,14 @@ package io.berth.app;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.Output;
+import io.berth.app.internal.StreamWriter;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.config.LibraryVersions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +148,6 @@ public final class Berth {
   }
 
   private static PrintWriter writer(FileDescriptor to) {
-    return new PrintWriter(new OutputStreamWriter(new ReaderGone(new FileOutputStream(to)), StandardCharsets.UTF_8), false);
+    return new StreamWriter(new ReaderGone(new FileOutputStream(to)));
   }
 }

@@ -102,7 +102,7 @@ final class CheckCommand implements Callable<Integer> {
       return ExitCodes.UNUSABLE;
     }
     var guesses = new Guesses(problems.guesses());
-    output.print(() -> review.text() + guesses.text(), () -> guesses.addTo(review.tree(problems.warnings())), console);
+    output.print(() -> review.text() + guesses.text(), () -> guesses.addTo(review.tree(problems.warnings())), Output.beside(html, console));
     Verdict verdict = review.verdict();
     if (html != null) {
       writePage(html, review.queues(), verdict);
@@ -122,7 +122,8 @@ final class CheckCommand implements Callable<Integer> {
     notes.addAll(queues.notes());
     Stream<String> options = Stream.concat(proposalOptions.files(), Stream.ofNullable(config).map(Path::toString));
     if (PageOutput.canBeWritten(file, Stream.concat(inputs.stream(), options).toList(), problems)) {
-      PageOutput.write(file, HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes, new Guesses(guesses).html()), problems);
+      String page = HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes, new Guesses(guesses).html());
+      PageOutput.write(file, page, console.out(), problems);
     }
   }
 }

@@ -119,7 +119,8 @@ public final class PlanCommand implements Callable<Integer> {
     }
     writePage(answer, problems);
     Output output = Output.of(script ? "table" : format.name());
-    Runnable print = () -> output.print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, console);
+    Console reports = Output.beside(html, console);
+    Runnable print = () -> output.print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, reports);
     int status = Output.printWithProblems(print, format == Format.TABLE, problems, console);
     return status == ExitCodes.OK ? failOn.status(answer, console) : status;
   }
@@ -139,7 +140,8 @@ public final class PlanCommand implements Callable<Integer> {
 
   private void writePage(PlanAnswer answer, Problems problems) {
     if (html != null) {
-      PageOutput.write(html, PlanPage.of(String.join(", ", cluster.and(inputs)), answer.report(), new Guesses(answer.guesses())), problems);
+      String page = PlanPage.of(String.join(", ", cluster.and(inputs)), answer.report(), new Guesses(answer.guesses()));
+      PageOutput.write(html, page, console.out(), problems);
     }
   }
 }
