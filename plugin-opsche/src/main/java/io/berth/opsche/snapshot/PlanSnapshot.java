@@ -6,6 +6,7 @@ import io.berth.framework.selector.NodeTaint;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,6 +113,16 @@ public final class PlanSnapshot {
         .forEach(pod -> limits.compute(pod.uid(), (uid, admitted) -> admitted == null ? allOpen : open.apply(admitted)));
     List<SnapshotNode> marked = nodes.stream().map(node -> Optional.ofNullable(reasons.get(node.name())).map(node::awaited).orElse(node)).toList();
     return new PlanSnapshot(marked, pending, gangs, budgets, namespaceLabels, limits, gates);
+  }
+
+  /**
+   * Returns the ready pods of each workload whose ready pods are all movable. A plan that moves or evicts all pods of such a set causes an
+   * outage. Computed anew for each call.
+   */
+  public List<List<SnapshotPod>> outageSets() {
+    return pods.stream().filter(pod -> pod.readyPods() > 0)
+        .collect(Collectors.groupingBy(pod -> Pods.rootWorkload(pod.info()), LinkedHashMap::new, Collectors.toUnmodifiableList()))
+        .values().stream().filter(ready -> ready.size() == ready.get(0).readyPods()).toList();
   }
 
   /** Returns the number of evictions that each disruption budget allows, by {@code namespace/name}. */
