@@ -72,7 +72,8 @@ public final class RecordingCommand implements Callable<Integer> {
 
   @Mixin private SimulationOptions simulation = new SimulationOptions();
 
-  @Option(names = "--out", paramLabel = "FILE", required = true, description = "The file to write; an existing one is replaced, and - is standard output.")
+  @Option(names = "--out", paramLabel = "FILE", required = true,
+      description = "The file to write; an existing one is replaced, and - is standard output.")
   private Path out = Path.of("");
 
   @Option(

@@ -30,7 +30,8 @@ class GuessesInEveryFormTest {
              spec: {resources: {cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}, gpu: {quota: 8, limit: -1}}}}""");
     Files.writeString(folder.resolve("plain.yaml"), cluster.toString());
     Files.writeString(folder.resolve("in.yaml"), cluster
-        .add("{apiVersion: example.com/v1, kind: Render<b>Farm, metadata: {name: f}, spec: {replicas: 50, template: {spec: {containers: []}}}}")
+        .add(
+            "{apiVersion: example.com/v1, kind: Render<b>Farm, metadata: {name: f}, spec: {replicas: 50, template: {spec: {containers: []}}}}")
         .toString());
     Files.writeString(folder.resolve("more.yaml"), new Sample().workload("Deployment", "api", "", 1, "").toString());
     Files.writeString(folder.resolve("queues.yaml"), Sample.GANGS);
@@ -81,7 +82,8 @@ class GuessesInEveryFormTest {
 
   @Test
   void withoutGuessesNoFormMentionsThem() throws IOException {
-    assertThat(run("simulate plain.yaml --config queues.yaml --html page.html") + Files.readString(folder.resolve("page.html"))).doesNotContain("Guessed");
+    assertThat(run("simulate plain.yaml --config queues.yaml --html page.html") + Files.readString(folder.resolve("page.html")))
+        .doesNotContain("Guessed");
     assertThat(run("simulate plain.yaml --config queues.yaml -o json")).doesNotContain("guesses");
   }
 

@@ -106,12 +106,14 @@ public final class PlanSnapshot {
     if (reasons.isEmpty()) {
       return this;
     }
-    Function<Set<String>, Set<String>> open = names -> names.stream().filter(name -> !reasons.containsKey(name)).collect(Collectors.toSet());
+    Function<Set<String>, Set<String>> open =
+        names -> names.stream().filter(name -> !reasons.containsKey(name)).collect(Collectors.toSet());
     Set<String> allOpen = open.apply(nodesByName.keySet());
     Map<String, Set<String>> limits = new HashMap<>(admittedNodes);
     pods.stream().filter(pod -> !pod.isPending() && pod.pin() == null)
         .forEach(pod -> limits.compute(pod.uid(), (uid, admitted) -> admitted == null ? allOpen : open.apply(admitted)));
-    List<SnapshotNode> marked = nodes.stream().map(node -> Optional.ofNullable(reasons.get(node.name())).map(node::awaited).orElse(node)).toList();
+    List<SnapshotNode> marked =
+        nodes.stream().map(node -> Optional.ofNullable(reasons.get(node.name())).map(node::awaited).orElse(node)).toList();
     return new PlanSnapshot(marked, pending, gangs, budgets, namespaceLabels, limits, gates);
   }
 

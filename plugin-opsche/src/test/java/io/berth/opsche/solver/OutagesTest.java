@@ -102,7 +102,8 @@ class OutagesTest {
         seeded.put(member(workloads.get(i) + "-" + i, "n" + (1 + i / 2), Duration.ofDays(random.nextInt(3) * 100L)));
       }
       long fewest = IntStream.range(0, 36).filter(pair -> pair / 6 < pair % 6).mapToLong(pair -> outages(workloads,
-          IntStream.range(0, 12).filter(i -> i / 2 == pair / 6 || i / 2 == pair % 6).mapToObj(workloads::get).toList())).min().orElseThrow();
+          IntStream.range(0, 12).filter(i -> i / 2 == pair / 6 || i / 2 == pair % 6).mapToObj(workloads::get).toList())).min()
+          .orElseThrow();
 
       Plan plan = solve(seeded, Goal.FEWEST_NODES, new LocalSearch().thorough());
 

@@ -17,7 +17,8 @@ enum ExistingFile {
 
   /** The titles of {@code sacct}, separated by a sign or, in its default format, by spaces above a line of dashes. */
   private static final Pattern SLURM_TITLES = Pattern.compile(
-      "(?i)^(\\w+[|,;\\t])*(JobID(Raw)?|(Alloc|Req)TRES)([|,;\\t]\\w*)*\\r?$|^[\\w ]*\\b(JobID|AllocTRES)\\b[\\w ]*\\r?\\n-{3,} ", Pattern.MULTILINE);
+      "(?i)^(\\w+[|,;\\t])*(JobID(Raw)?|(Alloc|Req)TRES)([|,;\\t]\\w*)*\\r?$|^[\\w ]*\\b(JobID|AllocTRES)\\b[\\w ]*\\r?\\n-{3,} ",
+      Pattern.MULTILINE);
   /** A row of an export without titles. */
   private static final Pattern SLURM_ROW = Pattern.compile("\\|(billing=\\d+,)?cpu=\\d+,[^|\\n]*node=\\d+");
 

@@ -115,7 +115,8 @@ public final class InputReader {
     public void accept(Manifest manifest) {
       if (HelmHooks.isAwaited(manifest.object())) {
         problems.warning("ended hook", new Problem(manifest.origin(), manifest.subject(), "",
-            "is left out, since this hook has ended once Helm has installed the chart", "to see whether it fits, give the chart with --apply"));
+            "is left out, since this hook has ended once Helm has installed the chart",
+            "to see whether it fits, give the chart with --apply"));
       } else {
         inventory.accept(manifest);
       }

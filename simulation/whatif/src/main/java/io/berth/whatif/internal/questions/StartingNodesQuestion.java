@@ -41,7 +41,8 @@ import java.util.stream.Stream;
  */
 public final class StartingNodesQuestion implements CapacityQuestion<Map<String, String>> {
   /** The keys of labels and taints by which clouds, autoscalers and the GPU operator mark a node with GPUs. */
-  private static final Pattern GPU_MARK = Pattern.compile(".*[/-]accelerator|accelerator|.*/gpu(\\.present|\\.product)?|.*-gpu-(count|name)");
+  private static final Pattern GPU_MARK =
+      Pattern.compile(".*[/-]accelerator|accelerator|.*/gpu(\\.present|\\.product)?|.*-gpu-(count|name)");
 
   /** Returns whether the question is worth a simulation: a pod is pending, and a node is starting. */
   public static boolean arisesIn(InMemoryCluster cluster) {
