@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -255,9 +256,9 @@ public final class Scenario {
   }
 
   /**
-   * Makes the scenario fail if a plugin throws an exception, or has a wrong {@code victimSignature}. Without this call an exception is only
-   * printed, and a Filter that throws leaves its pod pending, as a rejection does. With the {@link ScenarioExtension}, a strict scenario
-   * also fails if it has steps and is never run.
+   * Makes the scenario fail if a plugin throws an exception, answers {@code null}, or has a wrong {@code victimSignature}. Without this
+   * call an exception is only printed, and a Filter that throws leaves its pod pending, as a rejection does. With the
+   * {@link ScenarioExtension}, a strict scenario also fails if it has steps and is never run.
    */
   public Scenario strict() {
     faults.beStrict();
@@ -326,9 +327,7 @@ public final class Scenario {
 
   /** The story from its start to its end, in each order. */
   public void run() {
-    for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
-      play(order, stage -> {});
-    }
+    playInEachOrder((order, stage) -> {});
   }
 
   /** The pod comes, and everything happens that follows at once; then the story ends. */
@@ -336,13 +335,11 @@ public final class Scenario {
     Pod object = Stage.defaulted(pod);
     String key = KnownCluster.key(object);
     List<Sight> sights = new ArrayList<>();
-    for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
-      play(order, stage -> {
-        stage.create(object);
-        stage.world().advance(Duration.ZERO);
-        sights.add(Sight.of(stage.world(), order, key));
-      });
-    }
+    playInEachOrder((order, stage) -> {
+      stage.create(object);
+      stage.world().advance(Duration.ZERO);
+      sights.add(Sight.of(stage.world(), order, key));
+    });
     return new Outcome(key, sights);
   }
 
@@ -356,7 +353,26 @@ public final class Scenario {
     }
   }
 
-  private void play(Order order, Consumer<Stage> end) {
+  private void playInEachOrder(BiConsumer<Order, Stage> end) {
+    List<Order> orders = Order.all(shuffled ? SHUFFLES : 0);
+    play(orders.get(0), end);
+    for (int i = 1; i < orders.size(); i++) {
+      try {
+        play(orders.get(i), end);
+      } catch (AssertionError | RuntimeException failure) {
+        String note = "This is run " + (i + 1) + " of " + orders.size() + ", with nodes and running pods in " + orders.get(i)
+            + "; the first run has passed. If a plugin or a fake keeps state from run to run, create it in a factory or reset it in the "
+            + "first step. If the order may matter, call inThisOrderOnly().";
+        if (faults.isStrict() && failure instanceof AssertionError && !(failure instanceof InvariantViolation)) {
+          throw new AssertionError(failure.getMessage() + "\n" + note, failure);
+        }
+        failure.addSuppressed(new AssertionError(note)); // callers may depend on the type and the message
+        throw failure;
+      }
+    }
+  }
+
+  private void play(Order order, BiConsumer<Order, Stage> end) {
     played = true;
     ManifestCluster input = manifests.isEmpty() ? null : ManifestSupport.load().read(manifests, settings, furtherProfiles);
     try (World world = input == null ? new World(settings) : World.forManifests(settings, input)) {
@@ -375,12 +391,12 @@ public final class Scenario {
       }
       Stage stage = new Stage(world, order);
       steps.forEach(step -> step.accept(stage));
-      end.accept(stage);
+      end.accept(order, stage);
     }
   }
 
   private void createObjects(Order order, World world) {
-    objects.forEach(world.cluster()::create);
+    objects.forEach(world::create);
     order.of(nodes, settings.seed()).forEach(world.cluster()::create);
     List<Pod> withDevices = new RunningClaims(world.cluster(), settings, faults).allocate(running);
     order.of(withDevices, settings.seed()).forEach(world.cluster()::create);

@@ -21,6 +21,7 @@ import io.berth.simulator.WatchInterceptor.WatchedChange;
 import io.berth.simulator.faults.Faults;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.testkit.BorrowedObjects;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,6 +169,13 @@ public final class World implements AutoCloseable {
 
   void reportTo(PluginFaults reported) {
     pluginFaults = reported;
+  }
+
+  void create(HasMetadata object) {
+    if (pluginFaults != null) {
+      pluginFaults.checkNamespace(object);
+    }
+    cluster.create(object);
   }
 
   void storeState() {
