@@ -36,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * Makes room for a pod that fits nowhere: finds the node where evicting pods of lower priority costs least, nominates the pod to it, and
  * evicts them. The evictions go on when the cycle is over; meanwhile the pod is kept out of the active queue.
  *
- * <p>The default profile has this plugin. To add a rule, enable it again under {@link #NAME} with another factory:
+ * <p>The default profile has this plugin. To add a rule, {@linkplain io.berth.framework.Profile.Builder#replace replace} the plugin
+ * {@link #NAME} with another factory:
  *
  * <pre>{@code
  * VictimEligibility spareDatabases = (preemptor, victim, node) -> victim.labels().containsKey("database")
