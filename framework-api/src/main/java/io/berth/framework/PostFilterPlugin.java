@@ -42,12 +42,13 @@ import java.util.concurrent.CompletionStage;
  *
  *   public EvictSpot(Handle handle) {
  *     evaluator = PreemptionEvaluator.builder(handle, "EvictSpot")
- *         .possibleVictims((pod, node) -> node.pods().stream().filter(other -> isSpot(other) && !isSpot(pod)).toList())
+ *         .possibleVictims((pod, node) -> node.pods().stream().filter(other -> mayEvict(pod, other)).toList())
  *         .build();
  *   }
  *
- *   private static boolean isSpot(PodInfo pod) {
- *     return pod.labels().containsKey("spot");
+ *   // A victim must be unable to evict its preemptor in turn, by these rules or by its priority.
+ *   private static boolean mayEvict(PodInfo pod, PodInfo victim) {
+ *     return victim.labels().containsKey("spot") && !pod.labels().containsKey("spot") && victim.priority() <= pod.priority();
  *   }
  *
  *   @Override

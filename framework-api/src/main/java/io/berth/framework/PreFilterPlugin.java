@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link PreFilterDecision#allNodes()}: Filter is called for the nodes.
  *   <li>{@link PreFilterDecision#only(java.util.Set)}: only the named nodes are considered, also for preemption. The sets of several
- *       plugins are intersected.
+ *       plugins are intersected. A nominated node is still tried, unless {@link #restrictsNominatedNode} rules that out.
  *   <li>{@link PreFilterDecision#skip()}: this plugin's Filter and {@link PreFilterExtensions} are not called for the pod.
  *   <li>{@link PreFilterDecision#reject(Status)} with {@link Status#unschedulable}: no node fits, but preemption is tried. It finds victims
  *       only if the plugin also has a Filter, which tells when enough pods are gone; without one, use {@code unresolvable}.

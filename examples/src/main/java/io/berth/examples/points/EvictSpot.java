@@ -16,18 +16,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lets any pod without the label {@code spot} evict pods that have it. */
+/** Lets a pod without the label {@code spot} evict pods that have it, also those of its own priority. */
 public final class EvictSpot implements PostFilterPlugin, PreEnqueuePlugin, EnqueueExtensions {
   private final PreemptionEvaluator evaluator;
 
   public EvictSpot(Handle handle) {
     evaluator = PreemptionEvaluator.builder(handle, "EvictSpot")
-        .possibleVictims((pod, node) -> node.pods().stream().filter(other -> isSpot(other) && !isSpot(pod)).toList())
+        .possibleVictims((pod, node) -> node.pods().stream().filter(other -> mayEvict(pod, other)).toList())
         .build();
   }
 
-  private static boolean isSpot(PodInfo pod) {
-    return pod.labels().containsKey("spot");
+  // A victim must be unable to evict its preemptor in turn, by these rules or by its priority.
+  private static boolean mayEvict(PodInfo pod, PodInfo victim) {
+    return victim.labels().containsKey("spot") && !pod.labels().containsKey("spot") && victim.priority() <= pod.priority();
   }
 
   @Override

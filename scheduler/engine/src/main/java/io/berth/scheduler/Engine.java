@@ -361,6 +361,7 @@ final class Engine {
   private void openWatches() {
     if (parts.timers() instanceof RealTime) {
       watchdog.start();
+      parts.work().warnTo(LoggerFactory.getLogger(Scheduler.class)::warn);
     }
     watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler);
   }

@@ -117,7 +117,7 @@ record EngineParts(
         observer,
         timers,
         thread,
-        new WorkPool(work, timers, metrics, LoggerFactory.getLogger(Scheduler.class)::warn),
+        new WorkPool(work, timers, metrics),
         builder.random == null ? OwnThreads.random() : builder.random,
         cache,
         pods,

@@ -29,13 +29,13 @@ final class WorkPool {
   private final Executor executor;
   private final Timers timers;
   private final SchedulerMetrics metrics;
-  private final Consumer<String> warnings;
   // All of these are guarded by this.
   private final Map<String, Calls> byPlugin = new TreeMap<>();
   /** The oldest comes first. */
   private final Set<WaitingCall> waiting = new LinkedHashSet<>();
   /** Set while a call waits. */
   private Timers.@Nullable Timer nextCheck;
+  private @Nullable Consumer<String> warnings;
   private boolean warned;
   private boolean closed;
 
@@ -69,11 +69,15 @@ final class WorkPool {
     }
   }
 
-  WorkPool(Executor executor, Timers timers, SchedulerMetrics metrics, Consumer<String> warnings) {
+  WorkPool(Executor executor, Timers timers, SchedulerMetrics metrics) {
     this.executor = executor;
     this.timers = timers;
     this.metrics = metrics;
-    this.warnings = warnings;
+  }
+
+  /** Reports each time that the pool becomes full. Workers then cancel timers, which the clock of a test may not allow. */
+  synchronized void warnTo(Consumer<String> log) {
+    warnings = log;
   }
 
   /** Returns the executor whose tasks count as calls of this plugin. */
@@ -107,7 +111,7 @@ final class WorkPool {
     if (!closed) {
       waiting.add(call);
       call.calls.add(0, 1);
-      if (nextCheck == null) {
+      if (nextCheck == null && warnings != null) {
         nextCheck = timers.schedule(PATIENCE, this::check);
       }
     }
@@ -127,7 +131,7 @@ final class WorkPool {
   /** Warns once, until no call waits any more. */
   private synchronized void check() {
     cancelCheck();
-    if (waiting.isEmpty() || warned) {
+    if (waiting.isEmpty() || warned || warnings == null) {
       return;
     }
     Optional<String> full = whyFull();

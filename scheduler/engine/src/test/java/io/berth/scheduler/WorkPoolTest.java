@@ -28,13 +28,17 @@ final class WorkPoolTest {
   private final RecordingMetrics metrics = new RecordingMetrics();
   private final List<String> warnings = new ArrayList<>();
   private final Queue<Runnable> queued = new ArrayDeque<>();
-  private final WorkPool pool = new WorkPool(queued::add, time, metrics, warnings::add);
+  private final WorkPool pool = new WorkPool(queued::add, time, metrics);
 
   private record Starting(String name, CompletableFuture<Void> started) implements LifecycleExtensions {
     @Override
     public void start() {
       started.complete(null);
     }
+  }
+
+  WorkPoolTest() {
+    pool.warnTo(warnings::add);
   }
 
   @Test
@@ -110,7 +114,7 @@ final class WorkPoolTest {
   void aCallThatTheExecutorRejectsDoesNotWait() {
     var rejecting = new WorkPool(task -> {
       throw new RejectedExecutionException();
-    }, time, metrics, warnings::add);
+    }, time, metrics);
 
     assertThatThrownBy(() -> rejecting.of("Approval").execute(() -> {})).isInstanceOf(RejectedExecutionException.class);
     time.advance(ofSeconds(60));

@@ -1,4 +1,4 @@
-package io.berth.scenario;
+package io.berth.conformance.harm;
 
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -9,6 +9,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scenario.Scenario;
+import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.io.IOException;
