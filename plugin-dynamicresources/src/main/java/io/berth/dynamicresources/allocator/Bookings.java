@@ -7,7 +7,9 @@ import io.berth.dynamicresources.slices.PoolView;
 import io.berth.framework.model.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,15 @@ final class Bookings {
   int lastClaim() {
     Booking last = depth == 0 ? null : stack[depth - 1];
     return last == null ? -1 : last.claim;
+  }
+
+  /** Returns the places of the chosen devices. */
+  BitSet places() {
+    BitSet places = new BitSet();
+    for (int i = 0; i < depth; i++) {
+      places.set(Objects.requireNonNull(stack[i]).place);
+    }
+    return places;
   }
 
   List<Picked> picks() {
@@ -125,7 +136,7 @@ final class Bookings {
     return true;
   }
 
-  private boolean isUsableOnNode(int pool, int index) {
+  boolean isUsableOnNode(int pool, int index) {
     Device device = candidates.device(pool, index);
     if (!device.slice().skipNodeOperations().isEmpty()
         && (!features.optionalNodeOperations() || node == null || !node.declaredFeatures().contains(OPTIONAL_OPERATIONS))) {
