@@ -26,6 +26,7 @@ import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -139,6 +140,9 @@ final class GangPreemption {
   /** The members with their nodes, and the pods that must be gone for them. */
   record Choice(List<PodInfo> placed, List<PodInfo> gone) {}
 
+  /** The status of the placement without all possible victims, and the choice among them if there is one. */
+  private record Outcome(Status status, @Nullable Choice choice) {}
+
   /** A search for one group. Its sets of pods hold possible victims, and pods that are leaving anyway. */
   private final class Search {
     private final PodGroupState group;
@@ -168,15 +172,25 @@ final class GangPreemption {
         return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
       }
       findRemovable(allowed);
+      Outcome outcome = UndecidedNodes.of(handle).avoidedBy(this::search, this::isJustified);
+      if (outcome == null) {
+        return result(Code.ERROR, "a plugin has timed out, so it is unknown which victims are needed", Set.of());
+      }
+      if (outcome.status.isError()) {
+        return new PostFilterResult(outcome.status, NominatingInfo.NOOP);
+      }
+      return outcome.choice == null ? noVictims() : open(outcome.choice);
+    }
+
+    private Outcome search() {
       PodGroupFit fit = removable.isEmpty() ? null : placeWithout(removable);
-      if (fit != null && fit.status().isError()) {
-        return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
-      }
-      if (fit == null || !fit.status().isSuccess()) {
-        return noVictims();
-      }
-      Choice choice = choose(fit, removable);
-      return choice == null ? noVictims() : open(cheapest(choice));
+      Choice choice = fit != null && fit.status().isSuccess() ? choose(fit, removable) : null;
+      return new Outcome(fit == null ? Status.SUCCESS : fit.status(), choice == null ? null : cheapest(choice));
+    }
+
+    private boolean isJustified(Outcome outcome) {
+      return outcome.choice == null || outcome.choice.gone.stream().map(PodInfo::uid).allMatch(leaving::contains)
+          || StartCheck.withoutVictims(handle, members, group, pods(removable.stream().filter(this::isLeaving).toList())).isRejected();
     }
 
     /** A group of Kubernetes keeps upstream's choice. */

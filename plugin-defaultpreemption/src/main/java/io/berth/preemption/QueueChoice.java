@@ -101,14 +101,23 @@ final class QueueChoice implements QueueVictims.DryRuns {
     return fitsWithout(node, withLeaving(node, victims));
   }
 
+  @Override
+  public boolean needsVictimsOn(String node) {
+    return statusWithout(node, withLeaving(node, List.of())).isRejected();
+  }
+
   private List<PodInfo> withLeaving(String node, List<PodInfo> victims) {
     return Stream.concat(victims.stream(), leavingByNode.getOrDefault(node, List.of()).stream()).toList();
   }
 
   private boolean fitsWithout(String node, List<PodInfo> gone) {
+    return statusWithout(node, gone).isSuccess();
+  }
+
+  private Status statusWithout(String node, List<PodInfo> gone) {
     NodeInfo info = requireNonNull(handle.snapshot().node(node));
     Status status = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), info).filterWithout(gone);
     error = status.isError() ? status : error;
-    return status.isSuccess();
+    return status;
   }
 }

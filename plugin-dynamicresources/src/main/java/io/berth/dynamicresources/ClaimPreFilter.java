@@ -10,6 +10,7 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.dynamicresources.internal.SlowSearches;
 import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
@@ -47,11 +48,12 @@ final class ClaimPreFilter {
   private final PodGroups groups;
   private final HeldRoom jobHolds;
   private final Options options;
+  private final SlowSearches slowSearches;
 
   /**
    * What the plugin's arguments and gates say.
    *
-   * @param searchLimit how long a search on one node may take; zero for no limit
+   * @param searchLimit how long the searches of one attempt may take; zero for no limit
    * @param prioritizedList whether requests may have alternatives
    * @param conditions whether devices are ready; {@code null} while binding conditions are off
    */
@@ -74,6 +76,7 @@ final class ClaimPreFilter {
     this.groups = handle.podGroups();
     this.jobHolds = HeldRoom.of(handle);
     this.options = options;
+    this.slowSearches = new SlowSearches(timers, options.searchLimit(), manager::deviceClass);
   }
 
   Outcome look(PodInfo pod) {
@@ -128,7 +131,9 @@ final class ClaimPreFilter {
   }
 
   private DeviceSearch searchFor(PodInfo pod) {
-    return new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
+    PodGroupState group = groups.of(pod);
+    String job = group == null ? pod.uid() : pod.namespace() + "/" + group.root().name();
+    return new DeviceSearch(manager.allocator(), manager.pools(), slowSearches, job, link.orderFor(pod));
   }
 
   /**

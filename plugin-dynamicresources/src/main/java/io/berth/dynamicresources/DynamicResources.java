@@ -38,6 +38,7 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceTotals;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -151,7 +152,7 @@ public final class DynamicResources
     HeldRoom.of(handle).readDevicesWith(trial::devicesOf);
     hints = new ClaimHints(podClaims, users(handle));
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
-    filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);
+    filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, UndecidedNodes.of(handle));
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     signatures = new FilterSignatures(manager, extendedResources);

@@ -33,6 +33,9 @@ public final class QueueVictims {
 
     /** Returns whether the pod fits the node without the victims and the leaving pods. */
     boolean fits(String node, List<PodInfo> victims);
+
+    /** Returns whether a plugin rejects the node even without its leaving pods. An error or a time-out is no rejection. */
+    boolean needsVictimsOn(String node);
   }
 
   /**

@@ -3,18 +3,21 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one verdict on whether a job would start. Searches guess where a job can go, and ask here before they hold room or evict a pod.
@@ -83,6 +86,35 @@ public final class StartCheck {
       leaving.forEach(await);
     }
     return wouldStart(handle, job, Stream.concat(victims.stream(), leaving.stream()).toList());
+  }
+
+  /**
+   * Returns whether a waiting job would start on any nodes without victims: success, a rejection, or an {@linkplain UndecidedNodes undecided}
+   * status.
+   *
+   * @param gang the job's pod group, or {@code null} if its pods are placed one by one
+   * @param gone the pods that leave anyway
+   */
+  public static Status withoutVictims(Handle handle, List<PodInfo> job, @Nullable PodGroupState gang, Collection<PodInfo> gone) {
+    return handle.planning().trial(trial -> {
+      vacate(handle, trial, gone);
+      Status gate = admit(trial, job);
+      if (!gate.isSuccess()) {
+        return gate;
+      }
+      return gang != null ? gang.search(trial, job, node -> 0).status() : all(job, pod -> placeAnywhere(trial, pod));
+    });
+  }
+
+  private static Status placeAnywhere(Trial trial, PodInfo pod) {
+    Status failure = Status.unschedulable("no node fits");
+    for (Map.Entry<String, Status> node : trial.fits(pod, trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).entrySet()) {
+      if (node.getValue().isSuccess()) {
+        return trial.place(pod, node.getKey());
+      }
+      failure = UndecidedNodes.isUndecided(node.getValue()) ? node.getValue() : failure;
+    }
+    return failure;
   }
 
   /** Returns success if each pod of the job passes PreEnqueue in the trial, or else the first refusal. */

@@ -19,6 +19,12 @@ public record CycleTrials(RoomService room, PodInfo pod, QueueVictims.DryRuns dr
     return room.isHeldAgainst(winner, pod);
   }
 
+  /** The cycle has ruled out every node as it is, so only those with leaving pods are in question. */
+  @Override
+  public boolean needsVictims() {
+    return leaving().stream().map(PodInfo::nodeName).distinct().allMatch(dryRuns::needsVictimsOn);
+  }
+
   @Override
   public Predicate<String> usableNodes(PodInfo member) {
     return dryRuns::mayHelpOn;

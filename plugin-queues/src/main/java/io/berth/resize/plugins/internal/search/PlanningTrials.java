@@ -6,6 +6,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -19,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Answers the questions of a search in the trials of {@link Planning}. */
 public final class PlanningTrials implements Trials {
@@ -54,6 +56,13 @@ public final class PlanningTrials implements Trials {
     return !job.head().isSystemCritical() && !HeldRoom.of(handle).yieldsTo(winner, job.head());
   }
 
+  /** A resize allocates no devices, so its node is never undecided. */
+  @Override
+  public boolean needsVictims() {
+    List<PodInfo> gone = Stream.concat(queues.ended().all().stream(), leaving.stream()).toList();
+    return job.isResize() || StartCheck.withoutVictims(handle, job.gang() == null ? job.core() : job.pods(), job.gang(), gone).isRejected();
+  }
+
   /** Returns the member's status on each node, with all pods in place. */
   public Map<String, Status> statusesOf(PodInfo member) {
     return statuses.computeIfAbsent(member.uid(), unused -> {
@@ -66,6 +75,11 @@ public final class PlanningTrials implements Trials {
   @Override
   public Predicate<String> usableNodes(PodInfo member) {
     Map<String, Status> byNode = statusesOf(member);
+    byNode.forEach((node, status) -> {
+      if (UndecidedNodes.isUndecided(status)) { // the statuses may be older than the search
+        UndecidedNodes.of(handle).record(node, status);
+      }
+    });
     return node -> byNode.containsKey(node) && byNode.get(node).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 

@@ -13,6 +13,9 @@ public interface Trials {
   /** Returns whether the job must leave the room of this winner alone. */
   boolean leavesRoomOf(PodInfo winner);
 
+  /** Returns whether it is certain that the job does not start without victims. It is not while a plugin leaves a node undecided. */
+  boolean needsVictims();
+
   /** Returns a test for the nodes on which evictions may help the member. */
   Predicate<String> usableNodes(PodInfo member);
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.RunningSearch;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -75,11 +76,14 @@ public final class VictimSearch {
   /** Returns the cheapest choice that it finds among the units. It changes nothing. */
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
-    return RunningSearch.of(inventory.handle).run("the search for the victims of " + job.name(), () -> {
+    Supplier<Result> once = () -> RunningSearch.of(inventory.handle).run("the search for the victims of " + job.name(), () -> {
       var search = new VictimSearch(inventory, job, units, rule, trials, steps);
       Choice choice = search.run();
       return new Result(choice, choice == null && search.gaveUp);
     });
+    Result result = UndecidedNodes.of(inventory.handle)
+        .avoidedBy(once, found -> found.choice != null && (found.choice.victims().isEmpty() || trials.needsVictims()));
+    return result != null ? result : new Result(null, true);
   }
 
   private @Nullable Choice run() {

@@ -138,6 +138,9 @@ final class PodGroupSearch {
     if (found) {
       return new Result(seating.since(0), rootPlacement, null);
     }
+    if (seating.undecided != null) { // the group may fit with that node, so it must not preempt
+      return new Result(List.of(), "", CycleFailure.error(seating.undecided));
+    }
     Result best = requireNonNull(bestFailure);
     CycleFailure failure = requireNonNull(best.failure);
     Rejection rejection = failure.rejection();

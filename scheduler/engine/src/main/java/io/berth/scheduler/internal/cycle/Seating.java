@@ -6,6 +6,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -64,6 +65,8 @@ final class Seating {
   @Nullable Function<Set<String>, Comparator<String>> ranking;
   /** The latest member that found no node, or {@code null}. */
   @Nullable Obstacle obstacle;
+  /** The status of the first node that a plugin could not decide in time for a member, or {@code null}. */
+  @Nullable Status undecided;
 
   /**
    * A member on its node.
@@ -368,7 +371,10 @@ final class Seating {
     ProfileRunner runner = trial.runnerOf(pod);
     throwOnError(trial.readiness(runner));
     NodeSearch search = finder.find(runner, state, pod, snapshot, pinned ? pin(pod, scope) : scope);
-    throwOnError(search.status());
+    if (!UndecidedNodes.isUndecided(search.status())) {
+      throwOnError(search.status());
+    }
+    undecided = undecided == null ? search.diagnosis().undecided() : undecided;
     rejectors.addAll(search.diagnosis().rejection().unschedulablePlugins());
     return search;
   }
