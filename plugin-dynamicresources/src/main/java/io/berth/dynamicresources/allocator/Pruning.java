@@ -1,5 +1,6 @@
 package io.berth.dynamicresources.allocator;
 
+import io.berth.dynamicresources.slices.Attribute;
 import io.berth.dynamicresources.slices.CounterUse;
 import io.berth.framework.resource.ExactQuantity;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class Pruning {
    * @param devices the sorted numbers of the states of the chosen devices
    * @param values the chosen values of each constraint that applies to this request or a later one
    */
-  private record SearchState(int claim, int request, List<Integer> devices, List<Object> values) {}
+  private record SearchState(int claim, int request, List<Integer> devices, Map<AttributeValues, Set<Attribute>> values) {}
 
   Pruning(Survey survey, Candidates candidates, Bookings bookings, Effort effort) {
     this.survey = survey;
@@ -72,16 +73,26 @@ final class Pruning {
     if (among != null) {
       devices.and(among);
     }
-    List<Need> needs = new ArrayList<>(List.of(Need.of(current, current.count - at.chosen(), devices)));
-    for (List<Option> request : requestsFrom(at.claim(), at.request() + 1)) {
+    Need rest = Need.of(current, current.count - at.chosen(), devices);
+    List<Need> narrowed = narrow(List.of(rest), requestsFrom(at.claim(), at.request() + 1), now);
+    return narrowed == null ? new BitSet() : narrowed.get(0).devices();
+  }
+
+  /** Returns whether the claims have no solution at all. Nothing must be chosen. */
+  boolean refutesAllRequests() throws SearchAborted {
+    return narrow(List.of(), requestsFrom(0, 0), new Availability()) == null;
+  }
+
+  private @Nullable List<Need> narrow(List<Need> begun, List<List<Option>> later, Availability now) throws SearchAborted {
+    List<Need> needs = new ArrayList<>(begun);
+    for (List<Option> request : later) {
       Need need = needOf(request, now);
       if (need == null) {
-        return new BitSet();
+        return null;
       }
       needs.add(need);
     }
-    List<Need> narrowed = bounds.narrow(needs);
-    return narrowed == null ? new BitSet() : narrowed.get(0).devices();
+    return bounds.narrow(needs);
   }
 
   /** As {@link #viable}, after the device at a place has failed as the next one and has been taken back. */
@@ -143,9 +154,16 @@ final class Pruning {
     effort.spend(bookings.depth());
     List<Integer> devices = bookings.places().stream()
         .mapToObj(place -> stateNumbers.computeIfAbsent(stateOf(place, claim), unused -> stateNumbers.size())).sorted().toList();
-    List<Object> values = requestsFrom(claim, request).stream().flatMap(List::stream).filter(option -> option.claim == claim)
-        .flatMap(option -> option.constraints.stream()).distinct().<Object>map(constraint -> Set.copyOf(constraint.state().chosen()))
-        .toList();
+    Map<AttributeValues, Set<Attribute>> values = new HashMap<>();
+    for (List<Option> alternatives : requestsFrom(claim, request)) {
+      for (Option option : alternatives) {
+        for (AttributeValues constraint : option.constraints) {
+          if (constraint.state().depth() > 0) {
+            values.computeIfAbsent(constraint, unused -> Set.copyOf(constraint.state().chosen()));
+          }
+        }
+      }
+    }
     return new SearchState(claim, request, devices, values);
   }
 

@@ -49,6 +49,8 @@ final class Search {
   private long looked;
   private long questions;
   private boolean surveyed;
+  /** Whether a count has ruled out the node, so that the search only takes back its choices. */
+  private boolean hopeless;
   private @Nullable Pruning pruning;
 
   Search(Features features, ParsedClasses classes, Solution.Context context) {
@@ -69,6 +71,7 @@ final class Search {
     looked = 0;
     questions = 0;
     surveyed = false;
+    hopeless = false;
     if (pools.error() != null) {
       return new AllocationOutcome.Failed("gather pool information: " + pools.error(), false, 0);
     }
@@ -158,9 +161,7 @@ final class Search {
 
   /** Takes back all that the last search has chosen. */
   void takeBack() {
-    while (bookings.depth() > 0) {
-      bookings.undo(claims[bookings.lastClaim()]);
-    }
+    bookings.undoAll(Arrays.asList(claims));
   }
 
   /** Whether nothing is chosen, and nothing is left behind of what was. */
@@ -204,7 +205,7 @@ final class Search {
       return NO;
     }
     int found = next(claimIndex, request, 0, 0, false, 0, 0, null);
-    if (pruning != null && found == NO) {
+    if (pruning != null && found == NO && !hopeless) {
       pruning.recordFailure(claimIndex, request);
     }
     return found;
@@ -289,6 +290,9 @@ final class Search {
           return TOO_MANY;
         }
         startPruningIfDue();
+        if (hopeless) {
+          return NO;
+        }
         if (pruning != null) {
           viable = pruning.viableAfter(new Position(claimIndex, request, alternative, device), candidates.place(p, i), viable);
         }
@@ -297,11 +301,19 @@ final class Search {
     return NO;
   }
 
+  /** The first count is that of the whole node, which mostly decides. So the choices are taken back for it. */
   private void startPruningIfDue() throws SearchAborted {
-    if (!surveyed && questions >= questionsBeforePruning) {
-      surveyed = true;
-      Survey survey = Survey.of(features, Arrays.asList(claims).subList(0, claimCount), candidates, bookings, this::spend);
-      pruning = survey == null ? null : new Pruning(survey, candidates, bookings, this::spend);
+    if (surveyed || questions < questionsBeforePruning) {
+      return;
+    }
+    surveyed = true;
+    List<ClaimState> all = Arrays.asList(claims).subList(0, claimCount);
+    Survey survey = Survey.of(features, all, candidates, bookings, this::spend);
+    if (survey != null) {
+      List<Bookings.Choice> choices = bookings.undoAll(all);
+      pruning = new Pruning(survey, candidates, bookings, this::spend);
+      hopeless = pruning.refutesAllRequests();
+      bookings.redo(choices, all);
     }
   }
 
@@ -331,6 +343,9 @@ final class Search {
       int found = next(claimIndex, request, alternative, 0, true, 0, 0, null);
       if (found == YES) {
         return YES;
+      }
+      if (hopeless) {
+        return NO;
       }
       tooManyAlways &= found == TOO_MANY;
     }
