@@ -160,7 +160,8 @@ final class ClaimFilter {
 
   /** If no other node fits, the attempt is an error, which is retried and does not wait for an event. */
   private Status timedOut(NodeInfo node) {
-    Status status = UndecidedNodes.status("node " + node.name() + ": timed out trying to allocate devices").withPlugin(DynamicResources.NAME);
+    Status status =
+        UndecidedNodes.status("node " + node.name() + ": timed out trying to allocate devices").withPlugin(DynamicResources.NAME);
     undecided.record(node.name(), status);
     return status;
   }

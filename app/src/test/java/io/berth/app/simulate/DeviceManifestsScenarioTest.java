@@ -292,7 +292,8 @@ class DeviceManifestsScenarioTest {
             + "[{name: DynamicResources, args: {filterTimeout: 100ms}}]}]}");
     String request = exactly(", count: 31, selectors: [{cel: {expression: \"'group' in device.attributes['gpu.example.com']\"}}]");
     // No branch gets as far as this request, whose selector would fail, so the search cannot be pruned.
-    String failing = "{name: last, exactly: {deviceClassName: gpu.example.com, selectors: [{cel: {expression: \"device.attributes['x'].y == 1\"}}]}}";
+    String failing = "{name: last, exactly: {deviceClassName: gpu.example.com,"
+        + " selectors: [{cel: {expression: \"device.attributes['x'].y == 1\"}}]}}";
     String hard = claim("hard", request + ", " + failing + "], constraints: [{matchAttribute: gpu.example.com/group}");
     String out = run("gpu", hard + claim("easy", exactly("")) + slices + pod("p", "{name: gpu, resourceClaimName: hard}")
         + pod("q", "{name: gpu, resourceClaimName: easy}"), "--config", config.toString());

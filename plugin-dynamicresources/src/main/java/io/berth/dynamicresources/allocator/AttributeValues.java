@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An index of the devices under one constraint, by the values of its attribute. Values are numbered in the order in which they are added. */
+/**
+ * An index of the devices under one constraint, by the values of its attribute. Values are numbered in the order in which they are added.
+ */
 final class AttributeValues {
   private final ConstraintState state;
   private final @Nullable Attribute[] attributes;

@@ -4,7 +4,9 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A request, or one of its alternatives, with the devices that it could get if the search had chosen nothing yet. Not changed by pruning. */
+/**
+ * A request, or one of its alternatives, with the devices that it could get if the search had chosen nothing yet. Not changed by pruning.
+ */
 final class Option {
   final int claim;
   final WishState wish;

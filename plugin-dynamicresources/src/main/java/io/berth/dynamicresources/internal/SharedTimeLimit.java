@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
  * Divides one time limit among all searches for the devices of a job's attempt: on every node, for every member, and in every trial.
  * Thread-safe.
  *
- * <p>A search may take half of the time that is left. After a time-out on one node it may take a third, after two a quarter, and so on. With
- * a limit of 10 s, hopeless nodes thus get 5 s, 1.7 s, 0.8 s and 0.5 s, and the thirtieth still gets 10 ms. Every search gets {@link #EASY}
- * at least, and one that needs less is not counted.
+ * <p>A search may take half of the time that is left. After a time-out on one node it may take a third, after two a quarter, and so on.
+ * With a limit of 10 s, hopeless nodes thus get 5 s, 1.7 s, 0.8 s and 0.5 s, and the thirtieth still gets 10 ms. Every search gets {@link
+ * #EASY} at least, and one that needs less is not counted.
  *
- * <p>Trials and reclaims run outside of scheduling cycles, so an attempt is recognised by its timing: it is over after a pause without a slow
- * search.
+ * <p>Trials and reclaims run outside of scheduling cycles, so an attempt is recognised by its timing: it is over after a pause without a
+ * slow search.
  */
 final class SharedTimeLimit {
   /** Enough for all but the searches that pruning has to work on for long. */

@@ -114,7 +114,8 @@ public final class SlowSearches {
     if (clock.isUp()) {
       time.timedOutOn(job, question.node.name());
     }
-    boolean wasHard = clock.work().compareTo(LEAST_FAIR_TRY) >= 0 && (!clock.isUp() || clock.work().compareTo(limit.dividedBy(FAIR_TRY)) >= 0);
+    boolean wasHard =
+        clock.work().compareTo(LEAST_FAIR_TRY) >= 0 && (!clock.isUp() || clock.work().compareTo(limit.dividedBy(FAIR_TRY)) >= 0);
     if (wasHard && (clock.isUp() || outcome instanceof Allocated)) {
       byNode.keySet().forEach(node -> byNode.computeIfPresent(node, (unused, all) -> unexpired(all)));
       byNode.merge(question.node.name(), List.of(new Entry(inputOf(question), outcome, timers.nanoTime())),

@@ -127,7 +127,8 @@ class SlowSearchesTest {
   }
 
   private static ResourceSlice slice(String node, int devices) {
-    ResourceSlice slice = Objects.slice(node, node, 1, IntStream.range(0, devices).mapToObj(i -> Objects.device("d" + i)).toArray(Device[]::new));
+    ResourceSlice slice =
+        Objects.slice(node, node, 1, IntStream.range(0, devices).mapToObj(i -> Objects.device("d" + i)).toArray(Device[]::new));
     slice.getSpec().setNodeName(node);
     return slice;
   }

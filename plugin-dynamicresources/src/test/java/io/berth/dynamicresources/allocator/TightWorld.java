@@ -211,7 +211,8 @@ final class TightWorld {
     if (sometimes(Trait.DERIVED, 4)) {
       var derived = new DeviceDerivedAttribute();
       derived.setName(random.nextBoolean() ? "d/numa" : "d/slot");
-      derived.setExpression(sometimes(Trait.ERRORS, 2) ? "4 / " + KIND : random.nextBoolean() ? KIND : "[0, 1].filter(n, n < " + KIND + ")");
+      derived
+          .setExpression(sometimes(Trait.ERRORS, 2) ? "4 / " + KIND : random.nextBoolean() ? KIND : "[0, 1].filter(n, n < " + KIND + ")");
       exactly.setDerivedAttributes(List.of(derived));
     }
     return exactly;

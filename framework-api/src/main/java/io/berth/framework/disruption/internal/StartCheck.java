@@ -89,8 +89,8 @@ public final class StartCheck {
   }
 
   /**
-   * Returns whether a waiting job would start on any nodes without victims: success, a rejection, or an {@linkplain UndecidedNodes undecided}
-   * status.
+   * Returns whether a waiting job would start on any nodes without victims: success, a rejection, or an {@linkplain UndecidedNodes
+   * undecided} status.
    *
    * @param gang the job's pod group, or {@code null} if its pods are placed one by one
    * @param gone the pods that leave anyway

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes for which a Filter plugin has run out of time, so that it is unknown whether the pod fits.
  *
- * <p>The status of such a node is an error, so nothing caches it or takes it for a rejection. Unlike other errors it concerns only its node:
- * an attempt goes on with the other nodes, and ends with the error only if none of them fits.
+ * <p>The status of such a node is an error, so nothing caches it or takes it for a rejection. Unlike other errors it concerns only its
+ * node: an attempt goes on with the other nodes, and ends with the error only if none of them fits.
  *
  * <p>A search for victims reads each failed trial as "more pods must go", so an undecided trial would cost a victim. Such searches run in
  * {@link #avoidedBy}. For example, a pod fits node A without two victims, and it is undecided whether one would do. The search is then
@@ -68,7 +68,8 @@ public final class UndecidedNodes {
   /**
    * Runs a search for victims until a run meets no further undecided node.
    *
-   * @param isJustified is asked if nodes were avoided, and returns whether the job needs the result's victims whatever these nodes would answer
+   * @param isJustified is asked if nodes were avoided, and returns whether the job needs the result's victims whatever these nodes would
+   *     answer
    * @return the result of the last run, or {@code null} if a time-out may be the reason for one of its victims
    */
   public <T> @Nullable T avoidedBy(Supplier<T> search, Predicate<T> isJustified) {

@@ -149,8 +149,8 @@ final class NodeFinder {
     }
 
     /**
-     * Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. An undecided node is
-     * the result only if no node fits.
+     * Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. An undecided node
+     * is the result only if no node fits.
      */
     private Status filter(int @Nullable [] only, int count, FeasibleNodes feasible, @Nullable NodeResultCache cache) {
       long start = profile.startFilter();

@@ -163,7 +163,8 @@ public final class SchedulingCycle {
     NodeSearch search = finder.find(profile, attempt.state(), attempt.pod(), snapshot);
     if (!search.status().isSuccess()) {
       // A time-out on one node must not cost a preemptor the room that its victims are leaving on another.
-      fail(attempt, CycleFailure.error(search.status()), UndecidedNodes.isUndecided(search.status()) ? NominatingInfo.NOOP : NominatingInfo.CLEAR);
+      NominatingInfo nominating = UndecidedNodes.isUndecided(search.status()) ? NominatingInfo.NOOP : NominatingInfo.CLEAR;
+      fail(attempt, CycleFailure.error(search.status()), nominating);
     } else if (!search.feasible().isEmpty()) {
       pick(attempt, search);
     } else if (profile.hasPostFilterPlugins()) {
