@@ -78,6 +78,7 @@ public final class SchedulerQueues implements QueueListener {
   private final LostPods lost;
   private final UnreleasedPods ended;
   private final OrphanPods orphans;
+  private final UnusedReservations unusedReservations;
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
   private final QueueMetrics metrics;
@@ -100,6 +101,7 @@ public final class SchedulerQueues implements QueueListener {
     lost = new LostPods(handle, this);
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
+    unusedReservations = new UnusedReservations(handle);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
@@ -156,6 +158,10 @@ public final class SchedulerQueues implements QueueListener {
   public @Nullable Instant orphanProtectedUntil(PodInfo pod) {
     QueuePod counted = counted(pod);
     return counted == null ? null : orphans.protectedUntil(accounting.membership(counted).queue());
+  }
+
+  public UnusedReservations unusedReservations() {
+    return unusedReservations;
   }
 
   public LostPods lost() {

@@ -47,7 +47,11 @@ final class Figures {
 
   /** Returns text such as {@code node a} or {@code nodes a, b and 3 more}. */
   static String nodes(List<String> names, int most) {
-    return (names.size() == 1 ? "node " : "nodes ") + String.join(", ", names.subList(0, Math.min(most, names.size())))
+    return named("node", names, most);
+  }
+
+  static String named(String noun, List<String> names, int most) {
+    return noun + (names.size() == 1 ? " " : "s ") + String.join(", ", names.subList(0, Math.min(most, names.size())))
         + (names.size() > most ? " and " + (names.size() - most) + " more" : "");
   }
 

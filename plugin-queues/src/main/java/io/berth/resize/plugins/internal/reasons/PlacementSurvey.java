@@ -22,6 +22,7 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
+import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAmounts;
@@ -153,6 +154,19 @@ public final class PlacementSurvey implements Refusals.Survey {
       Optional.ofNullable(outlook.check(pod, refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION)))
           .ifPresent(correction -> refusals.correct(pod, correction));
     }
+  }
+
+  @Override
+  public String wastedRoom(PodInfo pod) {
+    List<PodInfo> unused = queues == null ? List.of() : queues.unusedReservations().pods();
+    if (unused.isEmpty() || refusals.lastAnswers(pod, Remedy.PLACEMENT).stream().noneMatch(PlacementRefusals::lacksGpus)) {
+      return "";
+    }
+    PodNeeds needs = emptyCluster.needsOf(pod);
+    return PlacementRefusals.unusedReservations(unused.stream().filter(reservation -> {
+      NodeInfo node = handle.snapshot().node(reservation.nodeName());
+      return node != null && needs.isInPool(node) && pod.requiredNodeAffinity().matches(node.name(), node.labels());
+    }).map(PodInfo::key).toList());
   }
 
   @Override
