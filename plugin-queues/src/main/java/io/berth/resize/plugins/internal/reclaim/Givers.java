@@ -29,6 +29,7 @@ final class Givers {
   private static final Duration LONGEST_PROTECTION = Duration.ofHours(2);
 
   final Inventory inventory;
+  final QuotaAdvice advice;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Map<Section, Stock> stocks = new HashMap<>();
@@ -56,6 +57,7 @@ final class Givers {
     this.shared = shared;
     this.queues = shared.queues;
     this.inventory = inventory;
+    this.advice = new QuotaAdvice(shared);
   }
 
   /** Returns the givers as the plugins of this profile see them. */

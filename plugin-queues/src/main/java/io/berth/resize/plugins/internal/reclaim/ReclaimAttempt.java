@@ -172,7 +172,12 @@ final class ReclaimAttempt {
   private @Nullable Refusal entryRefusal(ReclaimCheck check) {
     Refusal ofFirst = refusalOf(job.first());
     ShareExcess excess = ofFirst == null ? check.excess() : null;
-    return excess == null ? ofFirst : ReclaimRefusals.of(excess, queues.accounting().tree().queue(excess.queue()));
+    return excess == null ? ofFirst : ReclaimRefusals.of(excess, queues.accounting().tree().queue(excess.queue()), wayOut());
+  }
+
+  private String wayOut() {
+    QueueShare leaf = job.first().queue();
+    return ReclaimRefusals.wayOut(leaf.name(), givers.advice.quotasToRaise(leaf, job.demand(queues)));
   }
 
   private @Nullable Refusal refusalOf(Asker member) {
@@ -272,7 +277,7 @@ final class ReclaimAttempt {
       return new Refused(ReclaimRefusals.NO_PLACEMENT);
     }
     Refusal refusal = !offer.hasGivers() ? ReclaimRefusals.NO_GIVER
-        : ReclaimRefusals.noRoom(job.first().queue().name(), job.demand(queues), offer.obstacles());
+        : ReclaimRefusals.noRoom(job.first().queue().name(), job.demand(queues), offer.obstacles(), this::wayOut);
     return new Refused(refusal, true, Refusal.NOT_NEEDED);
   }
 }
