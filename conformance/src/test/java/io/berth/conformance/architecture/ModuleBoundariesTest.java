@@ -43,7 +43,8 @@ final class ModuleBoundariesTest {
   private static final Map<String, Set<String>> FRAMEWORK_FRIENDS = Map.of(
       "io.berth.framework.disruption.internal", Set.of(
           "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner"),
-      "io.berth.framework.podgroup.internal", Set.of("scheduler", "plugins-default", "plugin-queues", "whatif", "testkit"),
+      "io.berth.framework.podgroup.internal", Set.of(
+          "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-queues", "whatif", "testkit"),
       "io.berth.framework.internal.refusals", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app"),
       "io.berth.framework.internal.state", Set.of(
           "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "conformance"),
