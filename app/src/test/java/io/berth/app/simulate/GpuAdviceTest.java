@@ -100,6 +100,17 @@ class GpuAdviceTest {
     assertThat(ran.err()).containsOnlyOnce("KAI's reservation pod default/gpu-reservation-1 keeps a GPU of node n1");
   }
 
+  @Test
+  void aRunWithoutAnEndWaitsForThePodGrouperAndForTheWarningOfAReservationPod() {
+    String owner = "ownerReferences: [{apiVersion: example.com/v1, kind: Simulation, name: wind, uid: u, controller: true}], labels:";
+    Sample cluster = new Sample().add(node("n1", "nvidia.com/gpu: 8")).add(queue("default-queue", "", 8, -1));
+    String reservation = pod("gpu-reservation-1", "app: kai-resource-reservation", 1, "n1").replace("kai-scheduler", "other");
+
+    assertThat(new Sample().add(cluster.toString()).add(reservation).simulate("--config", KAI).err()).contains("keeps a GPU of node n1");
+    assertThat(cluster.add(pod("wind-0", "", 1, "").replace("labels:", owner)).simulate("--config", KAI).out())
+        .contains("1 placed, 0 pending", "its pods got no PodGroup within a minute");
+  }
+
   @ParameterizedTest
   @CsvSource({
     "nvidia.com/gpu: 8,gpu.nvidia.com,true", "nvidia.com/mig-1g.10gb: 7,gpu.nvidia.com,true", "amd.com/gpu: 8,gpu.amd.com,true",

@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.accounting;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ShortWaits;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.framework.usage.Charge;
@@ -22,14 +23,13 @@ import org.jspecify.annotations.Nullable;
  * keeps its GPU for ever. A reservation pod and its fractions name the same GPU group in their labels.
  */
 public final class UnusedReservations {
-  /** The reason of the warning event. */
-  public static final String REASON = "GpuReservationUnused";
-
+  private static final String REASON = "GpuReservationUnused";
   private static final Duration WARNING_DELAY = Duration.ofSeconds(10);
 
   private final Handle handle;
   private final GroupWarnings warnings;
   private final Batch toWarnOf;
+  private final ShortWaits shortWaits;
   /** By GPU group. A reservation pod without a group has its own key as one. */
   private final Map<String, PodInfo> reservations = new HashMap<>();
   private final Map<String, Integer> fractions = new HashMap<>();
@@ -48,6 +48,7 @@ public final class UnusedReservations {
   UnusedReservations(Handle handle) {
     this.handle = handle;
     warnings = new GroupWarnings(handle);
+    shortWaits = ShortWaits.of(handle);
     toWarnOf = new Batch(handle, WARNING_DELAY, () -> unused, groups -> groups.stream().filter(unused::contains).forEach(this::warn));
     handle.usage(Part::of).addListener((before, after) -> {
       count(before, -1);
@@ -74,6 +75,7 @@ public final class UnusedReservations {
         unused.remove(group);
       } else if (unused.add(group) && !handle.planning().isInTrial()) {
         toWarnOf.add(group);
+        shortWaits.add(handle.timers().now().plus(WARNING_DELAY));
       }
     }
   }

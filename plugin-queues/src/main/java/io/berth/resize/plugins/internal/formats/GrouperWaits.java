@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.formats;
 
 import io.berth.framework.Handle;
+import io.berth.framework.internal.ShortWaits;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import java.time.Duration;
@@ -20,6 +21,7 @@ public final class GrouperWaits {
 
   private final Handle handle;
   private final Consumer<String> onEnd;
+  private final ShortWaits shortWaits;
   /** By UID, for pods that seem to be created in the future, until their wait is over by that date too. */
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final Set<Wakeup> wakeups = new HashSet<>();
@@ -31,6 +33,7 @@ public final class GrouperWaits {
   public GrouperWaits(Handle handle, Consumer<String> onEnd) {
     this.handle = handle;
     this.onEnd = onEnd;
+    shortWaits = ShortWaits.of(handle);
   }
 
   /** Returns whether the pod still waits. If so, its group key is reported when the wait ends. */
@@ -41,6 +44,7 @@ public final class GrouperWaits {
     }
     var wakeup = new Wakeup(groupKey, end);
     if (wakeups.add(wakeup)) {
+      shortWaits.add(end);
       runAt(end, () -> {
         wakeups.remove(wakeup);
         onEnd.accept(groupKey);

@@ -124,13 +124,12 @@ public final class IgnoredSettings {
 
   /** KAI's label of a job chooses its pool, where Berth follows the queue. That makes no difference if both agree. */
   private static Stream<String> otherPool(Map<String, String> labels, PodJob job, NodePools pools) {
-    String key = pools.label().isEmpty() ? NODE_POOL : pools.label();
-    String named = labels.get(key);
+    String named = labels.get(NODE_POOL);
     String actual = pools.ofQueue(job.membership().queue());
     boolean differs = named != null && !named.equals(actual) && !(named.equals("default") && actual.equals(NodePools.DEFAULT));
-    return when(differs && key.startsWith(KAI_PREFIX), "the label " + key, pools.label().isEmpty()
+    return when(differs, "the label " + NODE_POOL, pools.label().isEmpty()
         ? "label the job's queue instead, and set the argument nodePoolLabel of QueueCapacity"
-        : "a job runs in the node pool of its queue, so choose a queue with that label");
+        : "a job runs in the node pool of its queue, so choose a queue of that pool");
   }
 
   /** Finds the labels that only an owner between the pod and its workload has, such as the Job of a CronJob. */
