@@ -25,22 +25,22 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestartScenarioTest {
   private static final String GPU = "nvidia.com/gpu";
   private static final ResourceKind<ConfigMap> CONFIG_MAPS = ResourceKind.of(ConfigMap.class);
-  private static final Consumer<Stage> CRASH = stage -> stage.crashScheduler().startScheduler();
-  private static final Consumer<Stage> ORDERLY = stage -> stage.world().replaceScheduler();
 
   @Test
   void withTheStoredStateAReclaimedJobKeepsItsProtectionAfterACrash() {
-    restart(oneGpu().withStoredState(), CRASH).then(stage -> assertThat(stage.world().removed()).containsExactly("guest-0")).run();
+    restart(oneGpu().withStoredState(), RestartScenarioTest::crash)
+        .then(stage -> assertThat(stage.world().removed()).containsExactly("guest-0")).run();
   }
 
   @Test
   void withTheStoredStateAReclaimedJobKeepsItsProtectionAfterAnOrderlyRestart() {
-    restart(oneGpu().withStoredState(), ORDERLY).then(stage -> assertThat(stage.world().removed()).containsExactly("guest-0")).run();
+    restart(oneGpu().withStoredState(), RestartScenarioTest::replace)
+        .then(stage -> assertThat(stage.world().removed()).containsExactly("guest-0")).run();
   }
 
   @Test
   void withoutTheStoredStateTheJobIsReclaimedAgain() {
-    restart(oneGpu(), CRASH).then(stage -> {
+    restart(oneGpu(), RestartScenarioTest::crash).then(stage -> {
       assertThat(stage.world().removed()).containsExactly("guest-0", "guest-1");
       assertThat(stage.cluster().list(CONFIG_MAPS)).isEmpty();
     }).run();
@@ -51,8 +51,16 @@ final class RestartScenarioTest {
     Path nodes = Files.writeString(folder.resolve("nodes.yaml"),
         "{apiVersion: v1, kind: Node, metadata: {name: n1}, status: {allocatable: {cpu: '1', memory: 1Gi, pods: '10'}}}");
 
-    withQueues(Scenario.fromManifests(nodes)).withStoredState().when("the scheduler restarts", ORDERLY)
+    withQueues(Scenario.fromManifests(nodes)).withStoredState().when("the scheduler restarts", RestartScenarioTest::replace)
         .then(stage -> assertThat(stage.cluster().get(CONFIG_MAPS, "kube-system", "berth-state")).isNotNull()).run();
+  }
+
+  private static void crash(Stage stage) {
+    stage.crashScheduler().startScheduler();
+  }
+
+  private static void replace(Stage stage) {
+    stage.world().replaceScheduler();
   }
 
   private static Scenario oneGpu() {

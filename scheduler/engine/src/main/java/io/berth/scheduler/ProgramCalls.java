@@ -1,7 +1,8 @@
 package io.berth.scheduler;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The implementation of {@link Scheduler#call}. It keeps the calls that have not begun, so that it can fail them. Thread-safe. */
 final class ProgramCalls {
   private final Executor thread;
-  private final Set<CompletableFuture<?>> notBegun = new LinkedHashSet<>(); // guarded by this
+  private final Set<CompletableFuture<?>> notBegun = Collections.newSetFromMap(new IdentityHashMap<>()); // guarded by this
   private boolean closed; // guarded by this
 
   ProgramCalls(Executor thread) {

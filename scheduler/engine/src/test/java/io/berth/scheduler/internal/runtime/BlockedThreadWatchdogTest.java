@@ -39,7 +39,7 @@ class BlockedThreadWatchdogTest {
     watchdog.start();
     caller.start();
     while (caller.getState() != Thread.State.WAITING) {
-      Thread.yield();
+      Thread.onSpinWait();
     }
     time.advance(ofSeconds(1));
     answer.release();
@@ -51,7 +51,7 @@ class BlockedThreadWatchdogTest {
   @Test
   void aPluginThatComputesIsNamedWithItsStackOnceAMinuteAfterItsWarmUp() {
     watchdog.start();
-    time.advance(ofSeconds(3600)); // a standby
+    time.advance(Duration.ofHours(1)); // a standby
     thread.execute(() -> plugin.callService(ofSeconds(8)));
     thread.execute(() -> plugin.callService(ofSeconds(2)));
     assertThat(log).isEmpty();
