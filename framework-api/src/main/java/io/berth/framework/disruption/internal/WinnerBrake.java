@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,6 +61,7 @@ final class WinnerBrake {
   private static final Pattern JOB_OF_CRON_JOB = Pattern.compile("(Job/.+)-(2[89]|3\\d)\\d{6}");
 
   private final RoomTracker room;
+  private final BrakeGauge gauge;
   private final Map<String, Failures> byWorkload = RoomTracker.boundedMap(REMEMBERED);
 
   /** The record of one workload. */
@@ -81,6 +83,7 @@ final class WinnerBrake {
 
   WinnerBrake(RoomTracker room) {
     this.room = room;
+    this.gauge = new BrakeGauge(room::handle, EvictionGauges::stoppedWinners, this::stoppedWorkloads, this::workloadOf);
     room.storedState().add("winnerBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
@@ -173,7 +176,7 @@ final class WinnerBrake {
     failures.cause = cause;
     failures.until = now().plus(pause);
     room.storedState().changed();
-    measure();
+    gauge.update();
     new Alarm(room.handle(), () -> resume(workload)).ringBy(failures.until);
   }
 
@@ -201,7 +204,7 @@ final class WinnerBrake {
     if (handle.planning().isClosed()) {
       return;
     }
-    measure();
+    gauge.update();
     List<PodInfo> pods = handle.podWaits().stream().map(PodWait::pod)
         .filter(pod -> workloadOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
     for (PodInfo pod : pods) {
@@ -211,9 +214,9 @@ final class WinnerBrake {
     handle.activator().activate(pods);
   }
 
-  private void measure() {
-    EvictionGauges.stoppedWinners(room.handle().metrics())
-        .set((double) byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
+  private Set<String> stoppedWorkloads() {
+    return byWorkload.entrySet().stream().filter(entry -> now().isBefore(entry.getValue().until)).map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   private String workloadOf(PodInfo pod) {
