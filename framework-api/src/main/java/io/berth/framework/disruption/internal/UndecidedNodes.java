@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * repeated with A failing every trial, and takes the victims of node B or none.
  */
 public final class UndecidedNodes {
-  private static final int MOST_RUNS = 3;
+  private static final int MOST_RUNS = 8;
   private static final Throwable OUT_OF_TIME = new OutOfTime();
 
   /** The undecided nodes of the running search for victims, or {@code null} outside of one. */
