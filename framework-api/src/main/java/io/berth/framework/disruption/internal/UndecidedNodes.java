@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UndecidedNodes {
   private static final int MOST_RUNS = 8;
-  private static final Throwable OUT_OF_TIME = new OutOfTime();
 
   /** The undecided nodes of the running search for victims, or {@code null} outside of one. */
   private volatile @Nullable Map<String, Status> avoided;
@@ -43,7 +42,7 @@ public final class UndecidedNodes {
 
   /** Returns the status of an undecided node. */
   public static Status status(String message) {
-    return new Status(Code.ERROR, List.of(message), null, OUT_OF_TIME);
+    return new Status(Code.ERROR, List.of(message), null, new OutOfTime());
   }
 
   /** Returns whether the status is that of an undecided node, or of a search that has failed with such nodes left. */
