@@ -26,6 +26,7 @@ import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
@@ -98,6 +99,7 @@ final class GangPreemption {
     PodInfo weakest = Collections.min(core, Comparator.comparingInt(member -> ranks.rankOf(member).priority()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, weakest, ownRules);
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
+      RoomTracker.of(handle).awaitOwnRules(rules, members);
       return result(Code.UNSCHEDULABLE, not.reason(), rules.refusedBy());
     }
     handle.metrics().preemptionAttempt();
@@ -114,7 +116,7 @@ final class GangPreemption {
   private boolean awaitsRelease(Reservation reservation, PodGroupState group) {
     Set<String> placed = group.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
     Set<String> releasingLate = handle.runner().victimExtensions().stream().map(Plugin::name).collect(Collectors.toSet());
-    return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
+    return reservation.expires() && TrialView.PREEMPTING.trial(handle, trial -> reservation.placements().stream()
         .filter(placement -> !placed.contains(placement.pod().uid()))
         .anyMatch(placement -> releasingLate.contains(trial.fits(placement.pod(), placement.node()).plugin())));
   }
@@ -127,9 +129,9 @@ final class GangPreemption {
         .anyMatch(pod -> handle.room().isVictim(pod) && handle.room().isLeaving(pod));
   }
 
-  private static String unreleased(List<Reservation> reservations) {
+  private String unreleased(List<Reservation> reservations) {
     List<String> resources =
-        reservations.stream().flatMap(each -> each.awaited().stream()).filter(name -> !name.startsWith("pod ")).toList();
+        reservations.stream().filter(RoomTracker.of(handle)::hasOnlyDepartedVictims).flatMap(each -> each.awaited().stream()).toList();
     return resources.isEmpty() ? "" : ", waiting for the release of " + UnreleasedPods.inWords(resources);
   }
 
@@ -189,8 +191,9 @@ final class GangPreemption {
     }
 
     private boolean isJustified(Outcome outcome) {
+      TrialView view = TrialView.PREEMPTING.without(pods(removable.stream().filter(this::isLeaving).toList()));
       return outcome.choice == null || outcome.choice.gone.stream().map(PodInfo::uid).allMatch(leaving::contains)
-          || StartCheck.withoutVictims(handle, members, group, pods(removable.stream().filter(this::isLeaving).toList())).isRejected();
+          || StartCheck.withoutVictims(handle, members, group, view).isRejected();
     }
 
     /** A group of Kubernetes keeps upstream's choice. */
@@ -208,8 +211,7 @@ final class GangPreemption {
     }
 
     private PodGroupFit placeWithout(List<Unit> units) {
-      return handle.planning().trial(trial -> {
-        StartCheck.vacate(handle, trial, pods(units));
+      return TrialView.PREEMPTING.without(pods(units)).trial(handle, trial -> {
         List<Unit> victims = units.stream().filter(unit -> !isLeaving(unit)).toList();
         if (!group.root().putsCoreFirst()) {
           return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
@@ -232,6 +234,7 @@ final class GangPreemption {
     }
 
     private PostFilterResult noVictims() {
+      RoomTracker.of(handle).awaitOwnRules(attempt.rules, members);
       return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
     }
 
@@ -383,11 +386,10 @@ final class GangPreemption {
     }
 
     private boolean fitsWithout(List<PodInfo> gone, List<PodInfo> arriving) {
-      return handle.planning().trial(trial -> {
+      return TrialView.PREEMPTING.without(gone).trial(handle, trial -> {
         // As in the search, the members' earlier nominations do not count.
         arriving.stream().map(PodInfo::nodeName).distinct().flatMap(node -> handle.nominator().nominatedPodsForNode(node).stream())
             .filter(pod -> memberUids.contains(pod.uid())).forEach(trial::remove);
-        StartCheck.vacate(handle, trial, gone);
         return arriving.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       });
     }

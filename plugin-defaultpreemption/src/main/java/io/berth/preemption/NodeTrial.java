@@ -51,6 +51,7 @@ final class NodeTrial {
     this.preemptor = attempt.preemptor;
     this.node = node;
     this.edit = node.edit();
+    attempt.countEarlierWinners(state, node);
   }
 
   /** What came of a dry run. */

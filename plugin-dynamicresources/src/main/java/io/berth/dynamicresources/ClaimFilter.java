@@ -176,6 +176,11 @@ final class ClaimFilter {
     return resolvable ? Status.unschedulable(failed.message()).withPlugin(DynamicResources.NAME) : unresolvable(failed.message());
   }
 
+  /** Returns whether the status says that the search has found too few devices. */
+  static boolean lacksDevices(Status status) {
+    return status.reasons().contains(CANNOT_ALLOCATE);
+  }
+
   private static Status error(String message) {
     return Status.error(message).withPlugin(DynamicResources.NAME);
   }

@@ -44,6 +44,8 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -100,7 +102,8 @@ public final class DynamicResources
         NominationExtensions,
         VictimExtensions,
         TrialExtensions,
-        FailureSigner {
+        FailureSigner,
+        RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "DynamicResources";
 
@@ -183,6 +186,22 @@ public final class DynamicResources
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.DEVICES;
+  }
+
+  /** The other rejections pass, such as that for a claim which is being deallocated. */
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return ClaimFilter.lacksDevices(rejection) || SpecialClaimTemplate.isItsRejection(rejection) || !missingIn(rejection).isEmpty();
+  }
+
+  @Override
+  public List<String> missingIn(Status rejection) {
+    return ClaimPreFilter.missingClassIn(rejection).stream().toList();
   }
 
   @Override

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** The remedies that come before a plan. Only tenant queues have any: room that is coming free, a reclaim and a preemption. */
 public final class RemedyOrder {
   private Earlier earlier = new Earlier() {};
+  private Runnable beforeCycle = () -> {};
 
   /** The planner's questions to the earlier remedies. For the scheduler's thread, outside of trials. */
   public interface Earlier {
@@ -43,5 +44,14 @@ public final class RemedyOrder {
   /** Sets the earlier remedies. Call it while plugins are created. */
   public void putBeforePlans(Earlier remedies) {
     earlier = remedies;
+  }
+
+  /** Sets what runs before each scheduling cycle. Call it while plugins are created. */
+  public void beforeEachCycle(Runnable action) {
+    beforeCycle = action;
+  }
+
+  public void cycleBegins() {
+    beforeCycle.run();
   }
 }

@@ -4,6 +4,7 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.ProtectionEnds;
@@ -131,7 +132,7 @@ public final class Validator {
     List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
     PodGroupState gang = handle.podGroups().canBePlacedAlone(pending.get(0)) ? null : handle.podGroups().of(pending.get(0));
     return Stream.of(List.<PodInfo>of(), UnreleasedPods.of(handle).all()).distinct()
-        .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, gone)));
+        .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, TrialView.REAL.without(gone))));
   }
 
   private boolean needsOnlyRelease(List<PodInfo> job) {

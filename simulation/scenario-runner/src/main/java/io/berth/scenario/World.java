@@ -5,6 +5,7 @@ import io.berth.framework.PodNominator;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.noderesources.NodeResourcesFit;
@@ -253,6 +254,7 @@ public final class World implements AutoCloseable {
     process = new SchedulerProcess(this, settings, chance.apply(settings.seed() + 31L * starts++));
     unwritten.clear();
     Scheduler scheduler = process.scheduler;
+    ShortcutCheck.reportTo(scheduler.room(), message -> violated("shortcut", message));
     if (pluginFaults != null) {
       pluginFaults.schedulerBuilt(this, scheduler);
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -14,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
- *   <li>A search for a reclaim or plan leaves all held room alone. A search {@link #byPriority} does so only with that of reclaims and plans.
+ *   <li>A search for a reclaim or plan leaves all held room alone. The search of a preemption does so only with that of reclaims and plans.
  *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldRoom {
   final RoomTracker room;
-  private final Map<String, OpenReservation.Slot> byWinner = new HashMap<>();
+  private final Map<String, OpenReservation.Slot> byWinner = new LinkedHashMap<>();
   /** The lists are copied on write, because a query that reads a pod's gang may notice a lost member. */
   private final Map<String, List<RoomHold>> byNode = new HashMap<>();
   private final List<JobRoom> jobs = new CopyOnWriteArrayList<>();
@@ -71,11 +72,8 @@ public final class HeldRoom {
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable TurnGiver turns;
-  private boolean lastResortClosed;
-  private boolean turnsIgnored;
-  private boolean asIfEmpty;
-  private boolean byPriority;
-  private boolean reviewingTurns;
+  private TrialView view = TrialView.REAL;
+  private final ShortcutCheck shortcutCheck = new ShortcutCheck();
 
   /** The plugin that holds room for waiting jobs. */
   public interface TurnGiver {
@@ -209,6 +207,11 @@ public final class HeldRoom {
     return byWinner.get(uid);
   }
 
+  /** Returns the slots of all requests, oldest first. */
+  Stream<OpenReservation.Slot> winners() {
+    return byWinner.values().stream();
+  }
+
   <H extends RoomHold> List<H> allOn(String node, Class<H> type) {
     List<RoomHold> holds = byNode.get(node);
     return holds == null ? List.of() : holds.stream().filter(type::isInstance).map(type::cast).toList();
@@ -227,53 +230,28 @@ public final class HeldRoom {
 
   /** Returns whether the pod may use a job's room in the present search. */
   public JobRoom.Access accessTo(JobRoom job, PodInfo pod) {
-    return asIfEmpty || (turnsIgnored && job.kind() == RoomHold.Kind.TURN) ? JobRoom.Access.OPEN : job.accessOf(pod);
+    boolean isIgnored = view.assumes(Assumption.EMPTY_CLUSTER) || (view.assumes(Assumption.NO_TURNS) && job.kind() == RoomHold.Kind.TURN);
+    return isIgnored ? JobRoom.Access.OPEN : job.accessOf(pod);
   }
 
-  /** Runs a trial about the empty cluster. No room is held in it, and all devices are free. */
-  public <T> T asIfEmpty(Supplier<T> trial) {
-    asIfEmpty = true;
-    try {
-      return trial.get();
-    } finally {
-      asIfEmpty = false;
-    }
+  /** Returns the view in which the holds are read just now. */
+  public TrialView view() {
+    return view;
   }
 
-  /** Returns whether {@link #asIfEmpty} is running. */
-  public boolean isAsIfEmpty() {
-    return asIfEmpty;
+  public ShortcutCheck shortcutCheck() {
+    return shortcutCheck;
   }
 
-  /** Runs a search about a time by which the present turns may have ended or moved. */
-  public <T> T withoutTurns(Supplier<T> search) {
-    turnsIgnored = true;
+  /** Runs the engine's trial or search for nodes in a view. Plugins call {@link TrialView#trial} instead. */
+  public <T> T under(TrialView inner, Supplier<T> search) {
+    TrialView outer = view;
+    view = inner.within(outer);
     try {
       return search.get();
     } finally {
-      turnsIgnored = false;
+      view = outer;
     }
-  }
-
-  /** Runs the search of a preemption. Its trials may take the room of lower preemptors, and the end of a hold in their way retries the pod. */
-  public <T> T byPriority(Supplier<T> search) {
-    boolean before = byPriority;
-    byPriority = true;
-    try {
-      return search.get();
-    } finally {
-      byPriority = before;
-    }
-  }
-
-  /** Returns whether {@link #byPriority} is running. */
-  public boolean isSearchingByPriority() {
-    return byPriority;
-  }
-
-  /** Returns whether the present search may give the pod the room of this winner. */
-  public boolean yieldsTo(PodInfo winner, PodInfo pod) {
-    return byPriority && !room.isHeldAgainst(winner, pod);
   }
 
   /** Has a pod retried when room is no longer held for a winner. */
@@ -291,24 +269,9 @@ public final class HeldRoom {
         .forEach(slot -> slot.retryLater(pod));
   }
 
-  /** Runs a review of the turns. Its trials are about a later time, so a plugin that blocks all pods for a moment lets them pass. */
-  public boolean reviewTurns(BooleanSupplier review) {
-    reviewingTurns = true;
-    try {
-      return review.getAsBoolean();
-    } finally {
-      reviewingTurns = false;
-    }
-  }
-
-  /** Returns whether {@link #reviewTurns} is running. */
-  public boolean isReviewingTurns() {
-    return reviewingTurns;
-  }
-
   private boolean isAgainst(JobRoom job, PodInfo pod) {
     JobRoom.Access access = accessTo(job, pod);
-    return access == JobRoom.Access.CLOSED || (access == JobRoom.Access.LAST_RESORT && lastResortClosed);
+    return access == JobRoom.Access.CLOSED || (access == JobRoom.Access.LAST_RESORT && view.assumes(Assumption.LAST_RESORT_CLOSED));
   }
 
   /** Returns whether the pod may use some room only as a last resort. Its cycle then searches {@link #withoutLastResort} first. */
@@ -316,13 +279,9 @@ public final class HeldRoom {
     return !jobs.isEmpty() && jobs.stream().anyMatch(job -> job.accessOf(pod) == JobRoom.Access.LAST_RESORT);
   }
 
+  /** Runs a cycle's search for nodes with that room closed. */
   public <T> T withoutLastResort(Supplier<T> search) {
-    lastResortClosed = true;
-    try {
-      return search.get();
-    } finally {
-      lastResortClosed = false;
-    }
+    return under(TrialView.REAL.assuming(Assumption.LAST_RESORT_CLOSED), search);
   }
 
   /** Returns whether a reclaim or plan holds room on the node. */
@@ -350,7 +309,7 @@ public final class HeldRoom {
     if (pod.isSystemCritical() || slot.isResize() || (own != null && own.reservation.equals(slot.reservation))) {
       return false;
     }
-    if (searching && (!byPriority || slot.reservation.isExclusive())) {
+    if (searching && (!view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) || slot.reservation.isExclusive())) {
       return true;
     }
     if (own != null && goesFirst(own, slot) && own.placement.node().equals(slot.placement.node())) {
@@ -392,7 +351,7 @@ public final class HeldRoom {
    */
   public List<RoomHold> requestsOn(String node, PodInfo pod, boolean searching) {
     List<RoomHold> here = byNode.get(node);
-    if (here == null || asIfEmpty) {
+    if (here == null || view.assumes(Assumption.EMPTY_CLUSTER)) {
       return List.of();
     }
     List<RoomHold> applying = new ArrayList<>(here.size());

@@ -22,6 +22,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PluginExceptions;
@@ -44,7 +45,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,13 +64,14 @@ public final class RoomTracker implements RoomService {
   private final LimitCheck limits = new LimitCheck(this);
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
+  private final AwaitedEvents awaitedEvents = new AwaitedEvents();
   final LeavingPods victims = new LeavingPods(this::handle);
   private final StoredState storedState = new StoredState(this::handle);
   final Brake brake = new Brake(this);
   final WinnerBrake winnerBrake = new WinnerBrake(this);
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
-  private @Nullable Consumer<RoomRequest> rehearsed;
+  private final List<RoomRequest> rehearsed = new ArrayList<>();
   private long nextNumber;
 
   /**
@@ -134,6 +135,18 @@ public final class RoomTracker implements RoomService {
   /** Returns the store of held room. */
   public HeldRoom held() {
     return held;
+  }
+
+  /** Returns the pods that wait for the events of the plugins which have refused their searches. */
+  public AwaitedEvents awaitedEvents() {
+    return awaitedEvents;
+  }
+
+  /** Has the pods retried at the events of the plugin that has asked for these rules, if its own rules have refused. */
+  public void awaitOwnRules(VictimRules rules, List<PodInfo> pods) {
+    if (rules instanceof PluginRules asked && asked.hasCallerRefused() && !handle().planning().isInTrial()) {
+      pods.forEach(pod -> awaitedEvents.add(pod, List.of(asked.caller())));
+    }
   }
 
   /** Returns the record of the pods that are gone and still have resources. */
@@ -245,8 +258,8 @@ public final class RoomTracker implements RoomService {
     if (refused != null) {
       return refused;
     }
-    if (rehearsed != null) {
-      rehearsed.accept(request);
+    if (isRehearsing()) {
+      rehearsed.add(request);
       return new Opening.Refused(ONLY_REHEARSED, null);
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
@@ -288,8 +301,8 @@ public final class RoomTracker implements RoomService {
     if (isManaged(pod)) {
       return Status.unschedulable("room is already held for the pod");
     }
-    if (rehearsed != null) {
-      rehearsed.accept(request);
+    if (isRehearsing()) {
+      rehearsed.add(request);
       return ONLY_REHEARSED;
     }
     if (pod.resizeDeferred()) { // it stays on its node, and is not nominated
@@ -352,14 +365,16 @@ public final class RoomTracker implements RoomService {
     }
   }
 
-  /** Runs a search whose valid requests are passed to the consumer and then refused, so that it holds and evicts nothing. */
-  public <T> T rehearse(Consumer<RoomRequest> requests, Supplier<T> search) {
-    rehearsed = requests;
-    try {
-      return search.get();
-    } finally {
-      rehearsed = null;
-    }
+  /** A search that runs in a trial must hold and evict nothing, so its valid requests are only noted, and then refused. */
+  private boolean isRehearsing() {
+    return held.view().assumes(Assumption.HOSTS_SEARCHES);
+  }
+
+  /** Returns and forgets the requests of the searches that have run in a trial. */
+  public List<RoomRequest> takeRehearsed() {
+    List<RoomRequest> requests = List.copyOf(rehearsed);
+    rehearsed.clear();
+    return requests;
   }
 
   /** Counts a pod that a rehearsal has removed as a victim, so that its group does not rely on it. */
@@ -503,6 +518,11 @@ public final class RoomTracker implements RoomService {
     return reservation instanceof OpenReservation own ? own.leaving().stream().filter(pod -> !isBack(pod, own)).toList() : List.of();
   }
 
+  /** Returns whether the request awaits no pod any more, so that {@link Reservation#awaited} lists only resources. */
+  public boolean hasOnlyDepartedVictims(Reservation reservation) {
+    return reservation instanceof OpenReservation own && own.present().findAny().isEmpty();
+  }
+
   @Override
   public boolean isHeldAgainst(PodInfo holder, PodInfo other) {
     OpenReservation.Slot slot = slotOf(holder);
@@ -525,6 +545,9 @@ public final class RoomTracker implements RoomService {
   public void podChanged(PodInfo pod) {
     if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
       unreleased.add(pod, profileOf(pod.schedulerName()), isVictim(pod));
+    }
+    if (!awaitedEvents.isEmpty() && (latest(handle(), pod) == null || (!pod.nodeName().isEmpty() && !pod.resizeDeferred()))) {
+      awaitedEvents.remove(pod.uid());
     }
     victims.podChanged(pod);
     OpenReservation.Slot slot = slotOf(pod);

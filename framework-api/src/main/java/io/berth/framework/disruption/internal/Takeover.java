@@ -100,11 +100,11 @@ public final class Takeover {
     List<PodInfo> pending = winners.stream().filter(each -> !RoomTracker.isGoing(handle, each.pod()) && !room.isPlaced(each.pod()))
         .map(each -> each.pod().withNodeName(each.node())).toList();
     for (List<PodInfo> job : byGang(pending, pod -> pod)) {
-      if (!StartCheck.wouldStart(handle, job, List.of()).isSuccess() && StartCheck.wouldStart(handle, job, gone).isSuccess()) {
+      if (!StartCheck.wouldStart(handle, job, TrialView.REAL).isSuccess() && StartCheck.wouldStart(handle, job, TrialView.REAL.without(gone)).isSuccess()) {
         RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(job.size() > 1);
         job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
         List<PodInfo> near = gone.stream().filter(left -> job.stream().anyMatch(pod -> pod.nodeName().equals(left.nodeName()))).toList();
-        (StartCheck.wouldStart(handle, job, near).isSuccess() ? near : gone).forEach(request::await);
+        (StartCheck.wouldStart(handle, job, TrialView.REAL.without(near)).isSuccess() ? near : gone).forEach(request::await);
         room.open(request.build(), RoomTracker.NO_LISTENER, Owner.SERVICE);
       }
     }
@@ -124,10 +124,10 @@ public final class Takeover {
     List<PodInfo> leaving = job.stream().flatMap(nominee -> nominee.leaving().stream()).distinct().toList();
     List<PodInfo> placed = job.stream().map(nominee -> nominee.pod.withNodeName(nominee.node.name())).toList();
     List<PodInfo> awaited = new ArrayList<>(leaving);
-    boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, leaving, awaited::add).isSuccess();
+    boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(leaving), awaited::add).isSuccess();
     if (!fits && job.size() > 1) { // a device of several nodes may be awaited from a pod that has left any of them
       List<PodInfo> gone = Stream.concat(leaving.stream(), room.unreleased().all().stream()).distinct().toList();
-      fits = gone.size() > leaving.size() && StartCheck.wouldStartAfterLeaving(handle, placed, gone, awaited::add).isSuccess();
+      fits = gone.size() > leaving.size() && StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(gone), awaited::add).isSuccess();
       awaited.addAll(gone);
     }
     List<PodInfo> preempted = job.stream().flatMap(this::preemptedFor).distinct().toList();
@@ -153,7 +153,7 @@ public final class Takeover {
 
   /** Preemption clears the nomination of a pod whose node is unresolvable, as every node is at a queue's limit. */
   private boolean wouldLoseNomination(List<PodInfo> placed) {
-    return StartCheck.wouldStart(handle, placed, List.of()).code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
+    return StartCheck.wouldStart(handle, placed, TrialView.REAL).code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   /** Returns the preempted pods on the nominee's node that it could have chosen. */

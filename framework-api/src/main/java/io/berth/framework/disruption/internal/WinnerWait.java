@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,8 +100,8 @@ final class WinnerWait {
         .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
     Stream<PodInfo> own = reservation.leaving().stream().filter(pod -> RoomTracker.latest(handle, pod) == null);
     List<PodInfo> gone = Stream.concat(own, room.unreleased().includingOverdue().stream()).toList();
-    Supplier<Status> check = () -> StartCheck.wouldStartAfterLeaving(handle, job, gone, pod -> {});
-    return reservation.isExclusive() ? check.get() : room.held().byPriority(check);
+    TrialView view = reservation.isExclusive() ? TrialView.REAL : TrialView.PREEMPTING;
+    return StartCheck.wouldStartAfterLeaving(handle, job, view.without(gone), pod -> {});
   }
 
   private void reportLateRelease() {

@@ -208,7 +208,7 @@ final class Turn {
     }
     List<String> nodes = nodes();
     Set<NodeNeeds> seen = new HashSet<>();
-    return queues.nodeTrial(trial -> {
+    return queues.nodeView().trial(handle, trial -> {
       // Devices that are in use make a node look unsuitable.
       nodes.stream().flatMap(name -> Stream.ofNullable(trial.snapshot().node(name))).flatMap(node -> node.pods().stream()).toList()
           .forEach(trial::remove);

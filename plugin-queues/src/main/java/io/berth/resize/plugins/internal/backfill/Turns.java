@@ -312,7 +312,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!waiting.hasPauses()) {
       obstacles.allChanged(); // frees their memory
     }
-    if (!HeldRoom.of(handle).reviewTurns(() -> chooseJobs(renewAll()))) {
+    if (!chooseJobs(renewAll())) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
     reviewAfterPause(waiting.nextChange());

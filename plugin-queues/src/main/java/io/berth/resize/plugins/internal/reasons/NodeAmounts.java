@@ -1,10 +1,12 @@
 package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.queues.QueueAccounting;
@@ -12,6 +14,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -24,9 +27,11 @@ final class NodeAmounts implements QueueListener {
   private final Map<QueueResource, List<NodeInfo>> withFree = new EnumMap<>(QueueResource.class);
   private final @Nullable SchedulerQueues queues;
   private final EmptyCluster emptyCluster;
+  private final ShortcutCheck check;
   private long snapshotVersion = -1;
 
-  NodeAmounts(@Nullable SchedulerQueues queues, EmptyCluster emptyCluster) {
+  NodeAmounts(@Nullable SchedulerQueues queues, EmptyCluster emptyCluster, ShortcutCheck check) {
+    this.check = check;
     this.emptyCluster = emptyCluster;
     this.queues = queues;
   }
@@ -36,11 +41,17 @@ final class NodeAmounts implements QueueListener {
   FreeRoom.Node roomOn(NodeInfo node) {
     FreeRoom.Node known = byName.get(node.name());
     if (known == null || known.info() != node) {
-      QueueAmounts offered = allocatable(node).minus(sum(node, true));
-      known = new FreeRoom.Node(node, offered, offered.minus(sum(node, false)));
+      known = count(node);
       byName.put(node.name(), known);
+    } else if (check.isOn()) {
+      check.expectSame("the free room of node " + node.name(), known, () -> count(node));
     }
     return known;
+  }
+
+  private FreeRoom.Node count(NodeInfo node) {
+    QueueAmounts offered = allocatable(node).minus(sum(node, true));
+    return new FreeRoom.Node(node, offered, offered.minus(sum(node, false)));
   }
 
   /** Returns the nodes that have any of a resource free. In a full cluster these are few, and all waiting jobs share the list. */
@@ -71,12 +82,21 @@ final class NodeAmounts implements QueueListener {
     return queues == null
         ? QueueAmounts.of(node.allocatable())
         : QueueAmounts.of(node.allocatable(ResourceName.CPU), node.allocatable(ResourceName.MEMORY))
-            .plusGpus(queues.accounting().gpusOf(node.name()).add(queues.accounting().gpusOf(GpuPool.NO_NODE)));
+            .plusGpus(queues.gpusWithinReachOf(node.name()));
   }
 
+  /** A claim that several pods share counts once. */
   private QueueAmounts sum(NodeInfo node, boolean staying) {
-    return node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).map(this::of)
-        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    List<PodInfo> pods = node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).toList();
+    QueueAmounts sum = pods.stream().map(this::of).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    return queues == null ? sum : sum.plusGpus(countedAgain(pods, queues).negate());
+  }
+
+  private static BigDecimal countedAgain(List<PodInfo> pods, SchedulerQueues queues) {
+    List<QueuePod> withClaims = pods.stream().filter(pod -> !NodeNeeds.of(pod).claims().isEmpty()).map(QueuePod::of).toList();
+    return withClaims.size() < 2 ? BigDecimal.ZERO
+        : withClaims.stream().map(pod -> queues.accounting().claimedGpus(List.of(pod))).reduce(BigDecimal.ZERO, BigDecimal::add)
+            .subtract(queues.accounting().claimedGpus(withClaims));
   }
 
   /** Returns what a pod requests, or uses on its node. */

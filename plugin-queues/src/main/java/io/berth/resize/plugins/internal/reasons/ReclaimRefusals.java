@@ -34,8 +34,10 @@ public final class ReclaimRefusals {
   public static final Refusal NO_PLACEMENT = noVictims("it has no placement");
   public static final Refusal NO_ROOM = noVictims("the allowed evictions make room on no node");
 
-  private static final Comparator<Obstacle> DECIDING_FIRST = Comparator.comparing(Obstacle::kind)
-      .thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX)).thenComparing(Obstacle::subject);
+  private static final Comparator<Obstacle> DECIDING_FIRST =
+      Comparator.comparing((Obstacle obstacle) -> obstacle.kind() == RefusalKind.FILTERED) // other victims may be on nodes that it accepts
+          .thenComparing(Obstacle::kind).thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX))
+          .thenComparing(Obstacle::subject);
 
   private ReclaimRefusals() {}
 
@@ -98,6 +100,7 @@ public final class ReclaimRefusals {
       case DISRUPTION_BUDGET -> "cannot reclaim its " + amount
           + ", because the borrowers' disruption budgets allow no eviction; ask an administrator to relax them.";
       case ONLY_A_LOAN -> "would get " + amount + " only as a loan, and " + obstacle.clause() + "; " + wayOut.get();
+      case FILTERED -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + ".";
       default -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + "; wait for those pods to end.";
     };
   }

@@ -7,6 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
@@ -71,12 +72,12 @@ final class ReclaimRound {
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
 
-  ReclaimRound(SharedFairShare shared, Handle handle, BiConsumer<PodInfo, Refusal> refusals) {
+  ReclaimRound(SharedFairShare shared, Handle handle, StepBudget steps, BiConsumer<PodInfo, Refusal> refusals) {
     this.shared = shared;
     this.handle = handle;
     this.refusals = refusals;
     this.starting = new StartingJobs(shared.queues, handle);
-    this.steps = StepBudget.ofTask(shared.queues);
+    this.steps = steps;
   }
 
   /** Serves the pods, each leaf's in the given order. */
@@ -134,7 +135,7 @@ final class ReclaimRound {
     Asker first = job.members().get(0);
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(first.queue(), askers)) {
+    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(first.queue(), askers, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
     if (outcome instanceof ReclaimAttempt.Refused refused) {
@@ -155,6 +156,7 @@ final class ReclaimRound {
     Shape shape = job.isSingle() && attempt.mayBeShared() ? shapeOf(job.first()) : null;
     ReclaimAttempt.Outcome known = refusedShapes.get(shape);
     if (known != null) {
+      ShortcutCheck.of(handle).expectSame("that an equal pod's reclaim is refused", true, () -> attempt.run() instanceof ReclaimAttempt.Refused);
       return known;
     }
     ReclaimAttempt.Outcome outcome = attempt.run();
@@ -226,7 +228,7 @@ final class ReclaimRound {
     steps.spend(STEPS_TO_OPEN_FOR_A_POD * (victims.size() + found.reclaims().size()));
     DisruptionBudgets.Account account = shared.budgets.open(shared.budgetPurpose());
     Set<String> overBudget = victims.stream().filter(pod -> account.take(pod) != null).map(PodInfo::uid).collect(Collectors.toSet());
-    Refusal refusal = shared.reclaims.open(found.reclaims(), overBudget, profile);
+    Refusal refusal = shared.reclaims.open(found.reclaims(), overBudget, profile, steps.forNextJob());
     if (refusal == null) {
       reclaims += found.reclaims().size();
       givers.values().forEach(each -> each.forget(found.choice().units()));

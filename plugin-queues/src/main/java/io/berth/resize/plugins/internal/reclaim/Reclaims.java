@@ -13,6 +13,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
@@ -22,6 +23,7 @@ import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
@@ -68,7 +70,7 @@ public final class Reclaims {
    *
    * @param overBudget the UIDs of the victims that a disruption budget protects
    */
-  @Nullable Refusal open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle) {
+  @Nullable Refusal open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle, StepBudget steps) {
     RoomRequest.Builder request =
         RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
             .respectBudgets(shared.args.respectBudgets()).allOrNothing(reclaims.size() > 1);
@@ -82,9 +84,9 @@ public final class Reclaims {
     }
     List<PodInfo> job = ReclaimChoice.placed(reclaims);
     List<PodInfo> victims = reclaims.stream().flatMap(reclaim -> reclaim.victims().stream()).map(ReclaimChoice.Victim::pod).toList();
-    Status verdict = queues.wouldStart(handle, job, victims, request);
+    Status verdict = queues.wouldStart(handle, job, TrialView.REAL.without(victims).chargedTo(steps), request);
     Refusal objection = verdict.isSuccess()
-        ? shared.owners.objectionTo(job, job, victims)
+        ? shared.owners.objectionTo(job, job, victims, steps)
         : ReclaimRefusals.wouldNotStart(verdict);
     if (objection != null) {
       return objection;
@@ -116,7 +118,7 @@ public final class Reclaims {
     RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
     leaving.forEach(request::await);
     reclaims.forEach(reclaim -> request.place(reclaim.pod(), reclaim.node()));
-    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), leaving, request::await).isSuccess()) {
+    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), TrialView.REAL.without(leaving), request::await).isSuccess()) {
       handle.room().open(request.build(), new Reporter(reclaims, handle));
     }
   }
@@ -128,10 +130,8 @@ public final class Reclaims {
       QueuePod counted = queues.counted(progress.reclaim.pod());
       String node = progress.reclaim.node();
       if (counted != null && !counted.placed()) {
-        Status status = queues.nodeTrialOn(node, trial -> {
-          StartCheck.vacate(progress.handle, trial, RoomTracker.of(progress.handle).leavingFor(progress.reclaim.pod()));
-          return trial.fits(queues.info(counted), node);
-        });
+        Status status = queues.nodeView(node).without(RoomTracker.of(progress.handle).leavingFor(progress.reclaim.pod()))
+            .trial(progress.handle, trial -> trial.fits(queues.info(counted), node));
         if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !isPassing(status, progress.handle)) {
           progress.reservation.release(progress.reclaim.pod(), "node " + node + " cannot take the pod any more: " + status.message());
         }

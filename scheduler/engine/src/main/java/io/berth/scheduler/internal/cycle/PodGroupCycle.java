@@ -295,18 +295,20 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   @Override
-  public Status fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
+  public PodGroupFit fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
     Map<String, String> nodes = members.stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
     List<PodInfo> pending = group.pending().stream().filter(pod -> nodes.containsKey(pod.uid())).toList();
     if (pending.isEmpty() || pending.size() < members.size()) {
-      return Status.unresolvable("not all of the pods are pending members of " + group.root());
+      return new PodGroupFit(Status.unresolvable("not all of the pods are pending members of " + group.root()), List.of(), "");
     }
     SearchTrial own = own(trial);
     PodGroupFit fit = new PodGroupSearch(own, group, pending, settings(own, new NodeFinder(100, null), new Random(0), nodes, null))
         .onPreferredNodesOnly().run().asFit();
-    return !fit.status().isSuccess() || fit.placed().size() == members.size()
-        ? fit.status()
-        : Status.unschedulable("only " + fit.placed().size() + " of " + members.size() + " members of " + group.root() + " fit");
+    if (!fit.status().isSuccess() || fit.placed().size() == members.size()) {
+      return fit;
+    }
+    String tooFew = "only " + fit.placed().size() + " of " + members.size() + " members of " + group.root() + " fit";
+    return new PodGroupFit(Status.unschedulable(tooFew), fit.placed(), fit.placement());
   }
 
   /** Returns what a cycle would find for all pending members of the pod's group, or {@code null} if it has none. Leaves no trace. */

@@ -65,7 +65,7 @@ final class HintRunner {
     return best;
   }
 
-  private QueueingHint ask(
+  QueueingHint ask(
       Hint<?> hint, PodInfo pod, ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject) {
     boolean measure = metrics != SchedulerMetrics.NONE;
     long start = measure ? timers.nanoTime() : 0;

@@ -6,6 +6,7 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.PodNominator;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -28,6 +29,7 @@ final class FilterRunner {
   private final RoomFilter room;
   private final JobHoldFilter jobHolds;
   private final Meter meter;
+  private final ShortcutCheck check;
   private final long[] evaluations;
 
   FilterRunner(List<FilterPlugin> plugins, PreFilterExtensionsRunner extensions, PodNominator nominator, RoomFilter room, Meter meter) {
@@ -38,6 +40,7 @@ final class FilterRunner {
     this.nominator = nominator;
     this.jobHolds = new JobHoldFilter(room, extensions, nominator);
     this.meter = meter;
+    this.check = room.held().shortcutCheck();
     this.evaluations = new long[names.length];
   }
 
@@ -104,6 +107,10 @@ final class FilterRunner {
     Status status = guarded(selection.plugins()[position], state, pod, node);
     if (measured) {
       meter.plugin(names[index], POINT, status.code(), start);
+    }
+    if (check.isOn() && !status.isError()) {
+      check.expectSame("Filter of " + names[index] + " for pod " + pod.key() + " on node " + node.name(), status,
+          () -> guarded(selection.plugins()[position], state, pod, node));
     }
     return status.isSuccess() ? Status.SUCCESS : objection(names[index], status);
   }
