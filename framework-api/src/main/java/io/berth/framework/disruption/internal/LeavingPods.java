@@ -1,13 +1,16 @@
 package io.berth.framework.disruption.internal;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.internal.Alarm;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +38,8 @@ public final class LeavingPods {
   private final Supplier<Handle> handle;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   Consumer<PodInfo> onChange = pod -> {};
+  private final List<Consumer<PodInfo>> onHanging = new ArrayList<>();
+  private @Nullable Alarm nextOverdue;
 
   private enum State {
     CHOSEN,
@@ -47,6 +52,7 @@ public final class LeavingPods {
     final Set<OpenReservation> reservations = new LinkedHashSet<>();
     PodInfo pod;
     State state = State.CHOSEN;
+    boolean isKnownToHang;
     Timers.@Nullable Timer unconfirmed;
 
     Entry(PodInfo pod) {
@@ -163,10 +169,33 @@ public final class LeavingPods {
     entry.state = RoomTracker.latest(handle.get(), pod) == null ? State.GONE : State.TERMINATING;
     if (entry.state == State.TERMINATING) {
       entry.reservations.forEach(OpenReservation::reviewLater);
+      if (nextOverdue != null && !entry.isKnownToHang) {
+        nextOverdue.ringBy(overdueAt(pod));
+      }
     } else if (entry.reservations.isEmpty()) {
       byUid.remove(pod.uid());
     } else {
       handle.get().schedulingExecutor().execute(() -> drop(pod));
+    }
+  }
+
+  /** Adds a callback for a pod that begins to hang. Call it while plugins are created. */
+  void onHanging(Handle plugin, Consumer<PodInfo> callback) {
+    onHanging.add(callback);
+    nextOverdue = nextOverdue == null ? new Alarm(plugin, this::reportHanging) : nextOverdue;
+  }
+
+  private void reportHanging() {
+    Instant now = handle.get().timers().now();
+    for (Entry entry : List.copyOf(byUid.values())) {
+      if (entry.state == State.TERMINATING && !entry.isKnownToHang) {
+        entry.isKnownToHang = !overdueAt(entry.pod).isAfter(now);
+        if (entry.isKnownToHang) {
+          onHanging.forEach(callback -> callback.accept(entry.pod));
+        } else {
+          requireNonNull(nextOverdue).ringBy(overdueAt(entry.pod));
+        }
+      }
     }
   }
 

@@ -61,6 +61,7 @@ public final class RoomTracker implements RoomService {
   private final Predicate<String> placedUids;
   private final Set<OpenReservation> open = new LinkedHashSet<>();
   private final List<RoomListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<PodInfo>> podListeners = new ArrayList<>();
   private final LimitCheck limits = new LimitCheck(this);
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
@@ -120,6 +121,13 @@ public final class RoomTracker implements RoomService {
   /** Adds a callback for a pod that becomes a victim or ceases to be one. */
   public void onVictimChange(Consumer<PodInfo> callback) {
     victims.onChange = victims.onChange.andThen(callback);
+  }
+
+  /** Adds a callback for each change of a pod that the watch shows, and for a pod that becomes or ceases to be a victim, or begins to hang. */
+  public void onPodChange(Handle plugin, Consumer<PodInfo> callback) {
+    onVictimChange(callback);
+    victims.onHanging(plugin, callback);
+    podListeners.add(callback);
   }
 
   /** Returns the preemptors that wait for their evictions. */
@@ -550,6 +558,7 @@ public final class RoomTracker implements RoomService {
       awaitedEvents.remove(pod.uid());
     }
     victims.podChanged(pod);
+    podListeners.forEach(listener -> listener.accept(pod));
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
       slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);

@@ -63,7 +63,7 @@ public final class PlannedUsage {
     this.jobs = jobs;
     this.isLost = isLost;
     room = RoomTracker.of(handle);
-    room.onVictimChange(pod -> podChanged(pod.key()));
+    room.onPodChange(handle, pod -> podChanged(pod.key()));
     ShortcutCheck.of(handle).addAudit(this::audit);
   }
 
@@ -220,7 +220,7 @@ public final class PlannedUsage {
     podChanged(pod.key());
   }
 
-  /** Counts the winners and the leaving pods anew, after an edit of queues or when a pod may be overdue. */
+  /** Counts the winners and the leaving pods anew, after an edit of queues. */
   public void recount() {
     List.copyOf(byPodKey.keySet()).forEach(this::podChanged);
   }

@@ -194,7 +194,8 @@ public final class LimitPreemption implements QueueListener {
   /** After a change, a refusal stands until the next pass. */
   private void checkStillRefused(WaitingJob job, PodInfo pod, StepBudget steps) {
     if (!hasMissedChange && remedies.searchInQueue(job, pod, steps)
-        .filter(found -> remedies.objectionToVictims(job, pod, found, steps) == null).isPresent()) {
+        .filter(found -> remedies.objectionToVictims(job, pod, found, steps) == null)
+        .filter(found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess()).isPresent()) {
       ShortcutCheck.of(handle).fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }

@@ -246,7 +246,6 @@ public final class SharedFairShare implements QueueListener {
     } else if (after.allocated() && replaced.isOfLoser(pod) && handle.podWait(pod.uid()) != null) {
       replaced.protect(pod);
     }
-    queues.planned().podChanged(pod.key());
     judgeAgain(pod.key());
     ticker.request();
   }
@@ -358,7 +357,6 @@ public final class SharedFairShare implements QueueListener {
     Instant now = handle.timers().now();
     reclaims.review();
     // A pod that overruns its grace period counts as staying.
-    queues.planned().recount();
     queues.planned().leaving().forEach(pod -> ticker.requestAt(LeavingPods.overdueAt(pod)));
     findHopelessPods();
     divide(now);
