@@ -86,6 +86,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
+    earlier.forEach(RoomTracker.of(handle)::judgeNodes);
     if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it, group))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes" + unreleased(earlier), Set.of());
     }

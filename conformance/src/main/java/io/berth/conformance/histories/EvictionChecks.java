@@ -51,7 +51,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private final List<String> evictedSinceChange = new ArrayList<>();
   private final Set<String> braked = new HashSet<>();
 
-  /** The winners that a fault or a change has met while they waited. */
+  /** The winners that a fault or a change has met while they waited, or whose room upstream would not have held either. */
   private final Set<PodInfo> disturbed = new HashSet<>();
   private List<ThemeRun> themes = List.of();
   private @Nullable World world;
@@ -401,7 +401,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     requireNonNull(holds).afterEvent();
     excuseForLostNeighbour(here);
     excuseForOtherNominees(here);
-    promises.stream().filter(promise -> promise.has(Excuse.FAULT) || promise.has(Excuse.CHANGE))
+    promises.stream().filter(promise -> promise.has(Excuse.FAULT) || promise.has(Excuse.CHANGE) || promise.has(Excuse.UPSTREAM))
         .forEach(promise -> disturbed.addAll(promise.room.winners()));
     promises.removeIf(promise -> isSettled(here, promise));
   }

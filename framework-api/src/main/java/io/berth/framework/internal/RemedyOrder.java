@@ -2,13 +2,14 @@ package io.berth.framework.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The remedies that come before a plan. Only tenant queues have any: room that is coming free, a reclaim and a preemption. */
 public final class RemedyOrder {
   private Earlier earlier = new Earlier() {};
-  private Runnable beforeCycle = () -> {};
+  private final List<Runnable> beforeCycle = new ArrayList<>();
 
   /** The planner's questions to the earlier remedies. For the scheduler's thread, outside of trials. */
   public interface Earlier {
@@ -46,12 +47,12 @@ public final class RemedyOrder {
     earlier = remedies;
   }
 
-  /** Sets what runs before each scheduling cycle. Call it while plugins are created. */
+  /** Adds an action that runs before each scheduling cycle. Call it while plugins are created. */
   public void beforeEachCycle(Runnable action) {
-    beforeCycle = action;
+    beforeCycle.add(action);
   }
 
   public void cycleBegins() {
-    beforeCycle.run();
+    beforeCycle.forEach(Runnable::run);
   }
 }

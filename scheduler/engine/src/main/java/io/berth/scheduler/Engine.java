@@ -143,6 +143,7 @@ final class Engine {
         new SchedulingCycle(
             cycleContext(), profiles, snapshots, parts.random(), options.percentageOfNodesToScore());
     nodeHandler.onDeleted(cycle.bindings()::nodeDeleted);
+    nodeHandler.onChanged(parts.room()::nodeChanged);
     planning =
         new PlanningService(
             new PlanningService.Parts(
@@ -380,13 +381,13 @@ final class Engine {
     if (!mayBegin()) {
       return false;
     }
+    remedies.cycleBegins();
     QueuedPod pod = queue.pop();
     if (pod == null) {
       return false;
     }
     try {
       parts.room().held().shortcutCheck().audit();
-      remedies.cycleBegins();
       runCycle(pod);
     } finally {
       queue.cycleEnded();

@@ -105,6 +105,17 @@ record EngineParts(
         : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
     var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
     var refusals = new Refusals(pods::needsRoom, podGroups);
+    nodeChanges.addListener(new NodeChanges.Listener() {
+      @Override
+      public void changed(String node) {
+        room.nodeChanged(node);
+      }
+
+      @Override
+      public void allChanged() {
+        room.allNodesChanged();
+      }
+    });
     pods.afterChange(pod -> {
       room.podChanged(pod);
       refusals.podChanged(pod);

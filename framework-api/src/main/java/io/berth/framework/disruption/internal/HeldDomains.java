@@ -33,12 +33,19 @@ public final class HeldDomains {
     this.snapshot = snapshot;
     List<JobRoom> jobs = held.jobsAgainst(pod);
     for (RoomHold hold : held.closingDomainsTo(pod)) {
-      if (hold instanceof OpenReservation.Slot slot && !ignored.test(slot.pod().uid()) && held.excludes(slot, pod, false)) {
+      if (hold instanceof OpenReservation.Slot slot && !ignored.test(slot.pod().uid()) && appliesTo(slot, pod)) {
         closeForWinner(slot);
       } else if (jobs.contains(hold)) {
         hold.arriving().forEach(member -> closeAround(member, hold));
       }
     }
+  }
+
+  /** A preemptor's domains are held against the same priorities as its node. */
+  private boolean appliesTo(OpenReservation.Slot slot, PodInfo other) {
+    OpenReservation.Slot own = room.slotOf(other);
+    boolean isExempt = other.isSystemCritical() || (own != null && own.reservation.equals(slot.reservation));
+    return slot.reservation.isExclusive() ? room.held().excludes(slot, other, false) : !isExempt && room.isHeldAgainst(slot.current, other);
   }
 
   /** Returns the hold of a domain that the node is in, or {@code null}. */
@@ -63,7 +70,8 @@ public final class HeldDomains {
     OpenReservation.Slot own = room.slotOf(pod);
     PodInfo winner = slot.current;
     NodeInfo node = snapshot.node(slot.placement.node());
-    boolean isLater = own != null && own.reservation.isExclusive() && slot.reservation.number > own.reservation.number;
+    boolean isLater = own != null && slot.reservation.number > own.reservation.number
+        && (own.reservation.isExclusive() || appliesTo(own, winner));
     if (node == null || isLater || room.isPlaced(winner) || pod.resizeDeferred()) {
       return;
     }
@@ -76,7 +84,9 @@ public final class HeldDomains {
   private void closeAround(RoomRequest.Placement arriving, RoomHold hold) {
     NodeInfo node = snapshot.node(arriving.node());
     PodInfo holder = arriving.pod();
-    Stream.of(spreadKeys(holder, pod), antiAffinityKeys(holder, pod), antiAffinityKeys(pod, holder))
+    // The replicas of a workload preempt side by side, since their dry runs count each other.
+    boolean isReplica = hold.isOfSinglePreemptor() && holder.topologySpreadConstraints().equals(pod.topologySpreadConstraints());
+    Stream.of(isReplica ? Stream.<String>empty() : spreadKeys(holder, pod), antiAffinityKeys(holder, pod), antiAffinityKeys(pod, holder))
         .flatMap(keys -> keys).forEach(key -> close(key, node, hold));
   }
 

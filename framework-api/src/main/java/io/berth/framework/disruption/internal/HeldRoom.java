@@ -7,6 +7,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
@@ -66,6 +67,8 @@ public final class HeldRoom {
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   /** The slots of preemptors whose victims have higher priorities than they. */
   private final Set<OpenReservation.Slot> raised = new HashSet<>();
+  /** The slots that hold topology domains: the exclusive ones, and those of preemptors whose profile has queues, backfill or plans. */
+  private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
@@ -178,8 +181,11 @@ public final class HeldRoom {
       } else if (slot.reservation.heldUpTo > slot.pod().priority()) {
         raised.add(slot);
       }
+      if (exclusive.contains(slot) || (!slot.isResize() && Refusals.of(room.handle()).isEnabledFor(slot.pod()))) {
+        holdingDomains.add(slot);
+      }
     }
-    if ((hold instanceof JobRoom || exclusive.contains(hold)) && HeldDomains.hasRules(hold)) {
+    if ((hold instanceof JobRoom || holdingDomains.contains(hold)) && HeldDomains.hasRules(hold)) {
       withRules.add(hold);
     }
     onChange.accept(hold, true);
@@ -194,6 +200,7 @@ public final class HeldRoom {
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.remove(slot.pod().uid(), slot);
       exclusive.remove(slot);
+      holdingDomains.remove(slot);
       raised.remove(slot);
     }
     onChange.accept(hold, false);
@@ -296,7 +303,7 @@ public final class HeldRoom {
 
   /** Returns whether any request holds more than its nominations do. */
   public boolean exceedsNominations() {
-    return !exclusive.isEmpty() || !raised.isEmpty();
+    return !exclusive.isEmpty() || !raised.isEmpty() || !withRules.isEmpty();
   }
 
   /**
@@ -391,12 +398,12 @@ public final class HeldRoom {
 
   /** Returns whether any hold may close a topology domain to the pod. */
   public boolean mayCloseDomainsTo(PodInfo pod) {
-    return !withRules.isEmpty() || (pod.hasRequiredAntiAffinity() && !(exclusive.isEmpty() && jobs.isEmpty()));
+    return !withRules.isEmpty() || (pod.hasRequiredAntiAffinity() && !(holdingDomains.isEmpty() && jobs.isEmpty()));
   }
 
   /** Returns those holds in their order of precedence. */
   List<RoomHold> closingDomainsTo(PodInfo pod) {
-    Stream<RoomHold> holds = pod.hasRequiredAntiAffinity() ? Stream.concat(exclusive.stream(), jobs.stream()) : withRules.stream();
+    Stream<RoomHold> holds = pod.hasRequiredAntiAffinity() ? Stream.concat(holdingDomains.stream(), jobs.stream()) : withRules.stream();
     return holds.sorted(Comparator.comparing(RoomHold::kind)).toList();
   }
 
@@ -411,6 +418,7 @@ public final class HeldRoom {
   /** Returns a value that is equal for pending pods of one priority which the holds of all jobs admit alike, or {@code null}. */
   public @Nullable Object admissionOf(PodInfo pod) {
     Object key = turns == null ? "" : turns.admissionKey(pod);
-    return key == null ? null : List.of(key, OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet"));
+    return key == null || room.keptPlaces.stream().anyMatch(kept -> kept.isFor(pod)) ? null
+        : List.of(key, OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet"));
   }
 }

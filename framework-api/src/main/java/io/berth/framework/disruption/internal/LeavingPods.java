@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,6 +36,9 @@ public final class LeavingPods {
   /** How long a victim is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
   public static final Duration OVERRUN = OpenReservation.PATIENCE;
 
+  /** How far this process's clock may be ahead of the API server's, for a deletion that it has not asked for. */
+  private static final Duration SKEW = Duration.ofMinutes(2);
+
   private final Supplier<Handle> handle;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   Consumer<PodInfo> onChange = pod -> {};
@@ -50,12 +54,15 @@ public final class LeavingPods {
 
   private static final class Entry {
     final Set<OpenReservation> reservations = new LinkedHashSet<>();
+    final boolean wasSeenRunning;
     PodInfo pod;
     State state = State.CHOSEN;
+    Instant hangsAt = Instant.MAX;
     boolean isKnownToHang;
     Timers.@Nullable Timer unconfirmed;
 
     Entry(PodInfo pod) {
+      this.wasSeenRunning = !pod.terminating();
       this.pod = pod;
     }
   }
@@ -64,7 +71,7 @@ public final class LeavingPods {
     this.handle = handle;
   }
 
-  /** Returns when a pod that overruns its grace period begins to count as staying. */
+  /** Returns when a terminating pod is overdue by the API server's clock. Decisions use {@link RoomTracker#hangsAt} instead. */
   public static Instant overdueAt(PodInfo pod) {
     try {
       return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(OVERRUN) : Instant.MAX;
@@ -77,6 +84,32 @@ public final class LeavingPods {
   public static Instant dueAt(PodInfo pod, Instant now) {
     long grace = Math.min(requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), Integer.MAX_VALUE);
     return pod.terminating() ? overdueAt(pod) : now.plusSeconds(grace).plus(OVERRUN);
+  }
+
+  /** Returns when a pod begins to count as staying, by this process's clock. */
+  Instant hangsAt(PodInfo pod) {
+    Entry entry = pod.terminating() ? byUid.get(pod.uid()) : null;
+    return entry != null && entry.state == State.TERMINATING ? entry.hangsAt : hangsAtIfSeenNow(pod, entry);
+  }
+
+  /**
+   * The grace period of a victim runs from the moment at which this scheduler sees it terminate. Any other pod may have been deleted long
+   * before, so its timestamp can shorten that. But the victim of an earlier leader is always watched for {@link #OVERRUN}: after an outage,
+   * its kubelet may not have been able to report its end.
+   */
+  private Instant hangsAtIfSeenNow(PodInfo pod, @Nullable Entry entry) {
+    Instant byServer = overdueAt(pod);
+    Long grace = pod.pod().getMetadata().getDeletionGracePeriodSeconds();
+    if (byServer.equals(Instant.MAX) || grace == null) {
+      return byServer;
+    }
+    Instant earliest = handle.get().timers().now().plus(OVERRUN);
+    Instant afterWholeGrace = earliest.plusSeconds(Math.min(grace, Integer.MAX_VALUE));
+    if (entry != null && entry.wasSeenRunning) {
+      return afterWholeGrace;
+    }
+    Instant due = Collections.min(List.of(afterWholeGrace, byServer.plus(SKEW)));
+    return Evictor.isEvicted(pod) && due.isBefore(earliest) ? earliest : due;
   }
 
   Stream<PodInfo> onNodes() {
@@ -165,12 +198,13 @@ public final class LeavingPods {
     if (entry.unconfirmed != null) {
       entry.unconfirmed.cancel();
     }
+    entry.hangsAt = Collections.min(List.of(entry.hangsAt, hangsAtIfSeenNow(pod, entry))); // a second deletion may shorten the period
     entry.pod = pod.withNodeName(entry.pod.nodeName());
     entry.state = RoomTracker.latest(handle.get(), pod) == null ? State.GONE : State.TERMINATING;
     if (entry.state == State.TERMINATING) {
       entry.reservations.forEach(OpenReservation::reviewLater);
       if (nextOverdue != null && !entry.isKnownToHang) {
-        nextOverdue.ringBy(overdueAt(pod));
+        nextOverdue.ringBy(entry.hangsAt);
       }
     } else if (entry.reservations.isEmpty()) {
       byUid.remove(pod.uid());
@@ -189,11 +223,11 @@ public final class LeavingPods {
     Instant now = handle.get().timers().now();
     for (Entry entry : List.copyOf(byUid.values())) {
       if (entry.state == State.TERMINATING && !entry.isKnownToHang) {
-        entry.isKnownToHang = !overdueAt(entry.pod).isAfter(now);
+        entry.isKnownToHang = !entry.hangsAt.isAfter(now);
         if (entry.isKnownToHang) {
           onHanging.forEach(callback -> callback.accept(entry.pod));
         } else {
-          requireNonNull(nextOverdue).ringBy(overdueAt(entry.pod));
+          requireNonNull(nextOverdue).ringBy(entry.hangsAt);
         }
       }
     }

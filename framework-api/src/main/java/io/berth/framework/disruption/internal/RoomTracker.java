@@ -70,6 +70,8 @@ public final class RoomTracker implements RoomService {
   private final StoredState storedState = new StoredState(this::handle);
   final Brake brake = new Brake(this);
   final WinnerBrake winnerBrake = new WinnerBrake(this);
+  final List<KeptPlaces> keptPlaces = new ArrayList<>();
+  private boolean followsRefusals;
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private final List<RoomRequest> rehearsed = new ArrayList<>();
@@ -273,6 +275,7 @@ public final class RoomTracker implements RoomService {
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
     var reservation = new OpenReservation(this, request, listener, handle, owner, nextNumber++);
     Snapshot snapshot = handle.planning().currentSnapshot();
+    reservation.noteNeighbours(snapshot);
     if (owner == Owner.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(this::isLeaving).forEach(reservation::alsoAwait);
@@ -313,6 +316,13 @@ public final class RoomTracker implements RoomService {
       rehearsed.add(request);
       return ONLY_REHEARSED;
     }
+    OpenReservation.Slot earlier = slotOf(pod);
+    if (earlier != null && !pods.isEmpty()) {
+      earlier.reservation.reportUnlessExcused("it had to evict again");
+    }
+    if (!pods.isEmpty() && winnerBrake.mayPreempt(pod) instanceof PreemptionEligibility.NotEligible stopped) {
+      return Status.unschedulable(stopped.reason());
+    }
     if (pod.resizeDeferred()) { // it stays on its node, and is not nominated
       handle.metrics().resizePreemptionVictims(pods.size());
     } else {
@@ -323,11 +333,11 @@ public final class RoomTracker implements RoomService {
       }
       handle.metrics().preemptionVictims(pods.size());
     }
-    OpenReservation.Slot earlier = slotOf(pod);
     supersede(pod);
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
     long number = earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
     var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Owner.POD, number);
+    reservation.noteNeighbours(handle.snapshot());
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -338,6 +348,7 @@ public final class RoomTracker implements RoomService {
 
   private void start(Handle handle, OpenReservation reservation, Runnable beforeEvictions) {
     open.add(reservation);
+    reservation.placements().forEach(placement -> tellKeptPlaces(placement.pod(), false));
     for (PodInfo pod : reservation.leaving()) {
       victims.add(pod, reservation);
       if (pod.terminating()) {
@@ -424,6 +435,7 @@ public final class RoomTracker implements RoomService {
   void supersede(PodInfo pod) {
     OpenReservation.Slot earlier = held.slotOf(pod.uid());
     if (earlier != null) {
+      earlier.reservation.excuse(); // a preemptor that evicts again has been counted
       earlier.reservation.release(pod, "pod " + pod.key() + " has made another request");
     }
   }
@@ -507,7 +519,12 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public boolean isLeaving(PodInfo pod) {
-    return (pod.terminating() || isVictim(pod)) && LeavingPods.overdueAt(pod).isAfter(handle().timers().now());
+    return (pod.terminating() || isVictim(pod)) && hangsAt(pod).isAfter(handle().timers().now());
+  }
+
+  /** Returns when a pod that overruns its grace period begins to count as staying, or {@link Instant#MAX} if it is not terminating. */
+  public Instant hangsAt(PodInfo pod) {
+    return victims.hangsAt(pod);
   }
 
   /** Returns all pods that {@linkplain #isLeaving are leaving} their nodes, in the order in which they began to. */
@@ -559,11 +576,67 @@ public final class RoomTracker implements RoomService {
     }
     victims.podChanged(pod);
     podListeners.forEach(listener -> listener.accept(pod));
+    tellKeptPlaces(pod, false);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
       slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);
       slot.reservation.reviewLater();
     }
+  }
+
+  /** Lets a gang keep these places after it has lost the node of another. */
+  void keepPlaces(Handle profile, OpenReservation lost, List<PodInfo> places, List<PodInfo> leaving) {
+    if (!followsRefusals) {
+      followsRefusals = true;
+      Refusals.of(profile).addListener((pod, refusal) -> tellKeptPlaces(pod, refusal != null));
+    }
+    KeptPlaces.keep(this, profile, lost, places, leaving);
+  }
+
+  private void tellKeptPlaces(PodInfo pod, boolean isAnswer) {
+    for (KeptPlaces kept : keptPlaces) {
+      if (kept.isFor(pod)) {
+        kept.memberChanged(isAnswer);
+      }
+    }
+  }
+
+  /** Reports that a node, or what plugins know about it, has changed. */
+  public void nodeChanged(String node) {
+    if (!open.isEmpty() && !handle().planning().isInTrial()) {
+      slotsOn(node).forEach(slot -> slot.reservation.nodeChanged(slot));
+    }
+  }
+
+  /** Reports that this may be so for any node. */
+  public void allNodesChanged() {
+    if (!open.isEmpty() && !handle().planning().isInTrial()) {
+      held.winners().forEach(slot -> slot.reservation.nodeChanged(slot));
+    }
+  }
+
+  /** Brings {@link Reservation#isReplaceable} up to date with the nodes. It may run trials. */
+  public void judgeNodes(Reservation reservation) {
+    if (reservation instanceof OpenReservation own && own.awayNodes.judge()) {
+      own.reviewLater();
+    }
+  }
+
+  /** Returns whether a preemptor must wait for its nominated node, which has this status in its cycle, instead of evicting elsewhere. */
+  public boolean awaitsReturnOfNode(PodInfo pod, Status status) {
+    OpenReservation.Slot slot = slotOf(pod);
+    if (slot == null || slot.reservation.followsUpstream() || !AwayNodes.isAway(handle(), status) || handle().planning().isInTrial()) {
+      return false;
+    }
+    slot.reservation.awayNodes.noteAbsence(slot, status, handle().snapshot());
+    slot.reservation.reviewLater();
+    return slot.reservation.awayNodes.mayReturn();
+  }
+
+  /** Ends a request whose room a pod of higher priority needs. That does not count for the brake. */
+  public void endFor(PodInfo higher, Reservation reservation) {
+    ((OpenReservation) reservation).excuse();
+    reservation.abandon("pod " + higher.key() + " has a higher priority, and needs the room in the queue");
   }
 
   /** Reports that the scheduler has bound a pod. */
@@ -601,6 +674,7 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that an attempt has left the pod without a node, or without room for its resize. */
   public void attemptFailed(PodInfo pod) {
+    tellKeptPlaces(pod, true);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
       slot.attempted = true;

@@ -48,7 +48,7 @@ import java.util.stream.Stream;
  * <p>A plan is not continued: its remaining victims stay, and no room is held for replacements that do not exist yet.
  */
 public final class Takeover {
-  private static final String NAME = "RoomService";
+  static final String NAME = "RoomService";
 
   private final RoomTracker room;
   private final Handle handle;

@@ -9,6 +9,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.AwayNodes;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -16,6 +17,7 @@ import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
@@ -97,6 +99,9 @@ final class Turn {
   private final Instant began;
   private final Instant announceAt;
   private boolean announced;
+
+  /** When the held nodes that are away are given up. */
+  private @Nullable Instant nodeLostAt;
 
   private enum State {
     /** Awaited pods have yet to end. */
@@ -277,6 +282,9 @@ final class Turn {
     }
     var search = new SoonestRoom(handle, ends, queues, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
+    if (awaitsNode(held == null, now)) {
+      return null;
+    }
     if (held == null && isOvertaken(job, search)) {
       return new End("a later pod on another node has taken what it waited for");
     }
@@ -298,6 +306,20 @@ final class Turn {
       queues.tellHeldPods(requireNonNull(entry));
     }
     return null;
+  }
+
+  /** Returns whether the hold stays as it is, because one of its nodes is {@linkplain AwayNodes away} and may return. */
+  private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
+    boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
+    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(AwayNodes.TIME_TO_RETURN));
+    return nodeLostAt != null && now.isBefore(nodeLostAt);
+  }
+
+  /** Devices that are in use make a node look unsuitable, so it is judged without its pods. */
+  private boolean isNodeAway(PodInfo member) {
+    NodeInfo node = handle.planning().currentSnapshot().node(member.nodeName());
+    return node != null && member.requiredAffinityTerms().isEmpty()
+        && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.copyOf(node.pods())));
   }
 
   /** A job within its quota ends no turn, since it may take the held room. The check costs searches, so not every review makes it. */
@@ -467,7 +489,7 @@ final class Turn {
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     Instant expiry = expiry();
     Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
-    return Stream.concat(overdue, due).filter(handle.timers().now()::isBefore)
+    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(handle.timers().now()::isBefore)
         .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
   }
 

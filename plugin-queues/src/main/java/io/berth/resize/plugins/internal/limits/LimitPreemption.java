@@ -10,6 +10,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
@@ -222,7 +223,7 @@ public final class LimitPreemption implements QueueListener {
       if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), view.without(queues.ended().all()), leaving -> {}).isSuccess()) {
         break;
       }
-      lower.abandon("pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
+      RoomTracker.of(handle).endFor(lowest, lower);
     }
     return true;
   }

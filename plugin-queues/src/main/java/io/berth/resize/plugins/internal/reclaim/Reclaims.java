@@ -2,7 +2,6 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.Code;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
@@ -11,7 +10,6 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
@@ -48,7 +46,7 @@ public final class Reclaims {
   /** The victims, by UID, for which every attempt of a reclaim has failed. */
   private final Map<String, PodInfo> failedVictims = new HashMap<>();
 
-  private record Progress(Reclaim reclaim, Reservation reservation, Handle handle) {}
+  private record Progress(Reclaim reclaim, Reservation reservation) {}
 
   Reclaims(SharedFairShare shared, SchedulerQueues queues, FairShareMetrics metrics) {
     this.shared = shared;
@@ -123,20 +121,8 @@ public final class Reclaims {
     }
   }
 
-  /** Gives up the room on nodes that can no longer take their winners. */
-  void review() {
+  void forgetEndedVictims() {
     failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
-    for (Progress progress : List.copyOf(byWinner.values())) {
-      QueuePod counted = queues.counted(progress.reclaim.pod());
-      String node = progress.reclaim.node();
-      if (counted != null && !counted.placed()) {
-        Status status = queues.nodeView(node).without(RoomTracker.of(progress.handle).leavingFor(progress.reclaim.pod()))
-            .trial(progress.handle, trial -> trial.fits(queues.info(counted), node));
-        if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !isPassing(status, progress.handle)) {
-          progress.reservation.release(progress.reclaim.pod(), "node " + node + " cannot take the pod any more: " + status.message());
-        }
-      }
-    }
   }
 
   /** Gives up, newest first, the reclaims that have evicted no pod and no longer fit the share of their queue. */
@@ -164,11 +150,6 @@ public final class Reclaims {
     return shared.shares.check(leaf, demand, preemptible, usage, planned::reserved).excess() != null;
   }
 
-  /** A plugin that takes part in evictions, such as one that computes a plan, keeps pods from nodes only for a while. */
-  private static boolean isPassing(Status rejection, Handle profile) {
-    return profile.runner().preemptionExtensions().stream().anyMatch(plugin -> plugin.name().equals(rejection.plugin()));
-  }
-
   private final class Reporter implements RoomListener {
     private final List<ReclaimChoice> reclaims;
     private final Map<String, ReclaimChoice.Victim> victims = new HashMap<>();
@@ -184,7 +165,7 @@ public final class Reclaims {
     public void opened(Reservation reservation) {
       for (ReclaimChoice choice : reclaims) {
         Reclaim reclaim = shared.publicView.apply(choice);
-        byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation, handle));
+        byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation));
         choice.victims().stream().filter(victim -> !victim.isPreempted())
             .forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod(), reservation.since()));
         handle.queueOrder().keysChanged(List.of(reclaim.pod().uid()));

@@ -9,7 +9,6 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.NeedlessCycles;
@@ -355,9 +354,9 @@ public final class SharedFairShare implements QueueListener {
 
   private void tick() {
     Instant now = handle.timers().now();
-    reclaims.review();
+    reclaims.forgetEndedVictims();
     // A pod that overruns its grace period counts as staying.
-    queues.planned().leaving().forEach(pod -> ticker.requestAt(LeavingPods.overdueAt(pod)));
+    queues.planned().leaving().forEach(pod -> ticker.requestAt(RoomTracker.of(handle).hangsAt(pod)));
     findHopelessPods();
     divide(now);
     reclaims.releaseOverShare();

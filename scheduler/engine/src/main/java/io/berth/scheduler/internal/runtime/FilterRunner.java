@@ -52,8 +52,8 @@ final class FilterRunner {
     return nominator.nominatedNode(pod.uid());
   }
 
-  boolean isAnyRoomHeld() {
-    return room.isAnyHeld();
+  boolean isAnyRoomHeld(PodInfo pod) {
+    return room.isAnyHeld(pod);
   }
 
   /** Returns how often the plugin at a position has been called since the last report, or 0 beyond the last position. */

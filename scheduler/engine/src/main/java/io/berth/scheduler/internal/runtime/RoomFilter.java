@@ -65,9 +65,9 @@ public final class RoomFilter {
     return changedInTrial != null || held.exceedsNominations();
   }
 
-  /** Returns whether any reclaim or plan holds room. */
-  boolean isAnyHeld() {
-    return held.exceedsNominations();
+  /** Returns whether any request may hold more against the pod than its nominations do. */
+  boolean isAnyHeld(PodInfo pod) {
+    return held.exceedsNominations() || held.mayCloseDomainsTo(pod);
   }
 
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
