@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>For example, a table counts four GPUs for a claim that also accepts two, and finds no node. A trial finds one, and the test fails.
- * Callers ask {@link #isOn} first, so the mode costs one read of a field when it is off.
+ * When the mode is off, no check runs. Callers on hot paths ask {@link #isOn} first, so that they build no message either.
  */
 public final class ShortcutCheck {
   public static final String PROPERTY = "berth.internal.checkShortcuts";

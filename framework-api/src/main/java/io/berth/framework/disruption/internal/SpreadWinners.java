@@ -6,6 +6,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.selector.Selector;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * first three, so it also waits for their victims.
  *
  * @param placed the winners with their nodes, in the order of their requests
- * @param victims the pods that leave, or have left, for them
+ * @param victims the pods that leave their nodes, or have left them
  */
 public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
   private static final SpreadWinners NONE = new SpreadWinners(List.of(), List.of());
@@ -39,8 +40,9 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
         .filter(slot -> !members.contains(slot.pod().uid()) && !slot.isResize() && !slot.placement.standIn() && !room.isPlaced(slot.pod()))
         .filter(slot -> isCounted(slot.current, first.namespace(), selectors) && room.isHeldAgainst(slot.current, first))
         .sorted(Comparator.comparingLong(slot -> slot.reservation.number)).toList();
+    Set<String> seen = new HashSet<>();
     return new SpreadWinners(earlier.stream().map(slot -> slot.current.withNodeName(slot.placement.node())).toList(),
-        earlier.stream().map(slot -> slot.reservation).distinct().flatMap(request -> room.leavingFor(request).stream()).toList());
+        earlier.stream().flatMap(slot -> slot.reservation.leavingFrom(slot).stream()).filter(pod -> seen.add(pod.uid())).toList());
   }
 
   /** Returns the pod's spread constraints that rule out nodes. */

@@ -101,9 +101,10 @@ public final class GpuPool {
     return gpuByDevice.getOrDefault(device, "");
   }
 
-  /** Returns the number of a node's GPUs whose devices all pass the test. */
-  public long gpusWithOnly(Predicate<Device> test, String node) {
-    return gpus.stream().filter(gpu -> gpu.node.equals(node) && gpu.devices.stream().map(devices::get).allMatch(test)).count();
+  /** Returns the {@linkplain #gpuOf names} of a node's GPUs whose devices all pass the test. */
+  public List<String> gpusWithOnly(Predicate<Device> test, String node) {
+    return gpus.stream().filter(gpu -> gpu.node.equals(node) && gpu.devices.stream().map(devices::get).allMatch(test))
+        .map(gpu -> gpuOf(gpu.devices.get(0))).toList();
   }
 
   /** Returns the devices, which are borrowed from the slices. */

@@ -62,8 +62,6 @@ final class SoonestRoom {
   private final WaitingJob job;
   private final Snapshot snapshot;
 
-  /** Bounds the backtracking of a gang in all probes together. */
-  private final StepBudget steps;
   private final List<PodInfo> departed;
   /** The UIDs of the members of the job's gang. */
   private final Set<String> own;
@@ -87,7 +85,6 @@ final class SoonestRoom {
     this.ends = ends;
     this.queues = queues;
     this.job = job;
-    this.steps = queues.newBudget();
     this.snapshot = handle.planning().currentSnapshot();
     PodGroupState gang = handle.podGroups().of(job.head());
     own = gang == null ? Set.of()
@@ -101,10 +98,10 @@ final class SoonestRoom {
   /** Returns the room, or {@code null} if the job needs that of pods which do not end. */
   @Nullable Room find() {
     List<PodInfo> further = Prefixes.shortest(beyondBounds(order), pods -> !placeWithout(pods).isEmpty());
-    if (further == null) {
+    List<PodInfo> placed = further == null ? List.of() : placeWithout(further);
+    if (further == null || placed.isEmpty()) {
       return null;
     }
-    List<PodInfo> placed = placeWithout(further);
     List<PodInfo> gone = Stream.concat(awaitedAnyway.values().stream(), further.stream()).toList();
     Room room = confirm(placed, neededOnNodes(placed, gone));
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
@@ -137,7 +134,9 @@ final class SoonestRoom {
     for (int i = 0; i < gone.size(); i++) {
       costs.put(gone.get(i).nodeName(), i + 1L);
     }
-    TrialView view = queues.nodeView().without(List.copyOf(awaitedAnyway.values())).without(gone).chargedTo(steps.quarterOfRest());
+    // Each probe has its own budget for backtracking, so that a repeated one has the same result.
+    TrialView view = queues.nodeView().without(List.copyOf(awaitedAnyway.values())).without(gone)
+        .chargedTo(StepBudget.forPods(awaitedAnyway.size() + gone.size()));
     return job.placeIn(handle, view, node -> costs.getOrDefault(node, 0L));
   }
 

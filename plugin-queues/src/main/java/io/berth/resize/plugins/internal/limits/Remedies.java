@@ -247,7 +247,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     Refusal objection = !mayMeetObjection(pod) ? null
         : objectionsByShape.computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(objectionToPreemption(job, pod, steps)))
             .orElse(null);
-    ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of pod " + key, objection == null,
+    ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);
     if (objection == null) {
       cleared.add(key);

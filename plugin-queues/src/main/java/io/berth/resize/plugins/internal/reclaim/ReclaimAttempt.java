@@ -114,12 +114,17 @@ final class ReclaimAttempt {
       LOG.debug("pod {} reclaims nothing: {}", job.first().pod().key(), refused.alone.clause());
     }
     if (outcome instanceof Refused) {
-      refusers.retryAtTheirEvents(job.members().stream().map(Asker::pod).toList());
+      retryAtEventsOfRefusers(job);
     }
     return outcome;
   }
 
-  private Outcome searchAllOffers() {
+  /** Has this attempt's job, or an equal one, retried at the events of the plugins that have refused. */
+  void retryAtEventsOfRefusers(AskingJob refused) {
+    refusers.retryAtTheirEvents(refused.members().stream().map(Asker::pod).toList());
+  }
+
+  Outcome searchAllOffers() {
     boolean held = job.members().get(0).heldByOwnQueue();
     if (!job.isComplete()) {
       return new Refused(held ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);

@@ -48,12 +48,14 @@ final class ReclaimRound {
   /** By profile, since its plugins define the groups of victims. */
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
-  private final Map<Shape, ReclaimAttempt.Refused> refusedShapes = new HashMap<>();
+  private final Map<Shape, RefusedAttempt> refusedShapes = new HashMap<>();
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
   private record Shape(QueueShare queue, boolean preemptible, int priority, QueueAmounts demand, String nominatedNode, boolean held,
       boolean triedToPreempt, Object spec) {}
+
+  private record RefusedAttempt(ReclaimAttempt attempt, ReclaimAttempt.Refused outcome) {}
 
   enum Mode {
     RECLAIM,
@@ -154,16 +156,18 @@ final class ReclaimRound {
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */
   private ReclaimAttempt.Outcome outcomeOf(ReclaimAttempt attempt, AskingJob job) {
     Shape shape = job.isSingle() && attempt.mayBeShared() ? shapeOf(job.first()) : null;
-    ReclaimAttempt.Outcome known = refusedShapes.get(shape);
+    RefusedAttempt known = refusedShapes.get(shape);
     if (known != null) {
-      ShortcutCheck.of(handle).expectSame("that an equal pod's reclaim is refused", true, () -> attempt.run() instanceof ReclaimAttempt.Refused);
-      return known;
+      ShortcutCheck.of(handle).expectSame("that an equal pod's reclaim is refused", true,
+          () -> attempt.searchAllOffers() instanceof ReclaimAttempt.Refused);
+      known.attempt.retryAtEventsOfRefusers(job);
+      return known.outcome;
     }
     ReclaimAttempt.Outcome outcome = attempt.run();
     if (!(outcome instanceof ReclaimAttempt.Refused refused)) {
       refusedShapes.clear();
     } else if (shape != null) {
-      refusedShapes.put(shape, refused);
+      refusedShapes.put(shape, new RefusedAttempt(attempt, refused));
     }
     return outcome;
   }

@@ -383,7 +383,7 @@ public final class SharedFairShare implements QueueListener {
     NodePools pools = NodePools.of(queues.accounting());
     unqueuedClaimants.values().stream().filter(pod -> total.includes(pod.node()))
         .collect(Collectors.groupingBy(pod -> pools.ofNode(pod.node())))
-        .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(queues.accounting().claimedGpus(pods).negate()),
+        .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(tainted.openClaimedBy(pods).negate()),
             QueueAmounts::plus));
     strays.correct(totals, total::includes);
     return totals;

@@ -6,13 +6,17 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaint;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintSelector;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,8 +56,20 @@ final class TaintedGpus {
 
   /** Returns the node's GPUs without those of which every device is closed. */
   BigDecimal openOn(String node) {
-    long closed = accounting.gpuPoolsOn(node).stream().mapToLong(pool -> pool.gpusWithOnly(device -> isClosed(device, pool), node)).sum();
-    return accounting.gpusOf(node).subtract(BigDecimal.valueOf(closed)).max(BigDecimal.ZERO);
+    return accounting.gpusOf(node).subtract(BigDecimal.valueOf(closedOn(node).size())).max(BigDecimal.ZERO);
+  }
+
+  private List<String> closedOn(String node) {
+    return accounting.gpuPoolsOn(node).stream().flatMap(pool -> pool.gpusWithOnly(device -> isClosed(device, pool), node).stream()).toList();
+  }
+
+  /** Returns the GPUs of these pods' claims, without the closed ones. Those are no part of the total anyway. */
+  BigDecimal openClaimedBy(List<QueuePod> pods) {
+    Map<String, List<String>> closedByNode = new HashMap<>();
+    double closed = pods.stream().flatMap(pod -> accounting.gpuUses(pod).stream()
+        .filter(use -> !use.gpu().isEmpty() && closedByNode.computeIfAbsent(pod.node(), this::closedOn).contains(use.gpu())))
+        .distinct().mapToDouble(GpuUse::amount).sum();
+    return accounting.claimedGpus(pods).subtract(BigDecimal.valueOf(closed).setScale(6, RoundingMode.HALF_UP).stripTrailingZeros());
   }
 
   private boolean isClosed(Device device, GpuPool pool) {

@@ -163,7 +163,14 @@ public final class VictimSearch {
   }
 
   private boolean tiesAllMembers(AffinityTerm term) {
-    return job.core().stream().allMatch(member -> member.requiredAffinityTerms().contains(term) && term.selector().matches(member.labels()));
+    return job.core().stream().allMatch(member -> member.requiredAffinityTerms().contains(term) && term.selector().matches(member.labels()))
+        && !isMetInSeveralDomains(term);
+  }
+
+  private boolean isMetInSeveralDomains(AffinityTerm term) {
+    steps.read(inventory.queues.placed().size());
+    return inventory.snapshot.nodes().stream().filter(node -> node.pods().stream().anyMatch(pod -> term.selector().matches(pod.labels())))
+        .map(node -> node.labels().get(term.topologyKey())).distinct().limit(2).count() > 1;
   }
 
   private List<List<NodeInfo>> findDomains() {
@@ -276,7 +283,7 @@ public final class VictimSearch {
     Set<PricedUnit> gone = new LinkedHashSet<>(offer.where(any -> true));
     ToLongFunction<String> nodeCost = rankNodesByPrice();
     List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(gone), nodeCost);
-    gaveUp &= !placed.isEmpty();
+    gaveUp = placed.isEmpty() ? steps.isSpent() : gaveUp;
     while (!placed.isEmpty()) {
       Choice counted = confirm(searchTables(offer.needs.kindsOf(placed), List.of(nodesOf(placed)), null));
       Choice found = counted != null ? counted : searchInTrials(placed, gone);
@@ -323,15 +330,16 @@ public final class VictimSearch {
         .thenComparing(unit -> unit.pods().get(0).overBudget()).thenComparing(PricedUnit.CHEAPEST_FIRST);
     Draft draft = newDraftWithoutTable();
     (mayNeedVictimsOnOtherNodes() ? all.stream() : unitsNear(placed).stream()).sorted(order).forEach(draft::tryToAdd);
-    List<PricedUnit> enough =
-        Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent() && !trials.confirmNear(placed, PricedUnit.podsOf(some)).isEmpty());
+    Map<Integer, List<PodInfo>> byLength = new HashMap<>();
+    List<PricedUnit> enough = Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent()
+        && !byLength.computeIfAbsent(some.size(), unused -> trials.confirmNear(placed, PricedUnit.podsOf(some))).isEmpty());
     if (enough == null) {
       gaveUp |= steps.isSpent();
       return null;
     }
     draft.clear();
     enough.forEach(draft::add);
-    List<PodInfo> confirmed = trials.confirmNear(placed, PricedUnit.podsOf(enough));
+    List<PodInfo> confirmed = byLength.getOrDefault(enough.size(), List.of());
     Choice spared = spareInTrials(draft.toChoice(confirmed), trials::confirmNear);
     draft.clear();
     spared.units().forEach(draft::add);
