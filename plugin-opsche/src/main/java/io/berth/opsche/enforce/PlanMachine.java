@@ -7,6 +7,7 @@ import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
@@ -233,7 +234,8 @@ final class PlanMachine implements Enforcer {
       if (open.isEmpty()) {
         finish(installed);
       } else {
-        end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open));
+        new Takeover(RoomTracker.of(handle)).keepWaiting(installed.reservation(),
+            () -> end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open)));
       }
     }
 

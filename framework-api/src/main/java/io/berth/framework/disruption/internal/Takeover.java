@@ -6,6 +6,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.PluginExceptions;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -92,22 +94,47 @@ public final class Takeover {
   }
 
   /**
-   * Keeps the room of those winners of an ended plan that only wait for a release. Otherwise the next plan would move further pods for them.
-   * The plan itself cannot wait, because it closes nodes and keeps other plans from running.
+   * Ends a plan that has timed out, and keeps the room of those winners that only wait for a release, or for a node that is
+   * {@linkplain AwayNodes away}. Otherwise the next plan would move further pods for them. The plan itself cannot wait, because it closes
+   * nodes and keeps other plans from running.
    */
-  public void keepWaiting(List<RoomRequest.Placement> winners) {
-    List<PodInfo> gone = room.unreleased().includingOverdue();
+  public void keepWaiting(Reservation plan, Runnable endPlan) {
+    List<RoomRequest.Placement> winners = plan.placements();
+    List<PodInfo> victims = plan.request().victims().stream().map(RoomRequest.Victim::pod)
+        .filter(pod -> RoomTracker.latest(handle, pod) == null).toList();
+    endPlan.run();
     List<PodInfo> pending = winners.stream().filter(each -> !RoomTracker.isGoing(handle, each.pod()) && !room.isPlaced(each.pod()))
         .map(each -> each.pod().withNodeName(each.node())).toList();
     for (List<PodInfo> job : byGang(pending, pod -> pod)) {
-      if (!StartCheck.wouldStart(handle, job, TrialView.REAL).isSuccess() && StartCheck.wouldStart(handle, job, TrialView.REAL.without(gone)).isSuccess()) {
+      List<PodInfo> awaited = isOnAwayNode(job) ? onNodesOf(job, victims) : awaitedForRelease(job);
+      if (!awaited.isEmpty()) {
         RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(job.size() > 1);
         job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
-        List<PodInfo> near = gone.stream().filter(left -> job.stream().anyMatch(pod -> pod.nodeName().equals(left.nodeName()))).toList();
-        (StartCheck.wouldStart(handle, job, TrialView.REAL.without(near)).isSuccess() ? near : gone).forEach(request::await);
+        awaited.forEach(request::await);
         room.open(request.build(), RoomTracker.NO_LISTENER, Owner.SERVICE);
+        job.forEach(pod -> room.nodeChanged(pod.nodeName()));
       }
     }
+  }
+
+  /** Devices that ended pods have yet to release do not count as missing. */
+  private boolean isOnAwayNode(List<PodInfo> job) {
+    return job.stream().anyMatch(pod -> AwayNodes.isAway(handle, AwayNodes.statusOf(handle, pod, List.of())));
+  }
+
+  /** Returns the ended pods whose release would let the job start, or none. */
+  private List<PodInfo> awaitedForRelease(List<PodInfo> job) {
+    List<PodInfo> gone = room.unreleased().includingOverdue();
+    Predicate<List<PodInfo>> startsWithout = pods -> StartCheck.wouldStart(handle, job, TrialView.REAL.without(pods)).isSuccess();
+    if (startsWithout.test(List.of()) || !startsWithout.test(gone)) {
+      return List.of();
+    }
+    List<PodInfo> near = onNodesOf(job, gone);
+    return startsWithout.test(near) ? near : gone;
+  }
+
+  private static List<PodInfo> onNodesOf(List<PodInfo> job, List<PodInfo> pods) {
+    return pods.stream().filter(other -> job.stream().anyMatch(pod -> pod.nodeName().equals(other.nodeName()))).toList();
   }
 
   private <T> Collection<List<T>> byGang(List<T> winners, Function<T, PodInfo> podOf) {
