@@ -22,7 +22,7 @@ public final class QueueVictims {
     Optional<Found> forPod(PodInfo pod, List<PodInfo> possible, DryRuns dryRuns, DisruptionBudgets budgets);
 
     /** Has a pod retried at the events of the filters that have rejected nodes in its dry run. */
-    void refusedWithoutVictims(PodInfo pod, List<Status> rejections);
+    default void refusedWithoutVictims(PodInfo pod, List<Status> rejections) {}
 
     /** Searches for the gang's missing core among these members, or for one further pod or subgroup. */
     Optional<Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible, DisruptionBudgets budgets);
