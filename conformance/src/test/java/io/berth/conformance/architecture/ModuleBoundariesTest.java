@@ -42,7 +42,8 @@ final class ModuleBoundariesTest {
   /** For each internal package of {@code framework-api}, the modules that may use it. An entry does not cover subpackages. */
   private static final Map<String, Set<String>> FRAMEWORK_FRIENDS = Map.of(
       "io.berth.framework.disruption.internal", Set.of(
-          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner"),
+          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
+          "conformance"),
       "io.berth.framework.podgroup.internal", Set.of(
           "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-queues", "whatif", "testkit"),
       "io.berth.framework.internal.refusals", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app"),

@@ -148,8 +148,10 @@ final class FaultsScenarioTest {
     }
   }
 
+  /** A single pod without queues preempts elsewhere as soon as its node is unresolvable, as the parity cases of upstream demand. */
   static List<Arguments> remediesAndDisturbances() {
     return Sweep.share(Stream.of(Remedy.values()).flatMap(remedy -> Stream.of(Disturbance.values())
+        .filter(disturbance -> remedy != Remedy.POD_PREEMPTION || disturbance == Disturbance.NO_API_SERVER)
         .flatMap(disturbance -> Stream.of(false, true).map(isAfterVictims -> Arguments.of(remedy, disturbance, isAfterVictims)))).toList());
   }
 

@@ -266,7 +266,17 @@ final class OpenReservation implements Reservation {
   }
 
   private boolean hasBrake() {
-    return owner != Owner.PLUGIN && (!followsUpstream() || !PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin()));
+    return owner != Owner.PLUGIN && !isUpstreamsPreemptor();
+  }
+
+  /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
+  private boolean isUpstreamsPreemptor() {
+    return owner == Owner.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
+        && !room.avoidsHangingPods(request.placements().get(0).pod());
+  }
+
+  boolean awaitsAwayNodes() {
+    return hasBrake() && !followsUpstream();
   }
 
   void noteNeighbours(Snapshot snapshot) {
@@ -290,7 +300,7 @@ final class OpenReservation implements Reservation {
   }
 
   void nodeChanged(Slot slot) {
-    if (owner != Owner.PLUGIN && !followsUpstream()) {
+    if (awaitsAwayNodes()) {
       awayNodes.nodeChanged(slot);
       reviewLater();
     }

@@ -625,7 +625,7 @@ public final class RoomTracker implements RoomService {
   /** Returns whether a preemptor must wait for its nominated node, which has this status in its cycle, instead of evicting elsewhere. */
   public boolean awaitsReturnOfNode(PodInfo pod, Status status) {
     OpenReservation.Slot slot = slotOf(pod);
-    if (slot == null || slot.reservation.followsUpstream() || !AwayNodes.isAway(handle(), status) || handle().planning().isInTrial()) {
+    if (slot == null || !slot.reservation.awaitsAwayNodes() || !AwayNodes.isAway(handle(), status) || handle().planning().isInTrial()) {
       return false;
     }
     slot.reservation.awayNodes.noteAbsence(slot, status, handle().snapshot());

@@ -56,12 +56,21 @@ public final class ShortcutCheck {
   /** Runs a check, which calls {@link #fail} for each fault. */
   public void run(Runnable check) {
     if (isOn) {
-      isOn = false;
-      try {
+      unchecked(() -> {
         check.run();
-      } finally {
-        isOn = true;
-      }
+        return true;
+      });
+    }
+  }
+
+  /** Returns an answer whose parts are not checked one by one. */
+  public <T> T unchecked(Supplier<T> answer) {
+    boolean wasOn = isOn;
+    isOn = false;
+    try {
+      return answer.get();
+    } finally {
+      isOn = wasOn;
     }
   }
 

@@ -55,7 +55,13 @@ public final class PlannedUsage {
   private final Map<String, Set<String>> winnersByClaim = new HashMap<>();
   private Consumer<String> queueListener = queue -> {};
 
-  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {}
+  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {
+    /** Equal queues may be different objects. */
+    @Override
+    public String toString() {
+      return (isReservation ? "a reservation of " : "") + amount + " in " + path.stream().map(QueueInfo::name).toList() + reservedClaims;
+    }
+  }
 
   PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Predicate<PodInfo> isLost) {
     this.handle = handle;
@@ -71,7 +77,7 @@ public final class PlannedUsage {
     Stream.of(byPodKey.keySet().stream(), winners.keySet().stream(), leaving().stream().map(PodInfo::key)).flatMap(keys -> keys).distinct()
         .toList().forEach(key -> {
           Correction fresh = Optional.ofNullable(counted(key)).map(this::correction).orElse(null);
-          if (!Objects.equals(byPodKey.get(key), fresh)) {
+          if (!String.valueOf(byPodKey.get(key)).equals(String.valueOf(fresh))) {
             ShortcutCheck.of(handle).fail("the planned usage counts pod " + key + " as " + byPodKey.get(key) + " instead of " + fresh);
           }
         });

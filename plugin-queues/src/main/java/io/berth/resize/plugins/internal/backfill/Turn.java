@@ -283,6 +283,7 @@ final class Turn {
     var search = new SoonestRoom(handle, ends, queues, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
     if (awaitsNode(held == null, now)) {
+      state = State.OBSTRUCTED;
       return null;
     }
     if (held == null && isOvertaken(job, search)) {

@@ -20,7 +20,6 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.QueueListener;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
@@ -188,11 +187,10 @@ public final class EmptyCluster {
       verdict = ofGang(gang);
       ofCores.put(gang.missingCore(), verdict);
       if (verdict instanceof Verdict.Hopeless) {
-        check.run(() -> checkFitsNowhere(WaitingJob.ofGang(gang, gang.pending(), gang.missingCore())));
+        check.run(() -> checkFitsNowhere(gang.pending(), gang));
       }
     } else if (verdict != null && check.isOn() && EnginePlanning.canBeginTrial(handle)) {
-      check.expectSame("that " + gang.root() + " is hopeless", verdict instanceof Verdict.Hopeless,
-          () -> ofGang(gang) instanceof Verdict.Hopeless);
+      checkKept(verdict, gang.missingCore().get(0), () -> ofGang(gang));
     }
     return requireNonNullElse(verdict, Verdict.IN_DOUBT);
   }
@@ -263,13 +261,10 @@ public final class EmptyCluster {
       verdict = judge(kind, topology);
       answers.put(question, verdict);
       if (verdict instanceof Verdict.Hopeless && kind.members().size() == 1 && topology.isEmpty()) {
-        check.run(() -> checkFitsNowhere(WaitingJob.ofPod(first)));
+        check.run(() -> checkFitsNowhere(List.of(first), null));
       }
     } else if (verdict != null && check.isOn() && canTry(first)) {
-      long before = steps;
-      check.expectSame("that pod " + first.key() + " is hopeless", verdict instanceof Verdict.Hopeless,
-          () -> judge(kind, topology) instanceof Verdict.Hopeless);
-      steps = before;
+      checkKept(verdict, first, () -> judge(kind, topology));
     }
     return requireNonNullElse(verdict, Verdict.IN_DOUBT);
   }
@@ -280,12 +275,27 @@ public final class EmptyCluster {
     return inTrial(trial -> trial.judge(members, topology));
   }
 
+  /** A doubt is no answer, so it contradicts none. It may come from a volume that an ended pod has yet to release, for example. */
+  private void checkKept(Verdict kept, PodInfo member, Supplier<Verdict> fresh) {
+    long before = steps;
+    check.run(() -> {
+      Verdict again = kept instanceof Verdict.InDoubt ? kept : fresh.get();
+      if (!(again instanceof Verdict.InDoubt) && again.getClass() != kept.getClass()) {
+        check.fail("the job of pod " + member.key() + " has the verdict " + kept + ", but asking again gives " + again);
+      }
+    });
+    steps = before;
+  }
+
   /** Checks a hopeless job in an ordinary trial, from which all pods are gone that can go. */
-  private void checkFitsNowhere(WaitingJob job) {
+  private void checkFitsNowhere(List<PodInfo> job, @Nullable PodGroupState gang) {
     List<PodInfo> gone = handle.planning().currentSnapshot().nodes().stream().flatMap(node -> node.pods().stream())
-        .filter(pod -> !stays(pod) && (job.gang() == null || !job.gang().equals(handle.podGroups().of(pod)))).toList();
-    if (!job.placeIn(handle, TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.ONLY_A_CHECK).without(gone)).isEmpty()) {
-      check.fail(job.name() + " counts as hopeless, but it fits once other pods have ended");
+        .filter(pod -> !stays(pod) && (gang == null || !gang.equals(handle.podGroups().of(pod)))).toList();
+    TrialView view = TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.ONLY_A_CHECK).without(gone);
+    boolean fits = view.trial(handle, trial -> gang != null ? gang.search(trial, job, node -> 0).status().isSuccess()
+        : trial.snapshot().nodes().stream().anyMatch(node -> trial.fits(job.get(0), node.name()).isSuccess()));
+    if (fits) {
+      check.fail("the job of pod " + job.get(0).key() + " counts as hopeless, but it fits once other pods have ended");
     }
   }
 

@@ -136,6 +136,20 @@ final class FilterRunner {
    */
   Status runWithNominatedPods(
       Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
+    if (!check.isOn()) {
+      return runBothPasses(selection, state, pod, node, measured);
+    }
+    // A plugin may hand a result of the first pass to the second, so the check repeats them together.
+    Status status = check.unchecked(() -> runBothPasses(selection, state, pod, node, measured));
+    if (!status.isError()) {
+      check.expectSame("Filter for pod " + pod.key() + " on node " + node.name(), status,
+          () -> uncounted(() -> runBothPasses(selection, state, pod, node, false)));
+    }
+    return status;
+  }
+
+  private Status runBothPasses(
+      Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
     // The nodes of a large reclaim are full until its victims are gone, and each victim's replacement visits all of them.
     Status alone = room.held().isExclusiveOn(node.name()) ? run(selection, state, pod, node) : Status.SUCCESS;
     if (!alone.isSuccess()) {
