@@ -113,9 +113,10 @@ final class NaiveShares {
   }
 
   private long offered(Seen seen, Node node, String resource) {
-    return allocatable(node, resource)
-        - seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
-            .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).mapToLong(pod -> takes(pod, resource)).sum();
+    List<Pod> outside = seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
+        .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).toList();
+    return allocatable(node, resource) - outside.stream().mapToLong(pod -> takes(pod, resource)).sum()
+        - (resource.equals("gpu") ? tree.gpus().taintedOn(node, outside) : 0);
   }
 
   private static @Nullable String nodeOf(Seen seen, Pod pod) {

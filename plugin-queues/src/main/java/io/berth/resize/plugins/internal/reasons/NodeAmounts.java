@@ -6,7 +6,6 @@ import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.queues.QueueAccounting;
@@ -17,13 +16,17 @@ import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The GPUs, CPU and memory of nodes and pods. Only the accounting of queues knows the GPUs of claims. */
 final class NodeAmounts implements QueueListener {
   private final Map<String, FreeRoom.Node> byName = new HashMap<>();
+  private final Map<String, Set<String>> nodesByClaim = new HashMap<>();
   private final Map<QueueResource, List<NodeInfo>> withFree = new EnumMap<>(QueueResource.class);
   private final @Nullable SchedulerQueues queues;
   private final EmptyCluster emptyCluster;
@@ -43,6 +46,8 @@ final class NodeAmounts implements QueueListener {
     if (known == null || known.info() != node) {
       known = count(node);
       byName.put(node.name(), known);
+      node.pods().stream().filter(NodeAmounts::hasClaims).flatMap(pod -> QueuePod.of(pod).claims().stream())
+          .forEach(claim -> nodesByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(node.name()));
     } else if (check.isOn()) {
       check.expectSame("the free room of node " + node.name(), known, () -> count(node));
     }
@@ -77,6 +82,15 @@ final class NodeAmounts implements QueueListener {
     }
   }
 
+  /** A claim may be allocated with fewer GPUs than it was charged, after its pod has got a node. */
+  void claimChanged(String key) {
+    Stream.ofNullable(nodesByClaim.remove(key)).flatMap(Set::stream).forEach(this::gpusChanged);
+  }
+
+  private static boolean hasClaims(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).anyMatch(claims -> !claims.isEmpty());
+  }
+
   /** Includes the devices that are local to no node. */
   private QueueAmounts allocatable(NodeInfo node) {
     return queues == null
@@ -93,7 +107,7 @@ final class NodeAmounts implements QueueListener {
   }
 
   private static BigDecimal countedAgain(List<PodInfo> pods, SchedulerQueues queues) {
-    List<QueuePod> withClaims = pods.stream().filter(pod -> !NodeNeeds.of(pod).claims().isEmpty()).map(QueuePod::of).toList();
+    List<QueuePod> withClaims = pods.stream().filter(NodeAmounts::hasClaims).map(QueuePod::of).toList();
     return withClaims.size() < 2 ? BigDecimal.ZERO
         : withClaims.stream().map(pod -> queues.accounting().claimedGpus(List.of(pod))).reduce(BigDecimal.ZERO, BigDecimal::add)
             .subtract(queues.accounting().claimedGpus(withClaims));

@@ -55,7 +55,7 @@ public final class Inventory {
   private Groups groups;
 
   /** A pod on the node that it leaves, or that it has won. */
-  record PodRoom(PodInfo pod, QueueAmounts charge, List<GpuUse> gpus) {}
+  record PodRoom(PodInfo pod, List<GpuUse> gpus) {}
 
   /**
    * Creates an empty inventory.
@@ -206,7 +206,7 @@ public final class Inventory {
   }
 
   private PodRoom roomOf(PodInfo pod) {
-    return new PodRoom(pod, chargeOf(pod), queues.gpuUses(pod));
+    return new PodRoom(pod,  queues.gpuUses(pod));
   }
 
   boolean isOnItsNode(PodInfo pod) {

@@ -153,14 +153,19 @@ final class JobNeeds {
       QueuePod first = requireNonNull(queues.counted(uncharged.get(0)));
       QueueAmounts demand = job.isSingle() ? queues.planned().demandBesideWinners(first, "")
           : queues.demandOf(uncharged.stream().filter(isBelow).toList());
-      QueueAmounts released = gone.stream().filter(isBelow).flatMap(pod -> inventory.roomOfLeaving(pod).stream())
-          .map(Inventory.PodRoom::charge).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+      QueueAmounts released = gone.stream().filter(isBelow).filter(this::isCharged).map(inventory::chargeOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
       QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name(), view))
           .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
       for (Breach breach : Breach.ofPlacement(queue, used, demand, true)) {
         excesses.add(new Excess(queue.name(), breach.resource(), breach.used().add(breach.added()).subtract(breach.max())));
       }
     }
+  }
+
+  /** A pod on a deleted node frees no room on a node, but it does under a limit. */
+  private boolean isCharged(PodInfo pod) {
+    QueuePod counted = inventory.queues.counted(pod);
+    return counted != null && counted.placed();
   }
 
   /** Returns whether a member may fit beside some pods, and not without them. */
