@@ -94,7 +94,8 @@ final class Attempt {
   /** Makes the state of a dry run count the earlier winners. Filter adds those of the dry run's own node by itself. */
   void countEarlierWinners(CycleState state, NodeInfo except) {
     PreFilterExtensions spread =
-        earlierWinners.isEmpty() ? null : RejectionKinds.of(handle).spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
+        earlierWinners.isEmpty() ? null
+            : RejectionKinds.of(handle).spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
     for (PodInfo winner : earlierWinners.placed()) {
       NodeInfo node = snapshot.node(winner.nodeName());
       if (spread != null && node != null && !node.name().equals(except.name()) && node.pod(winner.uid()) == null) {

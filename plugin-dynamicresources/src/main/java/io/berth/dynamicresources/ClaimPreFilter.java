@@ -93,7 +93,8 @@ final class ClaimPreFilter {
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
     }
-    List<WideHold> wide = jobHolds.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of() : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
+    List<WideHold> wide = jobHolds.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of()
+        : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
     wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
     for (ClaimInfo claim : claims) {

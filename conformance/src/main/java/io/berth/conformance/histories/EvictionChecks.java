@@ -179,9 +179,10 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   }
 
   /**
-   * Returns whether the pod's policy lets it evict, and the winners' brake has not stopped it. No history outlasts that pause. A stop needs a
-   * winner of the same workload whom a fault or a change has met.
-   * {@code FaultsScenarioTest.aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault} has the faults in which evictions cannot help.
+   * Returns whether the pod's policy lets it evict, and the winners' brake has not stopped it. No history outlasts that pause. A stop needs
+   * a winner of the same workload whom a fault or a change has met.
+   * {@code FaultsScenarioTest.aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault} has the faults in which evictions cannot
+   * help.
    */
   boolean mayEvict(Pod pod) {
     if (!PodStates.isStopped(pod)) {

@@ -36,8 +36,9 @@ final class NaiveShares {
   private final Map<String, Long> allocated = new HashMap<>();
 
   /**
-   * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If it passes, but that also depends
-   * on its gang, its devices or its volumes, both answers are tried. One choice of answers must explain the scheduler's shares of all resources.
+   * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If it passes, but that also
+   * depends on its gang, its devices or its volumes, both answers are tried. One choice of answers must explain the scheduler's shares of
+   * all resources.
    *
    * @param running the pods that count as allocated
    */

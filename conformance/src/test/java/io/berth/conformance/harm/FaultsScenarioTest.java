@@ -203,7 +203,8 @@ final class FaultsScenarioTest {
         yield () -> offerGpus(stage, node, "2");
       }
       case NOT_READY -> {
-        stage.changeNode(node, it -> it.editOrNewSpec().withTaints(new Taint("NoSchedule", "node.kubernetes.io/not-ready", null, null)).endSpec());
+        stage.changeNode(node,
+            it -> it.editOrNewSpec().withTaints(new Taint("NoSchedule", "node.kubernetes.io/not-ready", null, null)).endSpec());
         yield () -> stage.changeNode(node, it -> it.editSpec().withTaints(List.of()).endSpec());
       }
       case CORDON -> {
@@ -212,7 +213,8 @@ final class FaultsScenarioTest {
       }
       case NO_API_SERVER -> {
         stage.faults().arm(WriteFault.of(new WriteDecision.Fail("the connection was refused")).when(any -> true));
-        Stream.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS).forEach(kind -> stage.cluster().disconnectWatches(kind, ofSeconds(disturbance.seconds)));
+        Stream.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS)
+            .forEach(kind -> stage.cluster().disconnectWatches(kind, ofSeconds(disturbance.seconds)));
         yield stage.faults()::clear;
       }
     };

@@ -93,7 +93,8 @@ public final class NaiveCharges {
   /** Returns those of a node's GPUs of which taints close each device to new pods. */
   public long taintedOn(String node) {
     List<Published> closed = devices.stream().filter(device -> device.pool.equals(node) && isOnTaintedGpu(device)).toList();
-    return ONE * (closed.stream().filter(device -> device.units == 0).count() + (closed.stream().anyMatch(device -> device.units > 0) ? 1 : 0));
+    return ONE
+        * (closed.stream().filter(device -> device.units == 0).count() + (closed.stream().anyMatch(device -> device.units > 0) ? 1 : 0));
   }
 
   private boolean isOnTaintedGpu(Published device) {
@@ -106,7 +107,8 @@ public final class NaiveCharges {
   public long taintedPartOf(ResourceClaim claim) {
     return !Devices.isAllocated(claim) ? 0 : Devices.of(claim).stream().filter(result -> !Boolean.TRUE.equals(result.getAdminAccess()))
         .filter(result -> devices.stream()
-            .anyMatch(device -> device.pool.equals(result.getPool()) && device.bean.getName().equals(result.getDevice()) && isOnTaintedGpu(device)))
+            .anyMatch(device -> device.pool.equals(result.getPool()) && device.bean.getName().equals(result.getDevice())
+                && isOnTaintedGpu(device)))
         .mapToLong(result -> of(result).least).sum();
   }
 

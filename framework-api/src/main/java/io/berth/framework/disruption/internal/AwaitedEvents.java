@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The pods whose search for victims a plugin has refused, by that plugin's name. The scheduling queue asks the plugin's hints about them, as
- * it does for the plugins that rejected a pod in its cycle. The cycle cannot know these plugins: it ends at the first filter that rejects a
- * node, and most searches run outside of it.
+ * The pods whose search for victims a plugin has refused, by that plugin's name. The scheduling queue asks the plugin's hints about them,
+ * as it does for the plugins that rejected a pod in its cycle. The cycle cannot know these plugins: it ends at the first filter that
+ * rejects a node, and most searches run outside of it.
  *
  * <p>For example, a rule protects the pods that have the label {@code saving}, and its plugin registers changes of labels. The job whose
  * reclaim it has refused is retried when a running pod loses the label. An entry ends with that retry, and the next search may renew it.

@@ -21,19 +21,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or not
- * ready, or its devices are missing. It is <em>lost</em> once it has been away for a minute, or at once if it is deleted. A request that has
- * evicted no pod has nothing to save, and loses such a node at once too.
+ * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or
+ * not ready, or its devices are missing. It is <em>lost</em> once it has been away for a minute, or at once if it is deleted. A request
+ * that has evicted no pod has nothing to save, and loses such a node at once too.
  *
- * <p>For example, a GPU driver restarts while the victim is stopping, and publishes no devices for eight seconds. The winner keeps its room,
- * and no second victim is chosen.
+ * <p>For example, a GPU driver restarts while the victim is stopping, and publishes no devices for eight seconds. The winner keeps its
+ * room, and no second victim is chosen.
  */
 public final class AwayNodes {
   /** How long a node may be away. It covers the restart of a driver, a device plugin or a kubelet. */
   public static final Duration TIME_TO_RETURN = Duration.ofMinutes(1);
 
   private static final Set<RejectionKind> NOT_ABOUT_THE_NODE = Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN);
-  private static final TrialView ONLY_NODES = TrialView.PREEMPTING.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
+  private static final TrialView ONLY_NODES =
+      TrialView.PREEMPTING.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
 
   private final RoomTracker room;
   private final OpenReservation reservation;
@@ -50,7 +51,9 @@ public final class AwayNodes {
     this.handle = handle;
   }
 
-  /** Returns the pod's status on the node that it names, without these pods and without those that are leaving that node or have left it. */
+  /**
+   * Returns the pod's status on the node that it names, without these pods and without those that are leaving that node or have left it.
+   */
   public static Status statusOf(Handle handle, PodInfo placed, List<PodInfo> gone) {
     RoomTracker room = RoomTracker.of(handle);
     NodeInfo node = handle.planning().currentSnapshot().node(placed.nodeName());

@@ -65,8 +65,9 @@ final class KeptPlaces {
     var view = new JobHold(gang == null ? "pod " + members.get(0).key() : "gang " + gang.root().name(),
         places.stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), present, null);
     int openAbove = lost.isExclusive() ? Integer.MAX_VALUE : Math.max(lost.heldUpTo, places.get(0).priority());
-    hold = new JobRoom(lost.request().plugin(), view, present, room.held().devicesOf(places), new JobRoom.InQueues(present, Resources.EMPTY),
-        pod -> isFor(pod) || pod.priority() > openAbove ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
+    hold =
+        new JobRoom(lost.request().plugin(), view, present, room.held().devicesOf(places), new JobRoom.InQueues(present, Resources.EMPTY),
+            pod -> isFor(pod) || pod.priority() > openAbove ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     hold.isKeptAfterLoss = true;
   }
 

@@ -253,8 +253,8 @@ final class OpenReservation implements Reservation {
   }
 
   /**
-   * Tells the brake that the request ends unbound, whatever the reason. Only a higher priority, a lost node or the end of the winner excuses
-   * that. A plan has its own pauses, and a pod that preempts exactly as in kube-scheduler has none.
+   * Tells the brake that the request ends unbound, whatever the reason. Only a higher priority, a lost node or the end of the winner
+   * excuses that. A plan has its own pauses, and a pod that preempts exactly as in kube-scheduler has none.
    */
   void reportUnlessExcused(String cause) {
     if (hasEvicted() && !reportedInVain && !isExcused && hasBrake() && !handle.planning().isClosed()) {

@@ -125,7 +125,9 @@ public final class RoomTracker implements RoomService {
     victims.onChange = victims.onChange.andThen(callback);
   }
 
-  /** Adds a callback for each change of a pod that the watch shows, and for a pod that becomes or ceases to be a victim, or begins to hang. */
+  /**
+   * Adds a callback for each change of a pod that the watch shows, and for a pod that becomes or ceases to be a victim, or begins to hang.
+   */
   public void onPodChange(Handle plugin, Consumer<PodInfo> callback) {
     onVictimChange(callback);
     victims.onHanging(plugin, callback);

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A mode for Berth's own tests, in which each shortcut is computed again from scratch. The system property {@value #PROPERTY} turns it on for
- * the schedulers that are created while it is {@code true}.
+ * A mode for Berth's own tests, in which each shortcut is computed again from scratch. The system property {@value #PROPERTY} turns it on
+ * for the schedulers that are created while it is {@code true}.
  *
  * <ul>
  *   <li>Where a table, a bound or a resting job says that something does not fit, a trial with the real plugins must say so too.

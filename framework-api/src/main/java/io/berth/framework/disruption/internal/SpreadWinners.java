@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 /**
  * The earlier winners that a job's spread constraints count. They have no node yet, so no plugin sees them outside of their own nodes.
  *
- * <p>For example, nine replicas must be spread over three zones, and zone a has the cheapest victims. Each replica would evict there, and only
- * one could start. With the earlier winners in place, the second replica goes to zone b, and the fourth to zone a again. It starts after the
- * first three, so it also waits for their victims.
+ * <p>For example, nine replicas must be spread over three zones, and zone a has the cheapest victims. Each replica would evict there, and
+ * only one could start. With the earlier winners in place, the second replica goes to zone b, and the fourth to zone a again. It starts
+ * after the first three, so it also waits for their victims.
  *
  * @param placed the winners with their nodes, in the order of their requests
  * @param victims the pods that leave their nodes, or have left them
@@ -28,7 +28,8 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
   /** Returns those of a job, which may have a request of its own already. */
   public static SpreadWinners before(Handle handle, List<PodInfo> job) {
     PodInfo first = job.get(0);
-    List<Selector> selectors = job.stream().flatMap(SpreadWinners::hardConstraints).map(SpreadConstraint::mergedSelector).distinct().toList();
+    List<Selector> selectors =
+        job.stream().flatMap(SpreadWinners::hardConstraints).map(SpreadConstraint::mergedSelector).distinct().toList();
     RoomTracker room = RoomTracker.of(handle);
     if (selectors.isEmpty() || first.resizeDeferred() || !Refusals.of(handle).isEnabledFor(first)) {
       return NONE;

@@ -154,7 +154,8 @@ public final class Takeover {
     boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(leaving), awaited::add).isSuccess();
     if (!fits && job.size() > 1) { // a device of several nodes may be awaited from a pod that has left any of them
       List<PodInfo> gone = Stream.concat(leaving.stream(), room.unreleased().all().stream()).distinct().toList();
-      fits = gone.size() > leaving.size() && StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(gone), awaited::add).isSuccess();
+      fits = gone.size() > leaving.size()
+          && StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(gone), awaited::add).isSuccess();
       awaited.addAll(gone);
     }
     List<PodInfo> preempted = job.stream().flatMap(this::preemptedFor).distinct().toList();

@@ -163,7 +163,8 @@ final class BusyNodes implements AutoCloseable {
           .enable(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules))
           .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true)))
           .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory()).build();
-      scheduler = Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics).singleThreaded(new SkewedClock(time, skew), time.executor())
+      scheduler = Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics)
+          .singleThreaded(new SkewedClock(time, skew), time.executor())
           .build();
       scheduler.start();
     }

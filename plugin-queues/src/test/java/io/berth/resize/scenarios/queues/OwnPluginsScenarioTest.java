@@ -39,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,8 +48,9 @@ final class OwnPluginsScenarioTest {
   private static final VictimEligibility UNLESS_SAVING = (pod, victim, node) -> victim.labels().containsKey("saving")
       ? PreemptionEligibility.notEligible("a checkpoint is being written") : PreemptionEligibility.ELIGIBLE;
 
-  private static final Consumer<Stage> SAVED =
-      stage -> stage.changePod("old", pod -> pod.editMetadata().removeFromLabels("saving").endMetadata());
+  private static void endCheckpoint(Stage stage) {
+    stage.changePod("old", pod -> pod.editMetadata().removeFromLabels("saving").endMetadata());
+  }
 
   /** Rejects a node while one of its pods has the label {@code saving}. It comes after the filter for resources. */
   private record QuietDisks() implements FilterPlugin, EnqueueExtensions {
@@ -120,7 +120,8 @@ final class OwnPluginsScenarioTest {
     twoQueues(2).using(new QuietDisks()).running(in("a", "old", 1).label("saving", "").on("n0"), in("b", "loan", 1).on("n0"))
         .after(Duration.ofMinutes(3)).arrives(in("a", "new", 1)).after(SETTLE)
         .then(stage -> assertThat(stage.pod("new").first().message()).contains("QuietDisks", "the disk is busy")).then(evicted())
-        .when("the checkpoint is written", SAVED).after(SETTLE).then(evicted("loan")).then(placed("new", 1)).run();
+        .when("the checkpoint is written", OwnPluginsScenarioTest::endCheckpoint).after(SETTLE).then(evicted("loan")).then(placed("new", 1))
+        .run();
   }
 
   @ParameterizedTest
@@ -139,6 +140,7 @@ final class OwnPluginsScenarioTest {
   private static void playCheckpoint(Scenario scenario, String queueOfVictim) {
     scenario.running(in(queueOfVictim, "old", 1).label("saving", "").on("n0")).after(Duration.ofMinutes(3))
         .arrives(in("a", "new", 1).priority(50)).after(SETTLE).then(evicted())
-        .when("the checkpoint is written", SAVED).after(SETTLE).then(evicted("old")).then(placed("new", 1)).run();
+        .when("the checkpoint is written", OwnPluginsScenarioTest::endCheckpoint).after(SETTLE).then(evicted("old")).then(placed("new", 1))
+        .run();
   }
 }

@@ -72,8 +72,8 @@ final class InsufficientStatuses {
 
   /** Returns the names of the resources that one of these statuses finds short. */
   static List<String> resourcesIn(Status status) {
-    return status.reasons().stream().filter(reason -> reason.startsWith(INSUFFICIENT)).map(reason -> reason.substring(INSUFFICIENT.length()))
-        .toList();
+    return status.reasons().stream().filter(reason -> reason.startsWith(INSUFFICIENT))
+        .map(reason -> reason.substring(INSUFFICIENT.length())).toList();
   }
 
   private static Status status(boolean tooManyPods, List<String> reasons, boolean beyondNode) {

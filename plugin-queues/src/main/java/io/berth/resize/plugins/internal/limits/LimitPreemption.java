@@ -196,7 +196,8 @@ public final class LimitPreemption implements QueueListener {
   private void checkStillRefused(WaitingJob job, PodInfo pod, StepBudget steps) {
     if (!hasMissedChange && remedies.searchInQueue(job, pod, steps)
         .filter(found -> remedies.objectionToVictims(job, pod, found, steps) == null)
-        .filter(found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess()).isPresent()) {
+        .filter(found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess())
+        .isPresent()) {
       ShortcutCheck.of(handle).fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }

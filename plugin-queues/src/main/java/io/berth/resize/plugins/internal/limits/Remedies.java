@@ -302,7 +302,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
   private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
-    ToIntFunction<Instant> possible = horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new Refusers(handle), steps).size();
+    ToIntFunction<Instant> possible =
+        horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new Refusers(handle), steps).size();
     return CheaperVictims.of(member, queues, handle)
         .filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
   }

@@ -145,7 +145,8 @@ public final class PlacementSurvey implements Refusals.Survey {
   private @Nullable Refusal whyHopeless(PodInfo pod) {
     return emptyCluster.ofJob(pod) instanceof Verdict.Hopeless verdict
         ? ofHopeless.computeIfAbsent(verdict,
-            unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts, kinds)
+            unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts,
+                kinds)
                 .refusal())
         : null;
   }

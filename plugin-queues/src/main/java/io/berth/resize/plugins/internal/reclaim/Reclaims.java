@@ -116,7 +116,8 @@ public final class Reclaims {
     RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
     leaving.forEach(request::await);
     reclaims.forEach(reclaim -> request.place(reclaim.pod(), reclaim.node()));
-    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), TrialView.REAL.without(leaving), request::await).isSuccess()) {
+    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), TrialView.REAL.without(leaving), request::await)
+        .isSuccess()) {
       handle.room().open(request.build(), new Reporter(reclaims, handle));
     }
   }

@@ -60,7 +60,8 @@ final class TaintedGpus {
   }
 
   private List<String> closedOn(String node) {
-    return accounting.gpuPoolsOn(node).stream().flatMap(pool -> pool.gpusWithOnly(device -> isClosed(device, pool), node).stream()).toList();
+    return accounting.gpuPoolsOn(node).stream().flatMap(pool -> pool.gpusWithOnly(device -> isClosed(device, pool), node).stream())
+        .toList();
   }
 
   /** Returns the GPUs of these pods' claims, without the closed ones. Those are no part of the total anyway. */

@@ -80,7 +80,9 @@ public final class WaitingOwners implements Remedies.Owners {
     return PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue(), borrows);
   }
 
-  /** Returns the first of some owners that would reclaim from a job, once the arriving pods have replaced those that are gone in the view. */
+  /**
+   * Returns the first of some owners that would reclaim from a job, once the arriving pods have replaced those that are gone in the view.
+   */
   public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, TrialView view, Predicate<PodInfo> among,
       StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()

@@ -11,7 +11,8 @@ import java.util.function.ToLongFunction;
 
 /** Answers the questions of a search by the dry runs of a single pod's cycle, in which it outranks the nominations of lower priorities. */
 public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRuns, Refusers refusers, StepBudget steps)
-    implements Trials {
+    implements
+      Trials {
   @Override
   public TrialView view() {
     return TrialView.REAL;

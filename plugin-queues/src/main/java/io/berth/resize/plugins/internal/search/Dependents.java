@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The running pods that end with a leader. These are the pods that it owns, as a Spark driver owns its executors; and for a Ray head, an MPI
- * launcher or a master, all other pods of its workload. Each queue's pods are read once, so this is valid for one task.
+ * The running pods that end with a leader. These are the pods that it owns, as a Spark driver owns its executors; and for a Ray head, an
+ * MPI launcher or a master, all other pods of its workload. Each queue's pods are read once, so this is valid for one task.
  */
 final class Dependents {
   /** The kinds whose launcher and workers have different controllers. Any other top owner, such as a workflow, may run unrelated jobs. */

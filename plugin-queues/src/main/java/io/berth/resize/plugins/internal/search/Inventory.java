@@ -206,7 +206,7 @@ public final class Inventory {
   }
 
   private PodRoom roomOf(PodInfo pod) {
-    return new PodRoom(pod,  queues.gpuUses(pod));
+    return new PodRoom(pod, queues.gpuUses(pod));
   }
 
   boolean isOnItsNode(PodInfo pod) {

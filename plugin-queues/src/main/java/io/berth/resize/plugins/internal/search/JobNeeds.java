@@ -153,7 +153,8 @@ final class JobNeeds {
       QueuePod first = requireNonNull(queues.counted(uncharged.get(0)));
       QueueAmounts demand = job.isSingle() ? queues.planned().demandBesideWinners(first, "")
           : queues.demandOf(uncharged.stream().filter(isBelow).toList());
-      QueueAmounts released = gone.stream().filter(isBelow).filter(this::isCharged).map(inventory::chargeOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+      QueueAmounts released =
+          gone.stream().filter(isBelow).filter(this::isCharged).map(inventory::chargeOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
       QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name(), view))
           .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
       for (Breach breach : Breach.ofPlacement(queue, used, demand, true)) {

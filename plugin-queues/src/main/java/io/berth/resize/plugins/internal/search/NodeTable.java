@@ -276,7 +276,8 @@ final class NodeTable {
       seats.addAll(spread.seats(places, column.countedVictims).take(column.members()));
       steps.read(seats.size() * places.size());
     }
-    seats.forEach(node -> left.computeIfAbsent(requireNonNull(rows.get(node)), row -> row.free.copy()).free(column.kind.need().amounts(), -1));
+    seats.forEach(
+        node -> left.computeIfAbsent(requireNonNull(rows.get(node)), row -> row.free.copy()).free(column.kind.need().amounts(), -1));
     steps.read(seats.size() / 2);
     return seats;
   }

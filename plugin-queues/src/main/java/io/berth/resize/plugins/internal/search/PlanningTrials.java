@@ -139,7 +139,8 @@ public final class PlanningTrials implements Trials {
 
   /** The table applies the spread constraints, so the winners of other nodes need not be placed. They only must not close the domain. */
   private TrialView besideEarlierWinners(String node) {
-    Map<Boolean, List<PodInfo>> byNearness = earlier.placed().stream().collect(Collectors.partitioningBy(pod -> pod.nodeName().equals(node)));
+    Map<Boolean, List<PodInfo>> byNearness =
+        earlier.placed().stream().collect(Collectors.partitioningBy(pod -> pod.nodeName().equals(node)));
     return withoutLeavingPodsOn(node).without(earlier.victims().stream().filter(pod -> pod.nodeName().equals(node)).toList())
         .without(requireNonNull(byNearness.get(false)))
         .withStarted(requireNonNull(byNearness.get(true)).stream().map(pod -> unspread(pod).withNodeName(node)).toList());
@@ -177,7 +178,8 @@ public final class PlanningTrials implements Trials {
       return asProposed;
     }
     Set<String> nodes = proposed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
-    return job.placeIn(handle, withoutLeavingPods().without(victims).chargedTo(steps.quarterOfRest()), node -> nodes.contains(node) ? 0 : 1);
+    return job.placeIn(handle, withoutLeavingPods().without(victims).chargedTo(steps.quarterOfRest()),
+        node -> nodes.contains(node) ? 0 : 1);
   }
 
   private Status fits(String node, TrialView withoutVictims) {

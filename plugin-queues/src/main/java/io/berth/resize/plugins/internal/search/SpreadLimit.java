@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * The limit that hard spread constraints put on the places of equal members. Immutable.
  *
  * <p>Members start in the domain that has the fewest pods. The poorest domain can rise only as far as its places reach, and no other may
- * end more than {@code maxSkew} above it. For example, three empty zones have five, two and two places, and the skew is 1. The poorest reach
- * two, so the first zone may use three of its five, and seven members fit.
+ * end more than {@code maxSkew} above it. For example, three empty zones have five, two and two places, and the skew is 1. The poorest
+ * reach two, so the first zone may use three of its five, and seven members fit.
  *
- * <p>Several constraints are applied one after the other, from the smallest domains to the largest. That is exact if they nest, as nodes and
- * zones do.
+ * <p>Several constraints are applied one after the other, from the smallest domains to the largest. That is exact if they nest, as nodes
+ * and zones do.
  */
 final class SpreadLimit {
   private final List<Rule> rules;

@@ -6,8 +6,8 @@ import io.berth.framework.model.PodInfo;
 import java.util.List;
 
 /**
- * The {@link ShortcutCheck} of a search's arithmetic. The plugins must never find a place that the table denies: on one node, and for the whole
- * job. Both are checked without victims, and with all units gone, whatever the rule says about them.
+ * The {@link ShortcutCheck} of a search's arithmetic. The plugins must never find a place that the table denies: on one node, and for the
+ * whole job. Both are checked without victims, and with all units gone, whatever the rule says about them.
  */
 record TableCheck(ShortcutCheck check, WaitingJob job, Offer offer, Trials trials, StepBudget steps) {
   private static final int MOST_NODES = 16;

@@ -29,8 +29,8 @@ public interface Trials {
   Predicate<String> usableNodes(PodInfo member);
 
   /**
-   * Returns how many of these equal members fit a node without the victims. The limits of their queues do not count, and a {@link SpreadLimit}
-   * need not.
+   * Returns how many of these equal members fit a node without the victims. The limits of their queues do not count, and a
+   * {@link SpreadLimit} need not.
    */
   int placesOn(String node, List<PodInfo> members, List<PodInfo> victims);
 

@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * <p>For example, a gang needs three nodes. Two jobs of one node lose 10 and 20 GPU-hours, and a job of two nodes loses 50. The table takes
  * all three in this order. It then has four nodes, and spares the job that loses 20.
  *
- * <p>The table knows amounts, spread constraints and the domains of an affinity. If the trial refuses its choice, the search asks the plugins
- * more and more: first for each place on each node, then for the nodes of a gang, and at last for the victims themselves.
+ * <p>The table knows amounts, spread constraints and the domains of an affinity. If the trial refuses its choice, the search asks the
+ * plugins more and more: first for each place on each node, then for the nodes of a gang, and at last for the victims themselves.
  */
 public final class VictimSearch {
   private static final Logger LOG = LoggerFactory.getLogger(VictimSearch.class);
@@ -95,7 +95,8 @@ public final class VictimSearch {
       if (check.isOn()) {
         check.audit();
         StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
-        check.run(() -> new VictimSearch(inventory, job, units, VictimRule.PREEMPTION, trials.forCheck(own), own).checkTables(units, check));
+        check
+            .run(() -> new VictimSearch(inventory, job, units, VictimRule.PREEMPTION, trials.forCheck(own), own).checkTables(units, check));
       }
       return new Result(choice, choice == null && search.gaveUp);
     });
@@ -148,7 +149,8 @@ public final class VictimSearch {
 
   private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {
     PodInfo first = kind.members().get(0);
-    return kind.onlyOn(trials.usableNodes(first)).limitedBy(SpreadLimit.of(first, inventory, trials.leaving(), trials.earlierWinners(), steps));
+    return kind.onlyOn(trials.usableNodes(first))
+        .limitedBy(SpreadLimit.of(first, inventory, trials.leaving(), trials.earlierWinners(), steps));
   }
 
   /** Members that all require each other's company stay in one domain of that affinity, as if it were their gang's topology. */
@@ -206,7 +208,9 @@ public final class VictimSearch {
     return job.pods().size() > job.core().size() && offer.needs.kindsOf(job.pods()).size() > 1;
   }
 
-  /** Returns whether the table has seen every node that a member may use. Volumes, claims and affinities may differ from member to member. */
+  /**
+   * Returns whether the table has seen every node that a member may use. Volumes, claims and affinities may differ from member to member.
+   */
   private boolean isEachMemberLikeTheFirst() {
     return job.isSingle() || (offer.needs.kindsOf(job.pods()).size() == 1 && job.pods().stream().allMatch(this::hasConstraintsOfFirst));
   }

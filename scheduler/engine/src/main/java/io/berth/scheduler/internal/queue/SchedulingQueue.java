@@ -431,7 +431,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    *
    * @param target the one pod that the event is about, or {@code null} for all
    */
-  private void wakeRefusedSearches(ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject, @Nullable QueuedPod target) {
+  private void wakeRefusedSearches(
+      ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject, @Nullable QueuedPod target) {
     AwaitedEvents refused = awaited;
     if (refused == null || refused.isEmpty() || event.isWildcard()) {
       return;
