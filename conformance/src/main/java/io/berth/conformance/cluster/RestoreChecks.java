@@ -38,9 +38,10 @@ public final class RestoreChecks {
     world.node("only", "4");
     create("older", "1");
     world.controlPlane("back-up-etcd");
-    try (BerthProcess leader = start("leader.log")) {
+    // The standby waits for the first leader's Lease to expire, and must itself keep its Lease through the last outage.
+    try (BerthProcess leader = start("leader.log", "{leaderElect: true}")) {
       leader.awaitLine("leading");
-      try (BerthProcess standby = start("standby.log")) {
+      try (BerthProcess standby = start("standby.log", ControlledCluster.PATIENT_ELECTION)) {
         standby.awaitReady();
         checks.check("restore: after the backup, the leader fills the node", this::fillNode);
         leader.signal("KILL");
@@ -56,8 +57,8 @@ public final class RestoreChecks {
     }
   }
 
-  private BerthProcess start(String log) throws IOException {
-    return ControlledCluster.start(stage.berth(), log, ControlledCluster.PATIENT_ELECTION, false);
+  private BerthProcess start(String log, String election) throws IOException {
+    return ControlledCluster.start(stage.berth(), log, election, false);
   }
 
   private void fillNode() throws InterruptedException {
