@@ -1,7 +1,11 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.selector.Selector;
@@ -44,6 +48,21 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
     Set<String> seen = new HashSet<>();
     return new SpreadWinners(earlier.stream().map(slot -> slot.current.withNodeName(slot.placement.node())).toList(),
         earlier.stream().flatMap(slot -> slot.reservation.leavingFrom(slot).stream()).filter(pod -> seen.add(pod.uid())).toList());
+  }
+
+  /**
+   * Takes a nominated pod out of a winner's spread counts again if it has asked later. Each replica has counted only those before it. Three
+   * of them on one node would otherwise each see the other two, and none could start.
+   */
+  public static void uncountIfLater(HeldRoom held, CycleState state, PodInfo winner, PodInfo nominated, NodeInfo node) {
+    OpenReservation.Slot own = winner.topologySpreadConstraints().isEmpty() ? null : held.slotOf(winner.uid());
+    OpenReservation.Slot other = own == null ? null : held.slotOf(nominated.uid());
+    Handle handle = held.room.handle();
+    if (own != null && other != null && other.reservation.number > own.reservation.number && nominated.priority() <= winner.priority()
+        && hardConstraints(winner).findAny().isPresent() && Refusals.of(handle).isEnabledFor(winner)) {
+      RejectionKinds.of(handle).spreadPluginOf(winner).map(PreFilterPlugin::preFilterExtensions)
+          .ifPresent(spread -> spread.removePod(state, winner, nominated, node));
+    }
   }
 
   /** Returns the pod's spread constraints that rule out nodes. */

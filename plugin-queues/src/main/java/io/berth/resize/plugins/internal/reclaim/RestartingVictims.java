@@ -61,6 +61,14 @@ final class RestartingVictims {
     return restarted;
   }
 
+  /** Starts those of a winner's victims again that belong to its own queue, are replaced, and fit. They then count for its usage. */
+  void restartOwn(List<PodInfo> victims, PodInfo winner, Trial trial) {
+    SchedulerQueues queues = SchedulerQueues.of(handle);
+    String queue = queues.job(winner).membership().queue();
+    victims.stream().filter(pod -> OwnerReferences.controllerOf(pod.pod()) != null && queues.job(pod).membership().queue().equals(queue))
+        .filter(pod -> handle.podGroups().of(pod) == null).takeWhile(pod -> !steps.isSpent()).forEach(pod -> placeAnywhere(trial, pod));
+  }
+
   private boolean placeAnywhere(Trial trial, PodInfo pod) {
     List<NodeInfo> all = trial.snapshot().nodes();
     List<String> nodes = all.stream().filter(node -> PlannedUsage.mayFit(pod, node, node.requested())).map(NodeInfo::name).toList();

@@ -69,7 +69,7 @@ public final class WaitingOwners implements Remedies.Owners {
 
   @Override
   public @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims, StepBudget steps) {
-    return victims.isEmpty() ? null : firstToReclaim(winners, arriving, TrialView.REAL.without(victims), owner -> true, steps)
+    return victims.isEmpty() ? null : firstToReclaim(winners, arriving, victims, TrialView.REAL.without(victims), owner -> true, steps)
         .map(owner -> refusal(winners.get(0), owner)).orElse(null);
   }
 
@@ -85,6 +85,12 @@ public final class WaitingOwners implements Remedies.Owners {
    */
   public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, TrialView view, Predicate<PodInfo> among,
       StepBudget steps) {
+    return firstToReclaim(job, arriving, List.of(), view, among, steps);
+  }
+
+  /** A victim that starts again elsewhere raises the usage of the job's queue, which may let an owner take the job for a loan. */
+  private Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
+      Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
         : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among).filter(pod -> !shared.backlog.awaitsRoom(pod))
             .toList();
@@ -94,7 +100,10 @@ public final class WaitingOwners implements Remedies.Owners {
     TrialView afterStart = view.without(shared.queues.planned().leaving()).without(shared.queues.ended().all())
         .withStarted(otherWinners(Stream.concat(job.stream(), view.gone().stream()).toList())).withStarted(arriving);
     return afterStart.assuming(Assumption.HOSTS_SEARCHES).chargedTo(steps)
-        .trial(handle, trial -> search(job, owners.stream().filter(among).toList(), steps));
+        .trial(handle, trial -> {
+          new RestartingVictims(handle, steps).restartOwn(victims, job.get(0), trial);
+          return search(job, owners.stream().filter(among).toList(), steps);
+        });
   }
 
   /** Returns the pods of other requests, with their nodes. Only running pods can take the winner's department above its quota. */

@@ -33,6 +33,7 @@ final class GreedyChoice {
   private final Draft draft;
   private final Offer offer;
   private final Preference preference;
+  private final StepBudget forComparing;
   private final Comparator<String> giverOrder;
   private final Comparator<Move> byPrice;
   private final Comparator<Move> bestFirst;
@@ -72,6 +73,7 @@ final class GreedyChoice {
     this.draft = draft;
     this.offer = draft.offer;
     this.preference = preference;
+    this.forComparing = draft.steps.mostOfRest();
     giverOrder = offer.rule.giverOrder(draft.victims);
     Comparator<Move> byWeight = Comparator.comparingInt((Move move) -> move.price.lastResorts()).thenComparingDouble(Move::weight);
     Comparator<Move> byGiver =
@@ -148,7 +150,7 @@ final class GreedyChoice {
     Move best = null;
     for (Move next = heap.peek(); next != null; next = heap.peek()) {
       boolean mustStop = draft.steps.isSpent() && (best != null || draft.table.runsTrials());
-      if (mustStop || (best != null && (!preference.compares || !mayBeBeaten(best, next, compared.size() < enough)))) {
+      if (mustStop || (best != null && (!compares() || !mayBeBeaten(best, next, compared.size() < enough)))) {
         break;
       }
       heap.remove(next.node);
@@ -164,6 +166,11 @@ final class GreedyChoice {
     }
     compared.forEach(heap::put);
     return best;
+  }
+
+  /** A run with trials keeps a part of its budget to complete its choice, so that the places which it has compared are not lost. */
+  private boolean compares() {
+    return preference.compares && !(draft.table.runsTrials() && forComparing.isSpent());
   }
 
   private boolean mayBeBeaten(Move best, Move bound, boolean comparesTies) {
@@ -182,7 +189,7 @@ final class GreedyChoice {
       return null; // one trial instead of one for each unit
     }
     Move best = null;
-    for (Cover cover : Cover.find(draft, units, () -> draft.table.unseated(kind) < unseated, preference.compares)) {
+    for (Cover cover : Cover.find(draft, units, () -> draft.table.unseated(kind) < unseated, compares())) {
       int places = unseated == 1 ? 1 : unseated - unseatedWithout(cover.units(), kind);
       VictimPrice price = cover.price().withLoss(cover.price().loss().dividedBy(places));
       var move = new Move(node, cover.units(), places, preference.weight.applyAsDouble(cover) / places, withPriorityFloor(price));

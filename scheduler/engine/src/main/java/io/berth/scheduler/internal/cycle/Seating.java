@@ -138,12 +138,19 @@ final class Seating {
 
   /**
    * Returns whether it can matter which node a member takes. Equal members with one rule about other pods fill nodes in any order. So do
-   * those whose volumes have not kept any of them off a node, as with a data set that all nodes reach.
+   * those whose volumes or shared claims have not kept any of them off a node, as with a data set that all nodes reach.
    */
   boolean choicesMatter() {
-    boolean volumesMatter = rejectors.stream().map(trial.kinds()::kindOf).anyMatch(RejectionKind.VOLUMES::equals);
+    List<RejectionKind> met = rejectors.stream().map(trial.kinds()::kindOf).toList();
     return hasUnequalMembers() || pending.size() > 1 || pending.values().stream().filter(pods -> pods.size() > 1).map(pods -> pods.get(0))
-        .anyMatch(pod -> volumesMatter || requiredSelectors(pod).count() > 1);
+        .anyMatch(pod -> met.contains(RejectionKind.VOLUMES) || (met.contains(RejectionKind.DEVICES) && namesAClaim(pod))
+            || requiredSelectors(pod).count() > 1);
+  }
+
+  /** The first member that is placed allocates a claim which all of them name, and so chooses the node for the others. */
+  private static boolean namesAClaim(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
+        .anyMatch(claim -> claim.getResourceClaimName() != null);
   }
 
   /** Returns the topology keys of the required affinities that tie the waiting members of a leaf together, or several leaves. */

@@ -7,6 +7,7 @@ import io.berth.framework.PodNominator;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -210,6 +211,7 @@ final class FilterRunner {
       if (!status.isSuccess()) {
         return status;
       }
+      SpreadWinners.uncountIfLater(room.held(), stateBeside, pod, other, edit.view());
     }
     return run(selection, stateBeside, pod, edit.view());
   }
