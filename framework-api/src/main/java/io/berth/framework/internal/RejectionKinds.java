@@ -7,15 +7,18 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link RejectionSource} behind each plugin's name. A handle without an engine knows none, so all its rejections are unknown. */
 public final class RejectionKinds {
   private final Map<String, RejectionSource> byName = new HashMap<>();
   private final Map<String, PreFilterPlugin> spreadByProfile = new HashMap<>();
+  private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
 
   private RejectionKinds() {}
 
@@ -29,6 +32,9 @@ public final class RejectionKinds {
     for (Plugin plugin : all) {
       if (plugin instanceof RejectionSource source) {
         byName.put(plugin.name(), source);
+        if (filters.contains(plugin)) {
+          filtersByProfile.computeIfAbsent(profile, unused -> new HashSet<>()).add(source.rejectionKind());
+        }
         if (source.rejectionKind() == RejectionKind.SPREAD && filters.contains(plugin) && plugin instanceof PreFilterPlugin spread) {
           spreadByProfile.put(profile, spread);
         }
@@ -55,6 +61,11 @@ public final class RejectionKinds {
   public List<String> missingIn(Status rejection) {
     RejectionSource source = byName.get(rejection.plugin());
     return source == null ? List.of() : source.missingIn(rejection);
+  }
+
+  /** Returns whether the pod's profile has a filter of this kind. */
+  public boolean isChecked(RejectionKind kind, PodInfo pod) {
+    return filtersByProfile.getOrDefault(pod.schedulerName(), Set.of()).contains(kind);
   }
 
   /** Returns the plugin that enforces the pod's spread constraints, unless its profile has none. */

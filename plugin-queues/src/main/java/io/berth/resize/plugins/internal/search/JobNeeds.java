@@ -5,7 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.model.HostPort;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -22,6 +25,7 @@ import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +48,10 @@ final class JobNeeds {
   private final Inventory inventory;
   private final WaitingJob job;
   private final List<ResourceName> resources;
+  /** The host ports of the members. Each node has each of them once, so two members with the same port never share a node. */
+  private final List<HostPort> ports;
+
+  private final int gpuColumn;
   private final boolean countsGpus;
 
   /** The claims that each serve one member alone, and have no devices yet. Only they count as its need. */
@@ -81,7 +89,8 @@ final class JobNeeds {
     }
   }
 
-  private record KindKey(Resources requests, QueueAmounts charge, List<Double> gpus, RequiredNodeAffinity affinity,
+  private record KindKey(Resources requests, QueueAmounts charge, List<Double> gpus, List<HostPort> ports,
+      RequiredNodeAffinity affinity,
       TolerationSet tolerations, List<String> claimTemplates, String node) {}
 
   JobNeeds(Inventory inventory, WaitingJob job, Trials trials) {
@@ -89,6 +98,9 @@ final class JobNeeds {
     this.job = job;
     List<PodInfo> arriving = job.isResize() ? List.of() : job.pods();
     resources = arriving.stream().flatMap(pod -> pod.resources().incoming().names().stream()).distinct().toList();
+    ports = !RejectionKinds.of(inventory.handle).isChecked(RejectionKind.PORTS, job.head()) ? List.of()
+        : arriving.stream().flatMap(pod -> pod.hostPorts().stream()).distinct().toList();
+    gpuColumn = resources.size() + ports.size();
     boolean hasGpus = arriving.stream().anyMatch(pod -> gpus(inventory.chargeOf(pod)) > 0);
     ownClaims = ownClaimsOf(arriving);
     countsGpus = arriving.stream().flatMap(pod -> ownGpusOf(pod).stream()).anyMatch(use -> use.amount() > 0);
@@ -185,7 +197,7 @@ final class JobNeeds {
 
   /** Returns the amount of that resource in an array, or 0 if it is not counted. */
   double scarceIn(double[] amounts) {
-    int column = scarce == QueueResource.GPU ? resources.size() : resources.indexOf(ResourceName.CPU);
+    int column = scarce == QueueResource.GPU ? gpuColumn : resources.indexOf(ResourceName.CPU);
     return column < 0 ? 0 : amounts[column];
   }
 
@@ -195,7 +207,8 @@ final class JobNeeds {
     for (PodInfo member : members) {
       List<String> templates = claims(member).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())).toList();
       List<Double> gpus = ownGpusOf(member).stream().flatMap(use -> Stream.of(use.amount(), use.eachDevice())).toList();
-      var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), gpus, member.requiredNodeAffinity(),
+      var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), gpus, member.hostPorts(),
+          member.requiredNodeAffinity(),
           member.tolerations(), templates, member.nodeName());
       byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(job.isResize() ? member : member.withNodeName(""));
     }
@@ -212,7 +225,10 @@ final class JobNeeds {
   private NodeRoom.Need needOf(PodInfo member) {
     List<GpuUse> gpus = ownGpusOf(member);
     double[] amounts = amounts(member.resources().incoming());
-    amounts[resources.size()] = gpus.stream().mapToDouble(GpuUse::amount).sum();
+    for (int i = 0; i < ports.size(); i++) {
+      amounts[resources.size() + i] = member.hostPorts().contains(ports.get(i)) ? 1 : 0;
+    }
+    amounts[gpuColumn] = gpus.stream().mapToDouble(GpuUse::amount).sum();
     return gpus.stream().max(Comparator.comparingDouble(GpuUse::eachDevice))
         .map(largest -> new NodeRoom.Need(amounts, largest.eachDevice(), largest.devices())).orElse(new NodeRoom.Need(amounts, 0, 0));
   }
@@ -224,17 +240,18 @@ final class JobNeeds {
 
   /** Returns a new count of the node's free room. A resource that the node does not list may be provided by devices. */
   NodeRoom roomOn(NodeInfo node) {
-    double[] free = new double[resources.size() + 1];
+    double[] free = new double[gpuColumn + 1];
     for (int i = 0; i < resources.size(); i++) {
       long allocatable = node.allocatable().get(resources.get(i));
       free[i] = allocatable == 0 ? Double.POSITIVE_INFINITY : (double) (allocatable - node.requested().get(resources.get(i)));
     }
+    Arrays.fill(free, resources.size(), gpuColumn, 1);
     double gpus = countsGpus ? inventory.queues.gpusWithinReachOf(node.name()).doubleValue() : 0;
-    free[resources.size()] = gpus;
+    free[gpuColumn] = gpus;
     var room = new NodeRoom(free, gpus);
     List<GpuUse> used = countsGpus ? inventory.usedGpusOn(node) : List.of();
     room.free(exceptOwnClaims(used), -1);
-    free[resources.size()] = Math.max(0, free[resources.size()]); // a device may have failed under its pod
+    free[gpuColumn] = Math.max(0, free[gpuColumn]); // a device may have failed under its pod
     leaving.getOrDefault(node.name(), List.of()).forEach(pod -> free(room, pod.pod(), pod.gpus(), 1));
     takeRoomOfWinners(room, winners.getOrDefault(node.name(), List.of()), used);
     return room;
@@ -273,7 +290,7 @@ final class JobNeeds {
   }
 
   private double[] amounts(Resources requests) {
-    double[] amounts = new double[resources.size() + 1];
+    double[] amounts = new double[gpuColumn + 1];
     for (int i = 0; i < resources.size(); i++) {
       amounts[i] = (double) requests.get(resources.get(i));
     }

@@ -8,9 +8,9 @@ import java.util.Map;
 /**
  * The free room of one node, by arithmetic. It never has too little, so a member that has no place here has none in a trial either.
  *
- * <p>Amounts are arrays with one column for each resource that the job requests. The last column has the GPUs, including those of claims.
- * A device is part of one physical GPU, so the room also knows how much of each GPU is taken. For example, two GPUs that are half full have
- * one GPU free in all, but no place for a share of three quarters.
+ * <p>Amounts are arrays with one column for each resource and host port of the job. The last column has the GPUs, including those of
+ * claims. A device is part of one physical GPU, so the room also knows how much of each GPU is taken. For example, two GPUs that are half
+ * full have one GPU free in all, but no place for a share of three quarters.
  */
 final class NodeRoom {
   /** Keeps fractions of GPUs that add up to a whole one from being rounded down. */
