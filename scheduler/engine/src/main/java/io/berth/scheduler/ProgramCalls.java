@@ -55,6 +55,7 @@ final class ProgramCalls {
     return !closed && notBegun.add(result);
   }
 
+  @SuppressWarnings("CollectionUndefinedEquality") // the set goes by identity
   private synchronized boolean remove(CompletableFuture<?> result) {
     return notBegun.remove(result);
   }
