@@ -13,6 +13,7 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,11 @@ final class QuotaAdvice {
   private final SharedFairShare shared;
   private final NodePools pools;
   private final Map<QueueShare, Reach> byLeaf = new HashMap<>();
+  private final Map<Branches, BigDecimal> allocated = new HashMap<>();
+  private final Map<Branches, BigDecimal> aboveQuotas = new HashMap<>();
+
+  /** One resource of the children of a queue, in one node pool. All leaves below that queue share the sums. */
+  private record Branches(String pool, String parent, QueueResource resource) {}
 
   /** The amounts that a leaf with an unlimited quota could get. */
   private record Reach(ShareAmounts free, ShareAmounts borrowed) {}
@@ -39,7 +45,7 @@ final class QuotaAdvice {
   List<String> quotasToRaise(QueueShare leaf, QueueAmounts demand) {
     Reach reach = byLeaf.computeIfAbsent(leaf,
         unused -> new Reach(ShareAmounts.of(resource -> free(leaf, resource)), ShareAmounts.of(resource -> borrowed(leaf, resource))));
-    boolean hasVictims = shared.hasPlaceholders() || !reach.borrowed.equals(ShareAmounts.ZERO);
+    boolean hasVictims = shared.hasPlaceholders() || Stream.of(QueueResource.values()).anyMatch(resource -> reach.borrowed.get(resource).signum() > 0);
     QueueResource scarce = Figures.scarcest(demand);
     if (!hasVictims || reach.free.get(scarce).add(reach.borrowed.get(scarce)).compareTo(demand.get(scarce)) < 0) {
       return List.of();
@@ -54,14 +60,21 @@ final class QuotaAdvice {
 
   /** The room of placeholders and of the preemptible pods of deleted queues counts as free. */
   private BigDecimal free(QueueShare leaf, QueueResource resource) {
-    return childrenOf("").map(root -> usage(leaf, root).allocated().get(resource))
-        .reduce(shared.shares.totalOf(leaf).get(resource), BigDecimal::subtract).max(BigDecimal.ZERO);
+    BigDecimal used = allocated.computeIfAbsent(new Branches(pools.ofQueue(leaf.name()), "", resource),
+        unused -> childrenOf("").map(root -> usage(leaf, root).allocated().get(resource)).reduce(BigDecimal.ZERO, BigDecimal::add));
+    return shared.shares.totalOf(leaf).get(resource).subtract(used).max(BigDecimal.ZERO);
   }
 
   /** As in a reclaim, another branch gives only what it uses above the quota of its highest queue that the leaf does not share. */
   private BigDecimal borrowed(QueueShare leaf, QueueResource resource) {
-    return leaf.path().stream().flatMap(level -> childrenOf(level.queue().parent()).filter(sibling -> !sibling.equals(level)))
-        .map(branch -> aboveQuota(branch, usage(leaf, branch), resource)).reduce(BigDecimal.ZERO, BigDecimal::add);
+    return leaf.path().stream().map(level -> borrowedBeside(level, leaf, resource)).reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  private BigDecimal borrowedBeside(QueueShare level, QueueShare leaf, QueueResource resource) {
+    Function<QueueShare, BigDecimal> above = branch -> aboveQuota(branch, usage(leaf, branch), resource);
+    BigDecimal ofAll = aboveQuotas.computeIfAbsent(new Branches(pools.ofQueue(leaf.name()), level.queue().parent(), resource),
+        branches -> childrenOf(branches.parent).map(above).reduce(BigDecimal.ZERO, BigDecimal::add));
+    return ofAll.subtract(above.apply(level)).max(BigDecimal.ZERO);
   }
 
   private static BigDecimal aboveQuota(QueueShare queue, QueueUsage usage, QueueResource resource) {

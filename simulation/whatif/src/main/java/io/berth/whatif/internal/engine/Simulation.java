@@ -187,6 +187,7 @@ public final class Simulation {
         world.runDue(this::showProgress);
         apply(stage.manifests());
         world.runDue(this::showProgress);
+        noteIfOvertaken(stage.manifests().get(0));
       } else {
         runToItsEnd(stage.manifests().get(0));
       }
@@ -215,8 +216,16 @@ public final class Simulation {
 
   private void noteStalled(Manifest hook) {
     hookStalled = true;
-    String what = "this hook does not fit, so Helm would wait for it and then fail";
-    problems.guess("stalled hook", new Problem(hook.origin(), hook.subject(), "", what, "the other objects are applied here all the same"));
+    String what = "this hook does not fit on the present nodes, where Helm would wait for it and then fail";
+    problems.guess("stalled hook", new Problem(hook.origin(), hook.subject(), "", what,
+        "the other objects are applied all the same, so a number of nodes includes room for both at once"));
+  }
+
+  private void noteIfOvertaken(Manifest hook) {
+    if (podsOfHooks().anyMatch(pod -> !PodStates.isBound(pod))) {
+      String what = "in a run with --until or --script, the rest of the chart does not wait for this hook";
+      problems.guess("timed hook", new Problem(hook.origin(), hook.subject(), "", what, "run --apply alone to see whether the chart fits"));
+    }
   }
 
   /** Lets time pass until nothing changes any more. */
