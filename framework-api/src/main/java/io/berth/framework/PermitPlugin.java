@@ -22,6 +22,7 @@ import io.berth.framework.model.PodInfo;
  * <p><b>Do not throttle by rejections or time-outs.</b> Permit comes after preemption, so a refused pod may have evicted others in vain.
  * Two such attempts can cost it the room, and its workload then evicts nothing for 30 minutes or more. Let the pod wait and allow it in
  * time, as below. If you may refuse a pod, also refuse its preemptions in {@link PreemptionExtensions#mayPreempt(PodInfo)}.
+ * The sample refuses pods only beyond a backlog of ten minutes. If such pods may preempt, add that rule.
  *
  * <pre>{@code
  * public final class OnePerSecond implements PermitPlugin {

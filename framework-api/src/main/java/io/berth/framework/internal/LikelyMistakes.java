@@ -64,7 +64,7 @@ public final class LikelyMistakes {
 
     private void checkNamespace(@Nullable String namespace) {
       boolean given = namespace != null && !namespace.isEmpty();
-      if (kind.namespaced() && !given) {
+      if (kind.namespaced() && !given && !kind.isMetadataOnly()) {
         mistakes.warn(caller + " looks for " + kind + " without a namespace, but each of them has one; call get(namespace, name), "
             + "or list() for all namespaces");
       } else if (!kind.namespaced() && given) {

@@ -196,7 +196,7 @@ public final class Scenario {
     }
     settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
         .forEach(plugin -> PluginFaults.warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. "
-            + "Give it after that call, or in the second argument."));
+            + "Give it after that call, or register it with the configuration's plugins."));
     settings = settings.withProfile(profiles.get(0)).withOptions(withEarlierTestOptions(configuration.options()));
     furtherProfiles = profiles.subList(1, profiles.size());
     settings = settings.withGates(configuration.gates());

@@ -86,7 +86,13 @@ final class StateWriter {
     Map<String, List<?>> entries = state.entries();
     Duration work = Duration.between(start, now());
     writing = true;
-    var unused = handle.blocking(() -> Packed.of(entries)).whenComplete((packed, failure) -> serialised(packed, failure, work));
+    CompletableFuture<Packed> packing = handle.blocking(() -> Packed.of(entries)).toCompletableFuture();
+    var noWorker = new Alarm(handle, () -> packing.complete(Packed.of(entries))); // a plugin's hanging calls must not stop the state
+    noWorker.ringBy(start.plus(LONGEST_PAUSE));
+    var unused = packing.whenComplete((packed, failure) -> {
+      noWorker.cancel();
+      serialised(packed, failure, work);
+    });
   }
 
   private void serialised(@Nullable Packed packed, @Nullable Throwable failure, Duration work) {
