@@ -72,10 +72,10 @@ final class ClaimFilter {
       }
       List<ClaimToAllocate> wanting = wanting(state, special);
       DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting);
-      if (result.timedOut()) {
+      if (result.timedOut() && unavailable == null) {
         return timedOut(node);
       }
-      if (!(result.outcome() instanceof Allocated)) {
+      if (!result.timedOut() && !(result.outcome() instanceof Allocated)) {
         Status failure = failure(result, unavailable == null && preemption.mightHelp(state.demand(), pod, node, wanting));
         String job = failure.isRejected() && unavailable == null ? jobInTheWay(cycle, state, node, wanting) : null;
         return job == null ? failure : Status.of(failure.code(), "node(s) had their devices held for " + job).withPlugin(DynamicResources.NAME);

@@ -36,6 +36,9 @@ public final class SlowSearches {
   private static final int FAIR_TRY = 1000;
   private static final Duration LEAST_FAIR_TRY = Duration.ofMillis(1);
 
+  /** A search that ends sooner is not charged. Otherwise a gang's members would use up their time on many idle nodes. */
+  private static final Duration ORDINARY = Duration.ofMillis(50);
+
   private final Timers timers;
   private final Duration limit;
   private final DeviceClassLister classes;
@@ -99,7 +102,7 @@ public final class SlowSearches {
   <T> T within(String job, Function<TimeLimit, T> work) {
     TimeLimit clock = time.start(job);
     T result = work.apply(clock);
-    if (isSlow(clock)) {
+    if (clock.isUp() || clock.spent().compareTo(ORDINARY) > 0) {
       time.charge(job, clock.spent());
     }
     return result;

@@ -221,6 +221,9 @@ final class Brake implements RoomListener {
   }
 
   private void restore(Stored stored) {
+    if (braked.containsKey(stored.workload)) { // by this leader, before it could read the state
+      return;
+    }
     var workload = new Workload();
     workload.brakings = Math.max(0, stored.brakings);
     for (StoredAttempt each : stored.attempts) {

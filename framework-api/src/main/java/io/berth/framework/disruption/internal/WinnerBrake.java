@@ -16,6 +16,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -249,7 +250,12 @@ final class WinnerBrake {
     return entries;
   }
 
+  /** A state that is read late must not end a pause which this leader has begun. */
   private void restore(Stored stored) {
+    Failures own = byWorkload.get(stored.workload);
+    if (own != null && own.until.isAfter(stored.until)) {
+      return;
+    }
     var failures = new Failures();
     failures.shapes.addAll(stored.shapes);
     failures.pod = stored.pod;

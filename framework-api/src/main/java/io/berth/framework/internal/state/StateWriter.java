@@ -146,9 +146,10 @@ final class StateWriter {
         return;
       }
       nextCheck.ringBy(now().plus(CHECK_PERIOD));
-      if (settled && writes == writesBefore && !(outcome instanceof WriteOutcome.Done<byte[]> done && done.object().length > 0)) {
+      if (settled && writes == writesBefore
+          && !(outcome instanceof WriteOutcome.Done<byte[]> done && Arrays.equals(done.object(), stored))) {
         if (outcome.isDone()) {
-          state.warn(Problem.EMPTIED, "has been emptied or deleted, and is written again");
+          state.warn(Problem.EMPTIED, "has been replaced, emptied or deleted, and is written again");
         }
         writeAgain();
       }

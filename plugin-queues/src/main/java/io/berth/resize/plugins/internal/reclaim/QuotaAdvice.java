@@ -45,7 +45,8 @@ final class QuotaAdvice {
   List<String> quotasToRaise(QueueShare leaf, QueueAmounts demand) {
     Reach reach = byLeaf.computeIfAbsent(leaf,
         unused -> new Reach(ShareAmounts.of(resource -> free(leaf, resource)), ShareAmounts.of(resource -> borrowed(leaf, resource))));
-    boolean hasVictims = shared.hasPlaceholders() || Stream.of(QueueResource.values()).anyMatch(resource -> reach.borrowed.get(resource).signum() > 0);
+    boolean hasVictims =
+        shared.hasPlaceholders() || Stream.of(QueueResource.values()).anyMatch(resource -> reach.borrowed.get(resource).signum() > 0);
     QueueResource scarce = Figures.scarcest(demand);
     if (!hasVictims || reach.free.get(scarce).add(reach.borrowed.get(scarce)).compareTo(demand.get(scarce)) < 0) {
       return List.of();

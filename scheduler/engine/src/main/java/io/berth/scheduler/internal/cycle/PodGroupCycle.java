@@ -12,6 +12,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Histogram;
@@ -187,7 +188,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
       parts.cycle.pinningSnapshot(() -> commit(group, seats, attempts, seats.size() < result.seats().size()));
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
-      Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure) : new Verdict(failure, false);
+      Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure)
+          : new Verdict(failure, UndecidedNodes.isUndecided(failure.asStatus()));
       Object signature = verdict.provisional ? null : signatureOf(group, members, failure.rejection(), verdict.failure);
       attempts.values()
           .forEach(
