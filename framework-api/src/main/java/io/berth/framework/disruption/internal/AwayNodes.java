@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or
@@ -32,7 +31,9 @@ public final class AwayNodes {
   /** How long a node may be away. It covers the restart of a driver, a device plugin or a kubelet. */
   public static final Duration TIME_TO_RETURN = Duration.ofMinutes(1);
 
-  private static final Set<RejectionKind> NOT_ABOUT_THE_NODE = Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN);
+  /** A member is tried without its siblings, so an affinity to one of them says nothing about the node. */
+  private static final Set<RejectionKind> NOT_ABOUT_THE_NODE =
+      Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN, RejectionKind.POD_AFFINITY);
   private static final TrialView ONLY_NODES =
       TrialView.PREEMPTING.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
 
@@ -51,18 +52,16 @@ public final class AwayNodes {
     this.handle = handle;
   }
 
-  /**
-   * Returns the pod's status on the node that it names, without these pods and without those that are leaving that node or have left it.
-   */
-  public static Status statusOf(Handle handle, PodInfo placed, List<PodInfo> gone) {
-    RoomTracker room = RoomTracker.of(handle);
+  /** Returns the pod's status on the node that it names, if that were empty. Devices that are in use would make it look unsuitable. */
+  public static Status statusOf(Handle handle, PodInfo placed, List<PodInfo> departed) {
     NodeInfo node = handle.planning().currentSnapshot().node(placed.nodeName());
     if (node == null) {
       return Status.unresolvable("the node was deleted");
     }
-    List<PodInfo> leaving = Stream.concat(node.pods().stream().filter(pod -> pod.terminating() || room.isVictim(pod)),
-        room.unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name()))).toList();
-    return ONLY_NODES.without(gone).without(leaving).trial(handle, trial -> trial.fits(placed.withNodeName(""), node.name()));
+    List<PodInfo> unreleased =
+        RoomTracker.of(handle).unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name())).toList();
+    return ONLY_NODES.without(departed).without(unreleased).without(List.copyOf(node.pods()))
+        .trial(handle, trial -> trial.fits(placed.withNodeName(""), node.name()));
   }
 
   /** Returns whether a node with this status is away. */
@@ -74,12 +73,14 @@ public final class AwayNodes {
     changed.add(slot);
   }
 
-  /** Judges the nodes that have changed or are away, each by itself. Returns whether one has returned. */
+  /** Judges the nodes that have changed or whose time is up, each by itself. Returns whether one has returned. */
   boolean judge() {
-    changed.addAll(away.keySet());
+    Instant now = handle.timers().now();
+    away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || !isWaiting(absence.slot))
+        .forEach(absence -> changed.add(absence.slot));
     boolean hasReturned = false;
     for (OpenReservation.Slot slot : List.copyOf(changed)) {
-      Status status = slot.equals(room.slotOf(slot.pod())) && !slot.isResize() && reservation.isWaiting(slot)
+      Status status = isWaiting(slot)
           ? statusOf(handle, slot.current.withNodeName(slot.placement.node()), reservation.leavingFrom(slot)) : Status.SUCCESS;
       if (isAway(handle, status)) {
         noteAbsence(slot, status, handle.planning().currentSnapshot());
@@ -89,6 +90,15 @@ public final class AwayNodes {
     }
     changed.clear();
     return hasReturned;
+  }
+
+  private boolean isWaiting(OpenReservation.Slot slot) {
+    return slot.equals(room.slotOf(slot.pod())) && !slot.isResize() && reservation.isWaiting(slot);
+  }
+
+  /** Returns false if the node was judged after its last change, and is not away. A cycle that rejects it then has another reason. */
+  boolean isInDoubt(OpenReservation.Slot slot) {
+    return changed.contains(slot) || away.containsKey(slot);
   }
 
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot) {

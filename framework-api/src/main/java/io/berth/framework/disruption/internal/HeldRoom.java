@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one store of held room: for the winners of requests, for lost members, and for the jobs whose turn it is. Filter, devices, queues and
- * the solver read it. Except for a preemptor's, a hold also covers the topology domains in which another pod could keep its pods off their
- * nodes, by a hard spread constraint or a required anti-affinity.
+ * the solver read it. A hold also covers the topology domains in which another pod could keep its pods off their nodes, by a hard spread
+ * constraint or a required anti-affinity. That of a preemptor does so only with queues, backfill or plans.
  *
  * <p>As upstream, a pod always leaves the room of a nominated pod of equal or higher priority alone. Beyond that, {@link #excludes} is the
  * one order of precedence between a pod and held room. The first rule that applies decides:

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -110,6 +111,20 @@ public final class LeavingPods {
     }
     Instant due = Collections.min(List.of(afterWholeGrace, byServer.plus(SKEW)));
     return Evictor.isEvicted(pod) && due.isBefore(earliest) ? earliest : due;
+  }
+
+  /** Must be called when a standby becomes the leader. What it has watched before may have been an outage. */
+  void watchAnew() {
+    Instant earliest = handle.get().timers().now().plus(OVERRUN);
+    for (Entry entry : List.copyOf(byUid.values())) {
+      if (entry.state == State.TERMINATING && Evictor.isEvicted(entry.pod) && entry.hangsAt.isBefore(earliest)
+          && entry.pod.pod().getMetadata().getDeletionGracePeriodSeconds() != null) {
+        entry.hangsAt = earliest;
+        entry.isKnownToHang = false;
+        onChange.accept(entry.pod);
+        Optional.ofNullable(nextOverdue).ifPresent(alarm -> alarm.ringBy(earliest));
+      }
+    }
   }
 
   Stream<PodInfo> onNodes() {

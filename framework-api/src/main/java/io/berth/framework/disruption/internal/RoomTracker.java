@@ -350,6 +350,9 @@ public final class RoomTracker implements RoomService {
 
   private void start(Handle handle, OpenReservation reservation, Runnable beforeEvictions) {
     open.add(reservation);
+    if (reservation.request().isResumed()) {
+      reservation.slots().forEach(reservation::nodeChanged);
+    }
     reservation.placements().forEach(placement -> tellKeptPlaces(placement.pod(), false));
     for (PodInfo pod : reservation.leaving()) {
       victims.add(pod, reservation);
@@ -627,7 +630,8 @@ public final class RoomTracker implements RoomService {
   /** Returns whether a preemptor must wait for its nominated node, which has this status in its cycle, instead of evicting elsewhere. */
   public boolean awaitsReturnOfNode(PodInfo pod, Status status) {
     OpenReservation.Slot slot = slotOf(pod);
-    if (slot == null || !slot.reservation.awaitsAwayNodes() || !AwayNodes.isAway(handle(), status) || handle().planning().isInTrial()) {
+    if (slot == null || !slot.reservation.awayNodes.isInDoubt(slot) || !AwayNodes.isAway(handle(), status)
+        || handle().planning().isInTrial()) {
       return false;
     }
     slot.reservation.awayNodes.noteAbsence(slot, status, handle().snapshot());

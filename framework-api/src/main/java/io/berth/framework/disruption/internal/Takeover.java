@@ -88,6 +88,7 @@ public final class Takeover {
 
   /** Opens a request for each nominated pod or gang among all pods of the cluster, the highest priority first. */
   public void resume(Collection<PodInfo> pods) {
+    room.victims.watchAnew();
     if (!handle.nominator().isEmpty()) {
       byGang(nominees(pods), Nominee::pod).forEach(this::resumeJob);
     }
@@ -112,12 +113,10 @@ public final class Takeover {
         job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
         awaited.forEach(request::await);
         room.open(request.build(), RoomTracker.NO_LISTENER, Owner.SERVICE);
-        job.forEach(pod -> room.nodeChanged(pod.nodeName()));
       }
     }
   }
 
-  /** Devices that ended pods have yet to release do not count as missing. */
   private boolean isOnAwayNode(List<PodInfo> job) {
     return job.stream().anyMatch(pod -> AwayNodes.isAway(handle, AwayNodes.statusOf(handle, pod, List.of())));
   }

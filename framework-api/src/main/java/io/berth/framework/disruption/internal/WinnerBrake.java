@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * unless a binding has failed twice, because another choice may well succeed. So a workload evicts at most twice in an hour. For example, a
  * pod whose volume is refused evicts at minutes 0, 31 and 92, and one whose victims all hang at minutes 0, 2 and 63.
  *
- * <p>Only a known cause counts, so a winner that loses its room to a higher priority or with its node is not stopped. The record is dropped
- * when the winner or its successor is bound, and does not apply to pods that their owner has {@linkplain #shapeOf edited}.
+ * <p>Each request that ends unbound counts, unless the winner has lost its room to a higher priority or with its node. The record is
+ * dropped when the winner or its successor is bound, and does not apply to pods that their owner has {@linkplain #shapeOf edited}.
  */
 final class WinnerBrake {
   private static final Logger LOG = LoggerFactory.getLogger(Brake.class);

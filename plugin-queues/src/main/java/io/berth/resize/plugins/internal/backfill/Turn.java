@@ -17,7 +17,6 @@ import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
-import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
@@ -316,11 +315,9 @@ final class Turn {
     return nodeLostAt != null && now.isBefore(nodeLostAt);
   }
 
-  /** Devices that are in use make a node look unsuitable, so it is judged without its pods. */
   private boolean isNodeAway(PodInfo member) {
-    NodeInfo node = handle.planning().currentSnapshot().node(member.nodeName());
-    return node != null && member.requiredAffinityTerms().isEmpty()
-        && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.copyOf(node.pods())));
+    return handle.planning().currentSnapshot().node(member.nodeName()) != null
+        && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 
   /** A job within its quota ends no turn, since it may take the held room. The check costs searches, so not every review makes it. */
@@ -404,6 +401,7 @@ final class Turn {
       return;
     }
     choice = next;
+    nodeLostAt = null;
     reviewedStanding = standing();
     members = uids(job.pods());
     olderEquals = queues.olderEqualsOf(job.core());

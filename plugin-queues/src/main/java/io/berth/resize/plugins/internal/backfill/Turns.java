@@ -123,7 +123,7 @@ public final class Turns implements HeldRoom.TurnGiver {
       forgetRivals();
     });
     SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_SLICES,
-        slices -> ObjectChanges.follow(slices, (before, after) -> hasNodeChanged = true));
+        slices -> ObjectChanges.follow(slices, (before, after) -> hasNodeChanged |= after != null));
     RemedyOrder.of(handle).beforeEachCycle(this::reviewIfNodeChanged);
     HeldRoom.of(handle).onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
