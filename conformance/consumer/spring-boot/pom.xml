@@ -41,10 +41,6 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-plugin-queues</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
       <artifactId>berth-cluster-fabric8</artifactId>
     </dependency>
     <dependency>

@@ -1,8 +1,4 @@
-/**
- * The {@code berth} command.
- *
- * <p>Artifact: {@code io.berth:berth-app}
- */
+/** The {@code berth} command. */
 @NullMarked
 package io.berth.app;
 

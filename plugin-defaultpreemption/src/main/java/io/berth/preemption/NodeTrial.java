@@ -4,7 +4,6 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginsRunner;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
-import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -51,7 +50,6 @@ final class NodeTrial {
     this.preemptor = attempt.preemptor;
     this.node = node;
     this.edit = node.edit();
-    attempt.countEarlierWinners(state, node);
   }
 
   /** What came of a dry run. */
@@ -159,13 +157,8 @@ final class NodeTrial {
       if (!lostGroups.contains(unit.group())) {
         if (!add(unit)) {
           return false;
-        }
-        Status status = filter();
-        if (status.isSuccess()) {
+        } else if (filter().isSuccess()) {
           continue;
-        } else if (UndecidedNodes.isUndecided(status)) { // the unit might stay, so the node is no candidate
-          failure = status;
-          return false;
         } else if (!remove(unit)) {
           return false;
         }

@@ -1,8 +1,4 @@
-/**
- * The OPSche plugin, which places pending pods by moving running ones.
- *
- * <p>Artifact: {@code io.berth:berth-plugin-opsche}
- */
+/** The OPSche plugin, which places pending pods by moving running ones. */
 @NullMarked
 package io.berth.opsche;
 

@@ -1,8 +1,4 @@
-/**
- * Fixtures, assertions, contract kits and fakes for those who test plugins, and for Berth's own tests.
- *
- * <p>Artifact: {@code io.berth:berth-testkit}
- */
+/** Fixtures, assertions, contract kits and fakes for those who test plugins, and for Berth's own tests. */
 @NullMarked
 package io.berth.testkit;
 

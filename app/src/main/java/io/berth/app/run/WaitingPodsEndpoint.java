@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
@@ -37,8 +38,9 @@ final class WaitingPodsEndpoint {
     String filter = path.substring(PATH.length()).replaceAll("^/|/$", "");
     try {
       Copy copy =
-          scheduler.call(() -> new Copy(jobs.describe(scheduler, select(filter)), room.select(filter, this::isWaiting)))
-              .toCompletableFuture()
+          CompletableFuture
+              .supplyAsync(() -> new Copy(jobs.describe(scheduler, select(filter)), room.select(filter, this::isWaiting)),
+                  scheduler.schedulingExecutor())
               .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join();
       Map<String, Object> tree = new LinkedHashMap<>();

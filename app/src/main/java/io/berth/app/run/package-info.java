@@ -1,8 +1,4 @@
-/**
- * {@code berth run}: the scheduler on a real cluster.
- *
- * <p>Artifact: {@code io.berth:berth-app}
- */
+/** {@code berth run}: the scheduler on a real cluster. */
 @NullMarked
 package io.berth.app.run;
 

@@ -1,7 +1,6 @@
 package io.berth.app.simulate;
 
 import io.berth.app.Console;
-import io.berth.app.internal.Output;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.Moment;
@@ -11,7 +10,6 @@ import io.berth.app.timeline.internal.Timeline;
 import io.berth.whatif.internal.RunListener;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.engine.World;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,15 +27,13 @@ final class ReportOutput implements RunListener {
 
   private final SimulationOptions options;
   private final Console console;
-  private final PrintWriter standardOutput;
   private final Consumer<World> prepare;
   private @Nullable Recorder recorder;
   private @Nullable PageOutput page;
 
   ReportOutput(SimulationOptions options, Console console, Consumer<World> prepare) {
     this.options = options;
-    this.console = Output.beside(options.html, console);
-    this.standardOutput = console.out();
+    this.console = console;
     this.prepare = prepare;
   }
 
@@ -89,7 +85,7 @@ final class ReportOutput implements RunListener {
     Timeline history = options.timeline && recorder != null ? recorder.timeline() : null;
     options.output.print(() -> text(table.get(), history), () -> tree(tree.get(), history), console);
     if (page != null) {
-      page.write(title(), standardOutput, problems);
+      page.write(title(), problems);
     }
   }
 

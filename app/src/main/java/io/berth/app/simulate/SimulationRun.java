@@ -21,7 +21,6 @@ import io.berth.whatif.internal.input.StartTime;
 import io.berth.whatif.internal.replay.RecordingReplay;
 import io.berth.whatif.internal.replay.ReplayReport;
 import io.berth.whatif.internal.replay.TraceReport;
-import io.berth.whatif.internal.report.Guesses;
 import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.result.Answer;
@@ -130,8 +129,7 @@ public final class SimulationRun {
       Section report = options.replay == null ? replayTrace(world, problems) : replayRecording(options.replay, world, problems);
       if (report != null) {
         output.ends();
-        var guesses = new Guesses(problems.guesses());
-        output.write(() -> report.text() + guesses.text(), () -> guesses.addTo(report.fields()), problems);
+        output.write(report::text, report::fields, problems);
       }
     }
   }

@@ -15,7 +15,6 @@ import tools.jackson.databind.json.JsonMapper;
 final class AllocatorComparison {
 
   private static final JsonMapper JSON = new JsonMapper();
-  private static final String WARM_UP_MILLIS = "5000";
 
   private final List<String> upstream;
   private final List<String> ours;
@@ -41,8 +40,10 @@ final class AllocatorComparison {
       err.println("benchmarks/compare allocator: wants the oracle, a file of cases, and the numbers of runs and iterations");
       return 2;
     }
+    String java = ProcessHandle.current().info().command().orElse("java");
     var comparison = new AllocatorComparison(List.of(args[0], "bench", "-cases", args[1], "-n", args[3]),
-        AllocatorTiming.command(args[1], args[3], WARM_UP_MILLIS), err);
+        List.of(java, "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), AllocatorTiming.class.getName(), args[1],
+            args[3]), err);
     try {
       for (Map<String, Object> line : comparison.compare(Integer.parseInt(args[2]))) {
         out.println(JSON.writeValueAsString(line));
@@ -99,7 +100,7 @@ final class AllocatorComparison {
   }
 
   /** Runs a command that prints one JSON line a case. */
-  static List<JsonNode> measure(List<String> command) throws IOException, InterruptedException {
+  private static List<JsonNode> measure(List<String> command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
@@ -123,7 +124,7 @@ final class AllocatorComparison {
     return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
-  static double rounded(double value) {
+  private static double rounded(double value) {
     return Math.round(value * 100) / 100.0;
   }
 }

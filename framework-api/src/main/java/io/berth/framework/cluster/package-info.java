@@ -1,8 +1,4 @@
-/**
- * Ports to a cluster: kinds, listers, watches and writes. A simulator and a real client stand behind the same ports.
- *
- * <p>Artifact: {@code io.berth:berth-framework-api}
- */
+/** Ports to a cluster: kinds, listers, watches and writes. A simulator and a real client stand behind the same ports. */
 @NullMarked
 package io.berth.framework.cluster;
 

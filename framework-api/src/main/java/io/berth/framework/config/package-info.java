@@ -1,8 +1,4 @@
-/**
- * Reading and checking of plugin arguments, for every module that brings plugins.
- *
- * <p>Artifact: {@code io.berth:berth-framework-api}
- */
+/** Reading and checking of plugin arguments, for every module that brings plugins. */
 @NullMarked
 package io.berth.framework.config;
 

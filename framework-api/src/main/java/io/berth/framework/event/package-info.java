@@ -1,8 +1,4 @@
-/**
- * What happens in a cluster, and how a plugin says whether it helps a pod that it rejected.
- *
- * <p>Artifact: {@code io.berth:berth-framework-api}
- */
+/** What happens in a cluster, and how a plugin says whether it helps a pod that it rejected. */
 @NullMarked
 package io.berth.framework.event;
 

@@ -1,8 +1,4 @@
-/**
- * What the scheduler measures, under upstream's metric names.
- *
- * <p>Artifact: {@code io.berth:berth-framework-api}
- */
+/** What the scheduler measures, under upstream's metric names. */
 @NullMarked
 package io.berth.framework.metrics;
 

@@ -1,8 +1,4 @@
-/**
- * Services for plugins that plan several placements at once.
- *
- * <p>Artifact: {@code io.berth:berth-framework-api}
- */
+/** Services for plugins that plan several placements at once. */
 @NullMarked
 package io.berth.framework.planning;
 

@@ -1,8 +1,4 @@
-/**
- * Resource usage of pods, summed by a key such as a team or a queue.
- *
- * <p>Artifact: {@code io.berth:berth-framework-api}
- */
+/** Resource usage of pods, summed by a key such as a team or a queue. */
 @NullMarked
 package io.berth.framework.usage;
 

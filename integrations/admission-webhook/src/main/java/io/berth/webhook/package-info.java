@@ -1,8 +1,4 @@
-/**
- * The validating webhook for {@code pods/resize}: its handler, the watches that feed its decision, and its installation manifests.
- *
- * <p>Artifact: {@code io.berth:berth-admission-webhook}
- */
+/** The validating webhook for {@code pods/resize}: its handler, the watches that feed its decision, and its installation manifests. */
 @NullMarked
 package io.berth.webhook;
 

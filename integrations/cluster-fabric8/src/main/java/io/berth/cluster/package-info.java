@@ -1,8 +1,4 @@
-/**
- * A real cluster behind the framework's ports, on the fabric8 client.
- *
- * <p>Artifact: {@code io.berth:berth-cluster-fabric8}
- */
+/** A real cluster behind the framework's ports, on the fabric8 client. */
 @NullMarked
 package io.berth.cluster;
 

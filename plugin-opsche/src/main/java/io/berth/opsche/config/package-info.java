@@ -1,8 +1,4 @@
-/**
- * The arguments of the OPSche plugin.
- *
- * <p>Artifact: {@code io.berth:berth-plugin-opsche}
- */
+/** The arguments of the OPSche plugin. */
 @NullMarked
 package io.berth.opsche.config;
 

@@ -118,7 +118,7 @@ final class Slots {
     reservation = opened;
   }
 
-  Reservation reservation() {
+  private Reservation reservation() {
     return requireNonNull(reservation);
   }
 

@@ -180,8 +180,7 @@ public final class Obstacles {
 
   private List<String> destinations(String except) {
     return snapshot.nodes().stream()
-        .filter(node -> node.unusable() == null && !goal.nodes().contains(node.name()))
-        .filter(node -> except.isEmpty() || !(emptied.contains(node) || node.isAwaited()))
+        .filter(node -> node.unusable() == null && !goal.nodes().contains(node.name()) && (except.isEmpty() || !emptied.contains(node)))
         .map(SnapshotNode::name)
         .filter(name -> !name.equals(except))
         .toList();

@@ -1,8 +1,4 @@
-/**
- * Plans, the goals that they serve, and their validation against a fresh snapshot.
- *
- * <p>Artifact: {@code io.berth:berth-plugin-opsche}
- */
+/** Plans, the goals that they serve, and their validation against a fresh snapshot. */
 @NullMarked
 package io.berth.opsche.plan;
 

@@ -35,8 +35,6 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.ProtectionEnds;
-import io.berth.framework.internal.RejectionKind;
-import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -89,8 +87,7 @@ public final class FairShare
       PreemptionExtensions,
       EnqueueExtensions,
       RelevancePlugin,
-      FailureSigner,
-      RejectionSource {
+      FailureSigner {
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 
@@ -146,11 +143,6 @@ public final class FairShare
   @Override
   public String name() {
     return NAME;
-  }
-
-  @Override
-  public RejectionKind rejectionKind() {
-    return RejectionKind.PRECEDENCE;
   }
 
   @Override
@@ -218,7 +210,7 @@ public final class FairShare
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     PodWait wait = handle.planning().isInTrial() ? handle.podWait(pod.uid()) : null; // a gang's cycle is a trial too
-    if (!handle.planning().isInTrial() || (wait != null && wait.stage() == PodWait.Stage.SCHEDULING && !queues.ignoresBounds())) {
+    if (!handle.planning().isInTrial() || (wait != null && wait.stage() == PodWait.Stage.SCHEDULING && !queues.isSuspended())) {
       shared.backlog.tried(pod);
     }
     return PreFilterDecision.SKIP;
@@ -281,7 +273,7 @@ public final class FairShare
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
-    if (!shared.args.reclaim() || !mayAsk(preemptor)) {
+    if (!shared.args.reclaim() || !mayAsk(preemptor) || shared.isInRound()) {
       return PreemptionEligibility.ELIGIBLE;
     }
     shared.backlog.triesToPreempt(preemptor);

@@ -1,8 +1,4 @@
-/**
- * The complete default profile: the default plugins, preemption and devices.
- *
- * <p>Artifact: {@code io.berth:berth-default-profile}
- */
+/** The complete default profile: the default plugins, preemption and devices. */
 @NullMarked
 package io.berth.profile;
 

@@ -51,7 +51,7 @@ record EngineParts(
     SchedulingObserver observer,
     Timers timers,
     SchedulingThread thread,
-    WorkPool work,
+    Executor workExecutor,
     RandomGenerator random,
     SchedulerCache cache,
     PodStore pods,
@@ -92,9 +92,6 @@ record EngineParts(
     Map<String, Handle> roomHandles = new LinkedHashMap<>();
     var room = new RoomTracker(
         name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
-    if (builder.stateStorage != null) {
-      room.storedState().keepIn(builder.stateStorage.apply(Objects.requireNonNull(builder.cluster)));
-    }
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
     var lifecycle = new Lifecycle(thread);
@@ -105,17 +102,6 @@ record EngineParts(
         : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
     var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
     var refusals = new Refusals(pods::needsRoom, podGroups);
-    nodeChanges.addListener(new NodeChanges.Listener() {
-      @Override
-      public void changed(String node) {
-        room.nodeChanged(node);
-      }
-
-      @Override
-      public void allChanged() {
-        room.allNodesChanged();
-      }
-    });
     pods.afterChange(pod -> {
       room.podChanged(pod);
       refusals.podChanged(pod);
@@ -128,7 +114,7 @@ record EngineParts(
         observer,
         timers,
         thread,
-        new WorkPool(work, timers, metrics),
+        work,
         builder.random == null ? OwnThreads.random() : builder.random,
         cache,
         pods,
@@ -162,7 +148,6 @@ record EngineParts(
   }
 
   void releaseResources() {
-    work.close();
     metrics.schedulerClosed();
     if (ownThreads != null) {
       ownThreads.close();

@@ -23,7 +23,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.guard.HandleGuard;
-import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
@@ -65,7 +64,6 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final PodNominator nominator;
   private final PluginCallbacks callbacks;
   private final Timers timers;
-  private final LikelyMistakes mistakes;
   private final List<WatchScope<?>> asked = new ArrayList<>();
   private Set<WatchScope<?>> watched = Set.of();
   private @Nullable ProfileRunner runner;
@@ -86,7 +84,6 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     this.nominator = guard.guard(parts.nominator());
     this.callbacks = new PluginCallbacks(pluginName, parts.thread());
     this.timers = callbacks.guard(parts.guards().timers(parts.timers()));
-    this.mistakes = LikelyMistakes.of(this);
   }
 
   void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue, PlanningService planningService, PodWaits podWaits) {
@@ -251,14 +248,13 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   @Override
   public List<WaitingPod> waitingPods() {
     guard.checkThread("Handle.waitingPods");
-    return parts.waitingPods().list().stream().map(pod -> mistakes.check(pluginName, pod)).toList();
+    return parts.waitingPods().list();
   }
 
   @Override
   public @Nullable WaitingPod waitingPod(String uid) {
     guard.checkThread("Handle.waitingPod");
-    WaitingPod pod = parts.waitingPods().get(uid);
-    return pod == null ? null : mistakes.check(pluginName, pod);
+    return parts.waitingPods().get(uid);
   }
 
   @Override
@@ -284,7 +280,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     } else if (!watched.contains(scope)) {
       guard.lateLister(scope.kind());
     }
-    return guard.guard(mistakes.check("plugin " + pluginName, scope.kind(), callbacks.guard(parts.stores().informer(scope))));
+    return guard.guard(callbacks.guard(parts.stores().informer(scope)));
   }
 
   void watchWith(Watches open) {
@@ -338,7 +334,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Executor workExecutor() {
-    return callbacks.guard(parts.guards().workExecutor(parts.work().of(pluginName)));
+    return callbacks.guard(parts.guards().workExecutor(parts.workExecutor()));
   }
 
   @Override

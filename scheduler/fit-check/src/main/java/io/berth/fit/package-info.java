@@ -1,8 +1,4 @@
-/**
- * Tells a program whether pods would fit into a cluster, without changing it. Start with {@link io.berth.fit.FitCheck}.
- *
- * <p>Artifact: {@code io.berth:berth-fit-check}
- */
+/** Tells a program whether pods would fit into a cluster, without changing it. Start with {@link io.berth.fit.FitCheck}. */
 @NullMarked
 package io.berth.fit;
 

@@ -1,8 +1,4 @@
-/**
- * The default profile and its plugins by name. Each plugin has a package of its own.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** The default profile and its plugins by name. Each plugin has a package of its own. */
 @NullMarked
 package io.berth.plugins;
 

@@ -95,11 +95,6 @@ final class SchedulerProcess implements Executor, Timers {
   }
 
   @Override
-  public boolean isVirtual() {
-    return true;
-  }
-
-  @Override
   public Timer schedule(Duration delay, Runnable task) {
     return time.schedule(delay, () -> ifAlive(task));
   }

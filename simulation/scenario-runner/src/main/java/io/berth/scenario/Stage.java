@@ -73,7 +73,7 @@ public final class Stage {
 
   /** An object is new. */
   public Stage create(HasMetadata object) {
-    world.create(object);
+    cluster().create(object);
     return this;
   }
 

@@ -1,8 +1,4 @@
-/**
- * Simulations, capacity questions and plans for Kubernetes manifests, without a cluster. Start at {@link io.berth.whatif.WhatIf}.
- *
- * <p>Artifact: {@code io.berth:berth-whatif}
- */
+/** Simulations, capacity questions and plans for Kubernetes manifests, without a cluster. Start at {@link io.berth.whatif.WhatIf}. */
 @NullMarked
 package io.berth.whatif;
 

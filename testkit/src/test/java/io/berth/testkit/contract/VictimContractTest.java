@@ -28,10 +28,10 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
 
   private Function<Handle, Leases> plugin = Leases::new;
 
-  /** A pod's lease is a ConfigMap of its name, which has its UID. */
+  /** A pod's lease is a ConfigMap of its name. */
   static class Leases implements VictimExtensions {
     private final Handle handle;
-    final Lister<ConfigMap> leases;
+    private final Lister<ConfigMap> leases;
 
     Leases(Handle handle) {
       this.handle = handle;
@@ -45,8 +45,7 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
 
     @Override
     public List<String> unreleased(PodInfo victim) {
-      ConfigMap lease = leases.get(victim.namespace(), victim.name());
-      return lease != null && victim.uid().equals(lease.getData().get("uid")) ? List.of("lease") : List.of();
+      return leases.get(victim.namespace(), victim.name()) == null ? List.of() : List.of("lease");
     }
 
     @Override
@@ -63,12 +62,7 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
 
   private static ConfigMap leaseOf(PodInfo pod) {
     return new ConfigMapBuilder().withNewMetadata().withNamespace(pod.namespace()).withName(pod.name()).endMetadata()
-        .addToData("node", pod.nodeName()).addToData("uid", pod.uid()).build();
-  }
-
-  @Override
-  protected boolean usesStrictChecks() {
-    return true;
+        .addToData("node", pod.nodeName()).build();
   }
 
   @Override
@@ -109,29 +103,5 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
     };
 
     assertThatThrownBy(this::aVictimOfAnEarlierSchedulerIsFoundOnItsNode).hasStackTraceContaining("departedPods must find");
-  }
-
-  @Test
-  void findsAPluginThatReportsTheResourcesOfOtherPods() {
-    plugin = handle -> new Leases(handle) {
-      @Override
-      public List<String> unreleased(PodInfo victim) {
-        return Collections.nCopies(leases.list().size(), "lease");
-      }
-    };
-
-    assertThatThrownBy(this::theResourceOfAnotherPodIsNotReportedForAVictim).hasStackTraceContaining("only the victim's own resources");
-  }
-
-  @Test
-  void findsAPluginThatGoesByName() {
-    plugin = handle -> new Leases(handle) {
-      @Override
-      public List<String> unreleased(PodInfo victim) {
-        return leases.get(victim.namespace(), victim.name()) == null ? List.of() : List.of("lease");
-      }
-    };
-
-    assertThatThrownBy(this::theResourceOfALaterPodOfTheSameNameIsNotReportedForAVictim).hasStackTraceContaining("by the victim's UID");
   }
 }

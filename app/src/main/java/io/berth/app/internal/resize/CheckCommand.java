@@ -18,7 +18,6 @@ import io.berth.app.webhook.ResizePolicyOptions;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.whatif.internal.engine.PageOutput;
-import io.berth.whatif.internal.report.Guesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,8 +100,7 @@ final class CheckCommand implements Callable<Integer> {
     if (review == null) {
       return ExitCodes.UNUSABLE;
     }
-    var guesses = new Guesses(problems.guesses());
-    output.print(() -> review.text() + guesses.text(), () -> guesses.addTo(review.tree(problems.warnings())), Output.beside(html, console));
+    output.print(review::text, () -> review.tree(problems.warnings()), console);
     Verdict verdict = review.verdict();
     if (html != null) {
       writePage(html, review.queues(), verdict);
@@ -117,13 +115,11 @@ final class CheckCommand implements Callable<Integer> {
 
   private void writePage(Path file, QueueReport queues, @Nullable Verdict verdict) {
     List<Note> notes = new ArrayList<>(Stream.ofNullable(verdict).map(Verdict::note).toList());
-    List<String> guesses = problems.guesses();
-    problems.warnings().stream().skip(guesses.size()).forEach(warning -> notes.add(Note.of("", "warning", warning).tone(Note.Tone.HOLD)));
+    problems.warnings().forEach(warning -> notes.add(Note.of("", "warning", warning).tone(Note.Tone.HOLD)));
     notes.addAll(queues.notes());
     Stream<String> options = Stream.concat(proposalOptions.files(), Stream.ofNullable(config).map(Path::toString));
     if (PageOutput.canBeWritten(file, Stream.concat(inputs.stream(), options).toList(), problems)) {
-      String page = HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes, new Guesses(guesses).html());
-      PageOutput.write(file, page, console.out(), problems);
+      PageOutput.write(file, HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes), problems);
     }
   }
 }

@@ -1,8 +1,4 @@
-/**
- * A small HTTP and HTTPS server with bounded size, time and concurrency, for admission reviews, probes and metrics.
- *
- * <p>Artifact: {@code io.berth:berth-admission-webhook}
- */
+/** A small HTTP and HTTPS server with bounded size, time and concurrency, for admission reviews, probes and metrics. */
 @NullMarked
 package io.berth.webhook.http;
 

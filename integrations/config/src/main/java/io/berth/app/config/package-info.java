@@ -1,8 +1,4 @@
-/**
- * Configuration files of the scheduler.
- *
- * <p>Artifact: {@code io.berth:berth-config}
- */
+/** Configuration files of the scheduler. */
 @NullMarked
 package io.berth.app.config;
 

@@ -1,8 +1,4 @@
-/**
- * The scheduler's measurements as Micrometer meters, under upstream's metric names.
- *
- * <p>Artifact: {@code io.berth:berth-metrics-micrometer}
- */
+/** The scheduler's measurements as Micrometer meters, under upstream's metric names. */
 @NullMarked
 package io.berth.app.metrics;
 

@@ -1,8 +1,4 @@
-/**
- * The solver of the OPSche paper, on OR-Tools CP-SAT. Start at {@link io.berth.solver.cpsat.CpSatSolver}.
- *
- * <p>Artifact: {@code io.berth:berth-solver-cpsat}
- */
+/** The solver of the OPSche paper, on OR-Tools CP-SAT. Start at {@link io.berth.solver.cpsat.CpSatSolver}. */
 @NullMarked
 package io.berth.solver.cpsat;
 

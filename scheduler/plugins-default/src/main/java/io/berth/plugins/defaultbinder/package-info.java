@@ -1,8 +1,4 @@
-/**
- * Binding through the cluster port.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Binding through the cluster port. */
 @NullMarked
 package io.berth.plugins.defaultbinder;
 

@@ -1,8 +1,4 @@
-/**
- * The DeferredPodScheduling plugin.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** The DeferredPodScheduling plugin. */
 @NullMarked
 package io.berth.plugins.deferredpodscheduling;
 

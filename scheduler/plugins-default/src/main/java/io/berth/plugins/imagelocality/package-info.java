@@ -1,8 +1,4 @@
-/**
- * Nodes that have a pod's images already.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Nodes that have a pod's images already. */
 @NullMarked
 package io.berth.plugins.imagelocality;
 

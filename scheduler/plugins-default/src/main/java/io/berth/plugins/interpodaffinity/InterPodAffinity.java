@@ -21,8 +21,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
-import io.berth.framework.internal.RejectionKind;
-import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -47,8 +45,7 @@ public final class InterPodAffinity
         ScorePlugin,
         ScoreExtensions,
         EnqueueExtensions,
-        SnapshotListener,
-        RejectionSource {
+        SnapshotListener {
   /** The plugin's name. */
   public static final String NAME = "InterPodAffinity";
 
@@ -88,11 +85,6 @@ public final class InterPodAffinity
   @Override
   public String name() {
     return NAME;
-  }
-
-  @Override
-  public RejectionKind rejectionKind() {
-    return RejectionKind.POD_AFFINITY;
   }
 
   @Override

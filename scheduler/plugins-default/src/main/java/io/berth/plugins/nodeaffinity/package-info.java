@@ -1,8 +1,4 @@
-/**
- * Node selectors and node affinity.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Node selectors and node affinity. */
 @NullMarked
 package io.berth.plugins.nodeaffinity;
 

@@ -1,8 +1,4 @@
-/**
- * Features that pods need and nodes declare.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Features that pods need and nodes declare. */
 @NullMarked
 package io.berth.plugins.nodedeclaredfeatures;
 

@@ -1,8 +1,4 @@
-/**
- * Pods that name their node.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Pods that name their node. */
 @NullMarked
 package io.berth.plugins.nodename;
 

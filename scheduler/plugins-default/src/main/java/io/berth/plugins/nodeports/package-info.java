@@ -1,8 +1,4 @@
-/**
- * Ports of the host.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Ports of the host. */
 @NullMarked
 package io.berth.plugins.nodeports;
 

@@ -1,6 +1,5 @@
 package io.berth.plugins.noderesources;
 
-import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FeatureGates;
@@ -20,8 +19,6 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.internal.FailureSigner;
-import io.berth.framework.internal.RejectionKind;
-import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.Placement;
@@ -51,8 +48,7 @@ public final class NodeResourcesFit
       PlacementScorePlugin,
       EnqueueExtensions,
       RelevancePlugin,
-      FailureSigner,
-      RejectionSource {
+      FailureSigner {
   /** The plugin's name. */
   public static final String NAME = "NodeResourcesFit";
 
@@ -83,21 +79,6 @@ public final class NodeResourcesFit
   @Override
   public String name() {
     return NAME;
-  }
-
-  @Override
-  public RejectionKind rejectionKind() {
-    return RejectionKind.RESOURCES;
-  }
-
-  @Override
-  public boolean holdsWithAnyPods(Status rejection) {
-    return rejection.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
-  }
-
-  @Override
-  public List<String> missingIn(Status rejection) {
-    return InsufficientStatuses.resourcesIn(rejection);
   }
 
   @Override

@@ -1,8 +1,4 @@
-/**
- * Room for what pods request, and the ranking of nodes by it.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Room for what pods request, and the ranking of nodes by it. */
 @NullMarked
 package io.berth.plugins.noderesources;
 

@@ -1,8 +1,4 @@
-/**
- * Cordoned nodes.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Cordoned nodes. */
 @NullMarked
 package io.berth.plugins.nodeunschedulable;
 

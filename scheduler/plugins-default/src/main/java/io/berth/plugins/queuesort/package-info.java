@@ -1,8 +1,4 @@
-/**
- * The order of the active queue.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** The order of the active queue. */
 @NullMarked
 package io.berth.plugins.queuesort;
 

@@ -1,8 +1,4 @@
-/**
- * Pods that wait until somebody opens their gates.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Pods that wait until somebody opens their gates. */
 @NullMarked
 package io.berth.plugins.schedulinggates;
 

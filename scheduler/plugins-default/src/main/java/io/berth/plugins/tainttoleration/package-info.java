@@ -1,8 +1,4 @@
-/**
- * Taints and tolerations.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Taints and tolerations. */
 @NullMarked
 package io.berth.plugins.tainttoleration;
 

@@ -1,8 +1,4 @@
-/**
- * Pods whose volumes would have to be scheduled.
- *
- * <p>Artifact: {@code io.berth:berth-plugins-default}
- */
+/** Pods whose volumes would have to be scheduled. */
 @NullMarked
 package io.berth.plugins.volumes;
 

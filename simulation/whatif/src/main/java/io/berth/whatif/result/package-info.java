@@ -1,8 +1,4 @@
-/**
- * The results of {@code WhatIf}. They are immutable. Only Berth implements the interfaces, and later versions may add methods to them.
- *
- * <p>Artifact: {@code io.berth:berth-whatif}
- */
+/** The results of {@code WhatIf}. They are immutable. Only Berth implements the interfaces, and later versions may add methods to them. */
 @NullMarked
 package io.berth.whatif.result;
 

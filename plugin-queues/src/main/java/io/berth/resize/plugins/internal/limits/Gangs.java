@@ -5,9 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
-import io.berth.framework.disruption.internal.ShortcutCheck;
-import io.berth.framework.disruption.internal.TrialView;
-import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
@@ -44,18 +41,14 @@ import org.jspecify.annotations.Nullable;
  * is admitted with the other three.
  */
 public final class Gangs {
-  private static final List<Assumption> ABOUT_HOLDS =
-      List.of(Assumption.LOWER_PREEMPTORS_YIELD, Assumption.NO_TURNS, Assumption.EMPTY_CLUSTER);
-
   private final Handle handle;
   private final SchedulerQueues queues;
   private final MinResources minResources;
   private final HeldRoom held;
-  private final ShortcutCheck shortcuts;
   private final LimitPreemption preemption;
   private final Map<String, QuotaStanding> standings = new HashMap<>();
   private long version;
-  private TrialView view = TrialView.REAL;
+  private boolean byPriority;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
   private @Nullable Answer last;
   private @Nullable CoreInputs lastInputs;
@@ -71,7 +64,6 @@ public final class Gangs {
     this.queues = queues;
     minResources = MinResources.of(handle);
     held = HeldRoom.of(handle);
-    shortcuts = held.shortcutCheck();
   }
 
   /** Forgets the last answers. */
@@ -82,16 +74,11 @@ public final class Gangs {
   }
 
   private void invalidateIfOutdated() {
-    if (version != queues.version() || !countsSameHolds(held.view())) {
-      view = held.view();
+    if (version != queues.version() || byPriority != held.isSearchingByPriority()) {
+      byPriority = held.isSearchingByPriority();
       version = queues.version();
       invalidate();
     }
-  }
-
-  private boolean countsSameHolds(TrialView other) {
-    return view.endedWinners().equals(other.endedWinners())
-        && ABOUT_HOLDS.stream().allMatch(assumption -> view.assumes(assumption) == other.assumes(assumption));
   }
 
   private List<PodInfo> missingCoreOf(PodInfo pod) {
@@ -104,11 +91,7 @@ public final class Gangs {
   public QuotaStanding standingOf(PodInfo pod) {
     PodGroupState group = handle.podGroups().of(pod);
     invalidateIfOutdated();
-    QuotaStanding standing = standings.computeIfAbsent(pod.uid(), uid -> standingWith(pod, unchargedPartOf(pod, group)));
-    if (shortcuts.isOn()) {
-      shortcuts.expectSame("the standing of pod " + pod.key(), standing, () -> standingWith(pod, unchargedPartOf(pod, group)));
-    }
-    return standing;
+    return standings.computeIfAbsent(pod.uid(), uid -> standingWith(pod, unchargedPartOf(pod, group)));
   }
 
   /** Returns the standing with the pods that a hold keeps room for. */
@@ -153,17 +136,11 @@ public final class Gangs {
       return own;
     }
     if (lastInputs == null || lastInputs.core != core) {
-      lastInputs = inputsOfCore(pod, core);
-    } else if (shortcuts.isOn()) {
-      shortcuts.expectSame("the inputs of the gang of pod " + pod.key(), lastInputs, () -> inputsOfCore(pod, core));
+      List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
+      boolean unique = all.contains(null) || !preemptibleCoreOf(pod).equals(core);
+      lastInputs = new CoreInputs(core, unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
     }
     return lastInputs.inputs == null ? null : List.of(requireNonNull(own), lastInputs.inputs);
-  }
-
-  private CoreInputs inputsOfCore(PodInfo pod, List<PodInfo> core) {
-    List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
-    boolean unique = all.contains(null) || !preemptibleCoreOf(pod).equals(core);
-    return new CoreInputs(core, unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
   }
 
   private static Map<Object, Long> countEach(List<@Nullable Object> values) {
@@ -253,17 +230,11 @@ public final class Gangs {
       return null;
     }
     if (last == null || last.core != core) {
-      last = checkBothCores(pod, core);
-    } else if (shortcuts.isOn()) {
-      shortcuts.expectSame("the admission of the gang of pod " + pod.key(), last, () -> checkBothCores(pod, core));
+      Answer smallest = check(core, core);
+      List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(pod);
+      last = preemptible.equals(core) ? smallest : better(smallest, check(core, preemptible));
     }
     return last;
-  }
-
-  private Answer checkBothCores(PodInfo pod, List<PodInfo> core) {
-    Answer smallest = check(core, core);
-    List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(pod);
-    return preemptible.equals(core) ? smallest : better(smallest, check(core, preemptible));
   }
 
   /** Returns the missing core with as few members as possible that count against a quota. */

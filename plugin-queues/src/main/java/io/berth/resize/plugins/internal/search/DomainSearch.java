@@ -23,9 +23,6 @@ final class DomainSearch {
   private final List<NodeInfo> nodes;
   private final Draft draft;
   private final BestChoice best;
-
-  /** The choice that was found without comparing prices. It serves if the budget ends before a better one is complete. */
-  private final BestChoice firstAllowed;
   /** By queue, the number of runs that have got stuck with its surplus used up. */
   private final Map<String, Integer> timesUsedUp = new HashMap<>();
   /** True if the rule has stopped the run that takes the cheapest places. */
@@ -39,7 +36,6 @@ final class DomainSearch {
     this.nodes = nodes;
     this.draft = new Draft(offer, new NodeTable(offer.needs, kinds, nodes, filters, steps), steps);
     this.best = new BestChoice(offer.rule);
-    this.firstAllowed = new BestChoice(offer.rule);
   }
 
   private Draft newCountingDraft() {
@@ -47,13 +43,12 @@ final class DomainSearch {
   }
 
   @Nullable Choice best() {
-    Choice first = firstAllowed.get();
-    return first != null && best.isDearerThan(first.price()) ? first : best.get();
+    return best.get();
   }
 
   /** Returns whether the search has found nothing, although a choice may exist. */
   boolean hasGivenUp() {
-    return best() == null && !isSettled;
+    return best.get() == null && !isSettled;
   }
 
   VictimPrice guessPrice() {
@@ -72,16 +67,9 @@ final class DomainSearch {
 
   /**
    * Looks for any allowed choice. The cheapest places may use up the surplus of a queue, which closes all other nodes that it runs on. So
-   * a second run takes the places that use least of what each queue can still give. Comparing nodes in trials for each place of a gang may
-   * spend the whole budget, so that search begins with a run which compares nothing.
+   * a second run takes the places that use least of what each queue can still give.
    */
   void findAllowedChoice() {
-    if (draft.table.runsTrials() && !isOnePod()) {
-      if (new GreedyChoice(draft, GreedyChoice.Preference.FIRST_ALLOWED).complete()) {
-        firstAllowed.spareAndCompare(draft);
-      }
-      draft.clear();
-    }
     run(GreedyChoice.Preference.CHEAPEST);
     cheapestFailed = best.get() == null;
     if (cheapestFailed) {
@@ -181,7 +169,7 @@ final class DomainSearch {
    */
   private void exchangeLargeUnits(List<PricedUnit> units, StepBudget budget) {
     QueueResource scarce = offer.needs.scarce();
-    double place = offer.needs.scarceIn(kinds.get(0).need().amounts());
+    double place = offer.needs.scarceIn(kinds.get(0).need());
     Choice found = best.get();
     Set<PricedUnit> chosen = found == null ? Set.of() : Set.copyOf(found.units());
     Comparator<PricedUnit> order =
@@ -200,7 +188,7 @@ final class DomainSearch {
 
   /** A price counts only the highest priority, so lower ones are no cheaper than that of the best choice. */
   private GreedyChoice.Preference leastLoss() {
-    return new GreedyChoice.Preference(cover -> 0, highestPriority(), unit -> false, true);
+    return new GreedyChoice.Preference(cover -> 0, highestPriority(), unit -> false);
   }
 
   private int highestPriority() {

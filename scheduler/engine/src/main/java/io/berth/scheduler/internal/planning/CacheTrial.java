@@ -7,11 +7,8 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
-import io.berth.framework.disruption.internal.ShortcutCheck;
-import io.berth.framework.disruption.internal.TrialBudget;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -31,6 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +45,7 @@ final class CacheTrial implements SearchTrial {
   private final List<Step> steps = new ArrayList<>();
   private final List<PodInfo> released = new ArrayList<>();
   private Runnable checkpoint = () -> {};
+  private boolean hosting;
   private boolean over;
 
   /**
@@ -71,18 +70,18 @@ final class CacheTrial implements SearchTrial {
   }
 
   @Override
-  public TrialBudget budget() {
-    return parts.held().view().budget();
+  public <T> T host(Supplier<T> search) {
+    boolean before = hosting;
+    hosting = true;
+    try {
+      return search.get();
+    } finally {
+      hosting = before;
+    }
   }
 
-  @Override
-  public ShortcutCheck shortcutCheck() {
-    return parts.held().shortcutCheck();
-  }
-
-  @Override
-  public RejectionKinds kinds() {
-    return parts.kinds();
+  boolean isHosting() {
+    return hosting;
   }
 
   static Status unknownNode(String name) {
@@ -101,7 +100,6 @@ final class CacheTrial implements SearchTrial {
     PodInfo placed = placed(pod);
     Consumer<TrialExtensions> announce = placed == null ? null : plugin -> plugin.removedInTrial(placed);
     if (placed != null && announce != null) {
-      budget().spend(TrialBudget.TO_REMOVE);
       draft.remove(placed);
       tellPlugins(announce); // a plugin that fails goes on counting the pod, which is safe
     }
@@ -112,7 +110,6 @@ final class CacheTrial implements SearchTrial {
   public void release(PodInfo departed) {
     checkOpen();
     if (placed(departed) == null) {
-      budget().spend(TrialBudget.TO_REMOVE);
       released.add(departed);
       announceRelease(departed);
     } else {
@@ -163,7 +160,6 @@ final class CacheTrial implements SearchTrial {
   public Map<String, Status> fits(PodInfo pod, Collection<String> nodeNames) {
     boolean resize = pod.resizeDeferred() && placed(pod) != null;
     Function<String, Status> filter = prepare(new CycleState(), resize ? pod : pending(pod));
-    budget().spend(nodeNames.size());
     Map<String, Status> statuses = new LinkedHashMap<>();
     nodeNames.forEach(name -> statuses.put(name, filter.apply(name)));
     return statuses;
@@ -241,7 +237,6 @@ final class CacheTrial implements SearchTrial {
         parts.usage().put(step.before);
       }
     }
-    budget().spend((long) steps.size() + released.size());
     discardInPlugins();
     released.forEach(this::announceRelease);
     steps.stream().map(Step::announce).filter(Objects::nonNull).forEach(this::tellPlugins);
@@ -263,7 +258,6 @@ final class CacheTrial implements SearchTrial {
 
   /** Runs PreFilter, and returns the function that filters a node by its name. */
   private Function<String, Status> prepare(CycleState state, PodInfo pod) {
-    budget().spend(TrialBudget.TO_PLACE);
     Snapshot snapshot = snapshot();
     ProfileRunner runner = runnerOf(pod);
     Status readiness = parts.readiness(runner);

@@ -44,7 +44,7 @@ final class Places {
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
-  final Gatekeeper gatekeeper;
+  private final Gatekeeper gatekeeper;
   private final Holds holds;
   private final QueueMetrics metrics;
   private final SchedulingObserver observer;

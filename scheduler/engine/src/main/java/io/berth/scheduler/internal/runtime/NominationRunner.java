@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +117,7 @@ public final class NominationRunner {
     for (Plugin plugin : plugins) {
       PreemptionEligibility eligibility;
       try {
-        eligibility = PluginFailure.answer(ask(plugin, pod, nodeName));
+        eligibility = Objects.requireNonNull(ask(plugin, pod, nodeName), PluginFailure.NO_ANSWER.message());
       } catch (Exception e) {
         eligibility = PreemptionEligibility.notEligible("plugin " + plugin.name() + " failed: " + PluginFailure.of(plugin.name(), e).message());
       }

@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +81,8 @@ final class PreBindRunner {
 
   private static PreFlightDecision guarded(PreBindPlugin plugin, CycleState state, PodInfo pod, String nodeName) {
     try {
-      return PluginFailure.answer(plugin.preBindPreFlight(state, pod, nodeName));
+      PreFlightDecision decision = plugin.preBindPreFlight(state, pod, nodeName);
+      return decision == null ? new PreFlightDecision.Fail(PluginFailure.NO_ANSWER) : decision;
     } catch (Exception e) {
       return new PreFlightDecision.Fail(PluginFailure.of(plugin.name(), e));
     }
@@ -140,7 +140,7 @@ final class PreBindRunner {
       thread.whenDone(
           PluginStage.call(() -> plugins[index].preBind(call.state(), call.pod(), call.nodeName(), cancellation)),
           (answer, thrown) -> {
-            Status status = thrown != null ? PluginFailure.of(names[index], thrown) : Objects.requireNonNull(answer);
+            Status status = thrown != null ? PluginFailure.of(names[index], thrown) : answer != null ? answer : Status.error("no status");
             if (call.state().recordPluginMetrics()) {
               meter.plugin(names[index], POINT, status.code(), start);
             }

@@ -1,4 +1,4 @@
-package io.berth.app.config;
+package io.berth.app;
 
 import io.berth.app.manifest.internal.TreeBinder;
 import io.berth.framework.config.ArgsReader;

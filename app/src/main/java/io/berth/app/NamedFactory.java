@@ -1,4 +1,4 @@
-package io.berth.app.config;
+package io.berth.app;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
