@@ -55,6 +55,8 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-30T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- Whether the tests of a module compute each shortcut again; see ShortcutCheck. -->
+    <berth.checkShortcuts>false</berth.checkShortcuts>
     <!-- The root of the repository. Modules that lie one folder deeper set it themselves. -->
     <berth.root>${project.basedir}/..</berth.root>
     <!-- Tests and Javadoc end before the optimising compiler pays off, as does Maven (.mvn/jvm.config). Without that compiler, the code
@@ -289,6 +291,7 @@
               <!-- Tests make faults happen, and what is logged of them is no news. -->
               <org.slf4j.simpleLogger.log.io.berth>off</org.slf4j.simpleLogger.log.io.berth>
               <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
+              <berth.internal.checkShortcuts>${berth.checkShortcuts}</berth.internal.checkShortcuts>
             </systemPropertyVariables>
           </configuration>
         </plugin>

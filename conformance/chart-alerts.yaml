@@ -6,7 +6,10 @@ tests:
     input_series:
       - {series: 'leader_election_master_status{namespace="berth-system", job="berth-scheduler", pod="a"}', values: 1+0x10 0+0x50}
       - {series: 'leader_election_master_status{namespace="berth-system", job="berth-scheduler", pod="b"}', values: 0+0x60}
-      - {series: 'berth_apiserver_up{namespace="berth-system", job="berth-scheduler", pod="a"}', values: 1+0x10 0+0x50}
+      # Without the API server the scrapes fail, so the gauge is never seen at 0.
+      - {series: 'berth_apiserver_up{namespace="berth-system", job="berth-scheduler", pod="c"}', values: 1+0x10 stale}
+      - {series: 'up{namespace="berth-system", job="berth-scheduler", pod="c"}', values: 1+0x10 0+0x50}
+      - {series: 'berth_stored_state_up{namespace="berth-system", job="berth-scheduler", pod="a"}', values: 1+0x10 0+0x50}
       - {series: 'berth_eviction_braked_workloads{namespace="berth-system", job="berth-scheduler"}', values: 0+0x10 1+0x50}
       - {series: 'berth_eviction_stopped_winners{namespace="berth-system", job="berth-scheduler"}', values: _x11 1+0x50}
       - {series: 'berth_evictions_total{namespace="berth-system", job="berth-scheduler", cause="reclaim"}', values: 0+1x10 20+10x50}
@@ -32,6 +35,7 @@ tests:
           - {labels: '{alertname="BerthEvictionLoop"}', value: 1}
           - {labels: '{alertname="BerthEvictionsInVain"}', value: 1}
           - {labels: '{alertname="BerthManyEvictions"}', value: 1}
+          - {labels: '{alertname="BerthStateNotStored"}', value: 1}
           - {labels: '{alertname="BerthWebhookDown"}', value: 1}
           - {labels: '{alertname="BerthCertificateExpiring"}', value: 1}
   # A leader whose jobs and queues are in trouble. Only the queues "starved" and "cpus" lack their quota.

@@ -11,6 +11,7 @@
   <description>Scheduler plugins for KAI-Scheduler's queues: capacity, fair share, reclaim, and the formats of gangs.</description>
   <properties>
     <berth.module.name>io.berth.resize</berth.module.name>
+    <berth.checkShortcuts>true</berth.checkShortcuts>
   </properties>
   <dependencies>
     <dependency>

@@ -2,7 +2,7 @@
 # Sourced by the scripts that compare the working tree with a release.
 
 # The commits whose API, options and files every later version supports, oldest first. CI compares with each.
-releases=(94424ff 4f5c3e76 2f600adb 063c5767 5b53e21c c8fd34e5)
+releases=(94424ff 4f5c3e76 2f600adb 063c5767 5b53e21c c8fd34e5 c81f8c14)
 first_release=${releases[0]}
 latest_release=${releases[${#releases[@]} - 1]}
 

@@ -9,13 +9,14 @@ groups:
         annotations:
           summary: No replica of $RELEASE-scheduler is the leader, so no pod is scheduled.
           description: Check that the pods run and are scraped, and read their logs.
+      # Each scrape of the secure port needs a TokenReview, so it fails while the API server is away.
       - alert: BerthApiServerLost
-        expr: berth_apiserver_up{$SCHEDULER} == 0
+        expr: berth_apiserver_up{$SCHEDULER} == 0 or up{$SCHEDULER} == 0
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.pod }} cannot reach the API server."
-          description: The pod's log and /readyz name the cause.
+          summary: "{{ $labels.pod }} cannot reach the API server, or cannot be scraped."
+          description: The pod's log and /readyz name the cause. If the pod is ready, check Prometheus' right to get /metrics.
       - alert: BerthWatchLost
         expr: >-
           berth_watch_up{$SCHEDULER, resource=~"pods.v1|nodes.v1|.*scheduling.run.ai.*"} == 0
@@ -35,6 +36,13 @@ groups:
         annotations:
           summary: "{{ $labels.pod }} cannot watch {{ $labels.resource }}, so the pods that depend on this kind may wait."
           description: The pod's log names the cause. A kind that owns pods must be in the chart's queues.ownerKinds.
+      - alert: BerthStateNotStored
+        expr: berth_stored_state_up{$SCHEDULER} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} cannot read or write its stored state, so a restart would forget protections, brakes and past usage."
+          description: The pod's log names the cause. If the ConfigMap that it names is missing, run helm upgrade, or create it empty.
       - alert: BerthAttemptsFailing
         expr: >-
           sum(rate(scheduler_schedule_attempts_total{$SCHEDULER, result="error"}[5m]))

@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-plugin-queues</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-cluster-fabric8</artifactId>
     </dependency>
     <dependency>

@@ -2,22 +2,19 @@ package io.berth.app;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.Output;
+import io.berth.app.internal.StreamWriter;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
-import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.LibraryVersions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 
 /**
  * The {@code berth} command with plugins of your own. {@code Berth.command().plugin("GpuReserve", GpuReserve::new).main(args)} is a
@@ -42,14 +39,22 @@ import java.util.function.Function;
  */
 public final class Berth {
   private final List<String> warnings = new ArrayList<>();
-  private PluginRegistry plugins = PluginRegistry.builtIn();
+  private PluginRegistry plugins;
 
-  private Berth() {}
+  private Berth(PluginRegistry plugins) {
+    this.plugins = plugins;
+  }
 
   /** Returns the command with the built-in plugins. */
   public static Berth command() {
     LibraryVersions.check();
-    return new Berth();
+    return new Berth(PluginRegistry.builtIn());
+  }
+
+  /** Returns the command with the plugins of a registry, which your tests and embedded schedulers can use too. */
+  public static Berth command(PluginRegistry plugins) {
+    LibraryVersions.check();
+    return new Berth(Objects.requireNonNull(plugins, "plugins"));
   }
 
   /**
@@ -59,19 +64,15 @@ public final class Berth {
    * @param factory called once for each profile
    */
   public Berth plugin(String name, PluginFactory factory) {
-    return register(name, withoutArgs(name, factory));
+    return register(name, plugins.plugin(name, factory));
   }
 
   /**
    * Registers a plugin whose {@code args} in {@code pluginConfig} are read into a record or bean.
-   *
-   * <p>Fields may be text, numbers, booleans, enums, {@code URI}, {@code Duration} ({@code 1m30s}), {@code Quantity} ({@code 500m}),
-   * {@code Optional}, lists, maps and nested classes; Jackson's annotations apply. Absent record components are {@code null}, zero, false
-   * or an empty {@code Optional}. The constructor can set defaults, and reject values by throwing. Unknown fields, wrong types and the
-   * constructor's message are reported with their path.
+   * {@link PluginRegistry#plugin(String, Class, BiFunction)} lists the types that its fields may have.
    */
   public <A> Berth plugin(String name, Class<A> argsType, BiFunction<Handle, A, ? extends Plugin> factory) {
-    return register(name, withArgs(name, argsType, factory));
+    return register(name, plugins.plugin(name, argsType, factory));
   }
 
   /**
@@ -80,13 +81,13 @@ public final class Berth {
    * @throws IllegalArgumentException if there is no plugin of this name
    */
   public Berth replace(String name, PluginFactory factory) {
-    plugins = plugins.enabled(name).with(name, withoutArgs(name, factory));
+    plugins = plugins.enabled(name).plugin(name, factory);
     return this;
   }
 
   /** As {@link #replace(String, PluginFactory)}, for a plugin with arguments. */
   public <A> Berth replace(String name, Class<A> argsType, BiFunction<Handle, A, ? extends Plugin> factory) {
-    plugins = plugins.enabled(name).with(name, withArgs(name, argsType, factory));
+    plugins = plugins.enabled(name).plugin(name, argsType, factory);
     return this;
   }
 
@@ -132,30 +133,12 @@ public final class Berth {
     return BerthCommand.execute(console, plugins, args);
   }
 
-  private Berth register(String name, Function<Map<String, ?>, PluginFactory> factory) {
+  private Berth register(String name, PluginRegistry withPlugin) {
     if (plugins.names().contains(name)) {
       warnings.add("a plugin named " + name + " already exists and is replaced; choose another name, or call replace if this is intended");
     }
-    plugins = plugins.with(name, factory);
+    plugins = withPlugin;
     return this;
-  }
-
-  private static Function<Map<String, ?>, PluginFactory> withoutArgs(String name, PluginFactory factory) {
-    Objects.requireNonNull(factory, () -> "factory of plugin " + name);
-    return args -> {
-      ArgsReader.of(name + "Args", args).finish();
-      return new NamedFactory(name, factory);
-    };
-  }
-
-  private static <A> Function<Map<String, ?>, PluginFactory> withArgs(
-      String name, Class<A> type, BiFunction<Handle, A, ? extends Plugin> factory) {
-    Objects.requireNonNull(type, () -> "argument class of plugin " + name);
-    Objects.requireNonNull(factory, () -> "factory of plugin " + name);
-    return tree -> {
-      A args = TypedArgs.read(name + "Args", tree, type);
-      return new NamedFactory(name, handle -> factory.apply(handle, args));
-    };
   }
 
   /** Beside a report, what the scheduler logs should read as the command's own warnings do. Virtual time makes a time stamp useless. */
@@ -165,6 +148,6 @@ public final class Berth {
   }
 
   private static PrintWriter writer(FileDescriptor to) {
-    return new PrintWriter(new OutputStreamWriter(new ReaderGone(new FileOutputStream(to)), StandardCharsets.UTF_8), false);
+    return new StreamWriter(new ReaderGone(new FileOutputStream(to)));
   }
 }

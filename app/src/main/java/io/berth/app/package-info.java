@@ -1,4 +1,8 @@
-/** The {@code berth} command. */
+/**
+ * The {@code berth} command.
+ *
+ * <p>Artifact: {@code io.berth:berth-app}
+ */
 @NullMarked
 package io.berth.app;
 

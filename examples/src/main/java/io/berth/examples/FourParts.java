@@ -31,7 +31,7 @@ public final class FourParts {
         .build();
     // Claim nomination: a preemptor's devices are held for it.
     FeatureGates gates = FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true);
-    return Scheduler.builder().cluster(cluster).profile(profile).featureGates(gates);
+    return Scheduler.builder().cluster(cluster).profile(profile).featureGates(gates).storedState("kube-system", "berth-state");
   }
 
   public static void main(String[] args) throws InterruptedException {

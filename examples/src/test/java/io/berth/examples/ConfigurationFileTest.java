@@ -109,7 +109,7 @@ final class ConfigurationFileTest {
   void eachSettingPluginOrRuleWithoutEffectGetsOneWarning(String fields, String warning, @TempDir Path folder) throws IOException {
     PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionEligibility.notEligible("never"));
     PluginRegistry plugins = PluginRegistry.builtIn()
-        .with("Maintenance", args -> handle -> new MyScheduler())
+        .plugin("Maintenance", handle -> new MyScheduler())
         .with(DefaultPreemption.NAME, args -> DefaultPreemption.factory(DefaultPreemptionArgs.from(args), rules));
     List<String> warnings = new ArrayList<>();
 

@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 final class GuidesTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern BLOCK = Pattern.compile("^```java\n(.*?)^```$", Pattern.MULTILINE | Pattern.DOTALL);
+  private static final Pattern EXTENSION_POINT =
+      Pattern.compile("(?!Relevance)(\\w+Plugin|\\w+Extensions|CycleState|PodNominator|PodGroupSource)\\.java");
 
   @Test
   void whatTheManualShowsIsCompiledAndRun() throws IOException {
@@ -41,12 +43,29 @@ final class GuidesTest {
     }
     List<String> blocks = new ArrayList<>();
     for (Path source : sources) {
-      Pattern.compile("(?ms)^ \\* <pre>\\{@code$(.*?)^ \\* }</pre>").matcher(Files.readString(source)).results()
-          .forEach(found -> blocks.add(found.group(1).replaceAll("(?m)^ \\*", "")));
+      blocks.addAll(javadocBlocks(source));
     }
     String compiled = String.join("", samples()).replaceAll("\\s", "");
 
     assertThat(blocks).hasSizeGreaterThanOrEqualTo(20).filteredOn(block -> !compiled.contains(block.replaceAll("\\s", ""))).isEmpty();
+  }
+
+  @Test
+  void eachExtensionPointHasASampleThatIsCompiled() throws IOException {
+    Path framework = ROOT.resolve("framework-api/src/main/java/io/berth/framework");
+    String compiled = String.join("", samples()).replaceAll("\\s", "");
+    List<Path> points;
+    try (Stream<Path> files = Stream.concat(Files.list(framework), Files.list(framework.resolve("podgroup")))) {
+      points = files.filter(file -> EXTENSION_POINT.matcher(file.getFileName().toString()).matches()).toList();
+    }
+
+    assertThat(points).hasSizeGreaterThanOrEqualTo(26).allSatisfy(point -> assertThat(javadocBlocks(point)).as("samples of %s", point)
+        .isNotEmpty().allMatch(block -> compiled.contains(block.replaceAll("\\s", ""))));
+  }
+
+  private static List<String> javadocBlocks(Path source) throws IOException {
+    return Pattern.compile("(?ms)^ \\* <pre>\\{@code$(.*?)^ \\* }</pre>").matcher(Files.readString(source)).results()
+        .map(found -> found.group(1).replaceAll("(?m)^ \\*", "")).toList();
   }
 
   @Test

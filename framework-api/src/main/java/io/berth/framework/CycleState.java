@@ -6,13 +6,47 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What plugins remember within one scheduling cycle of one pod, and its binding cycle.
+ * The data that plugins pass from one extension point to a later one, within one attempt of one pod. Each attempt begins with an empty
+ * state, which lasts from PreFilter to PostBind. Keep per-pod data here, and not in a field, because the attempts of several pods overlap.
  *
- * <p>{@link #copy()} is O(1): the copy reads through to its base and copies an entry when it is first read, so that what a plugin
- * changes in the copy stays there. A state must not be written while copies of it are in use; the framework sees to that.
+ * <p>A key is a constant of your plugin. Write in PreFilter, PreScore or Reserve; Filter and Score should only read. For a value that never
+ * changes, use {@link StateKey#ofImmutable}:
  *
- * <p>Thread-safety: a state that is no copy may be read by several threads at once as long as nobody writes. A copy belongs to one
- * thread.
+ * <pre>{@code
+ * public final class AllowedRacks implements PreFilterPlugin, FilterPlugin {
+ *   private static final StateKey.Immutable<List<String>> RACKS = StateKey.ofImmutable("AllowedRacks");
+ *   private static final Status OTHER_RACK = Status.unresolvable("node(s) are in another rack");
+ *
+ *   @Override
+ *   public String name() {
+ *     return "AllowedRacks";
+ *   }
+ *
+ *   @Override
+ *   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+ *     String racks = pod.labels().get("racks");
+ *     if (racks == null) {
+ *       return PreFilterDecision.skip();
+ *     }
+ *     state.write(RACKS, List.of(racks.split("[.]")));
+ *     return PreFilterDecision.allNodes();
+ *   }
+ *
+ *   @Override
+ *   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+ *     return state.read(RACKS).contains(node.labels().getOrDefault("rack", "")) ? Status.SUCCESS : OTHER_RACK;
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>{@code read} throws if nothing was written, and {@code find} returns {@code null}. Use {@code find} where the writer may not have run:
+ * PreScore is left out if only one node fits, and an earlier plugin can end PreFilter.
+ *
+ * <p>Preemption tries each node on a {@linkplain #copy copy} of the state. A value that {@link PreFilterExtensions} changes must therefore
+ * implement {@link StateData}, whose {@code copy} is called when the copy first reads it. {@code PreFilterContract} tests that.
+ *
+ * <p>Use the state on the scheduler's thread, and do not keep it beyond the attempt. A state that is no copy may be read by several threads
+ * at once, as long as none writes. The methods for skipped plugins and for metrics are for the framework.
  *
  * <p>Source: kube-scheduler/framework/cycle_state.go and pkg/scheduler/framework/cycle_state.go, v1.38.0-rc.0.
  */

@@ -6,20 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A plugin that decides whether a node can take a pod. A pod is placed only on a node that every Filter plugin accepts.
+ * A plugin that decides whether a node can take a pod. A pod is placed only on a node that every Filter plugin accepts. {@link Plugin} has
+ * the terms, and the rules for all plugins.
  *
- * <p>Reject with {@link Status#unschedulable} if evicting pods from the node could help, and with {@link Status#unresolvable} otherwise,
- * so that preemption skips the node. The reason appears in the pod's condition:
+ * <p>{@link #filter} is called on the scheduler's thread for many nodes in each cycle, and also to try out evictions, so it must be quick
+ * and have no side effects. In a large cluster, the search stops once enough nodes fit. The status has these effects:
+ *
+ * <ul>
+ *   <li>{@link Status#SUCCESS}: the next plugin is asked about the node.
+ *   <li>{@link Status#unschedulable}: the node is ruled out, but evicting pods from it could help, so preemption tries it.
+ *   <li>{@link Status#unresolvable}: the node is ruled out, also for preemption.
+ *   <li>An error, an exception or {@link Status#SKIP}: the attempt fails, and the pod is tried again after its backoff, 1 to 10 s by
+ *       default.
+ * </ul>
+ *
+ * <p>The reason appears in the pod's condition, with the number of nodes that it applies to:
  *
  * <pre>{@code
- * public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+ * @Override public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
  *   return node.labels().containsKey("maintenance") ? Status.unresolvable("node is in maintenance") : Status.SUCCESS;
  * }
  * }</pre>
  *
- * <p>Filter is called for many nodes in each cycle, and also to try out evictions, so it must be quick and have no side effects. Compute
- * what all nodes share in a {@link PreFilterPlugin}. {@link EnqueueExtensions} names the events after which a rejected pod is tried
- * again. {@code FilterContract} tests these rules.
+ * <p>Compute what all nodes share in a {@link PreFilterPlugin}. {@link EnqueueExtensions} names the events after which a rejected pod is
+ * tried again. {@code FilterContract} tests these rules.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

@@ -10,6 +10,38 @@ import java.util.List;
  * <p>A group's key is cached until the group gains or loses a pod, or until {@link QueueOrder#groupChanged} names the group or a subgroup.
  * All methods are called on the scheduler's thread. Has no counterpart upstream.
  *
+ * <p>The rules and the kit of {@link QueueSortPlugin} apply. Here equal keys make namespaces take turns:
+ *
+ * <pre>{@code
+ * public final class NamespacesTakeTurns implements GroupSortPlugin<Integer> {
+ *   @Override
+ *   public String name() {
+ *     return "NamespacesTakeTurns";
+ *   }
+ *
+ *   @Override
+ *   public List<String> groupPath(PodInfo pod) {
+ *     return List.of(pod.namespace());
+ *   }
+ *
+ *   @Override
+ *   public Integer groupKey(String group, PodInfo next) {
+ *     return next.priority();
+ *   }
+ *
+ *   @Override
+ *   public int compareGroups(Integer a, Integer b) {
+ *     return Integer.compare(b, a);
+ *   }
+ *
+ *   @Override
+ *   public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
+ *     int byPriority = Integer.compare(b.pod().priority(), a.pod().priority());
+ *     return byPriority == 0 ? a.timestamp().isBefore(b.timestamp()) : byPriority < 0;
+ *   }
+ * }
+ * }</pre>
+ *
  * @param <K> the immutable sort key of a group
  */
 public interface GroupSortPlugin<K> extends QueueSortPlugin {

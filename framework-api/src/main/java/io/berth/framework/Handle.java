@@ -216,7 +216,8 @@ public interface Handle {
   /**
    * Runs a task on the scheduler's thread after each period, until it is cancelled or the scheduler closes. The period counts from the end
    * of the previous run. Runs before the first lists are skipped, and an exception is logged and ends only that run. The task must not
-   * block; it may call {@link #blocking(Callable)}. Any thread.
+   * block; it may call {@link #blocking(Callable)}. The period does not wait for that call, so start none while the last one runs.
+   * Any thread.
    *
    * @throws IllegalArgumentException if the period is not positive
    */
@@ -230,7 +231,10 @@ public interface Handle {
   /**
    * Runs a blocking call, such as a request to a service, on the {@linkplain #workExecutor() work executor}. The stage completes on the
    * scheduler's thread with what the call returns or throws. The call itself must not use methods that belong to the scheduler's thread.
-   * In simulations and scenarios virtual time stands still until the call returns, so give it a timeout of its own. Any thread.
+   * Any thread.
+   *
+   * <p><b>Give the call a time-out of its own.</b> All plugins share the workers, 16 by default, and the scheduler is not
+   * ready while a call has waited ten seconds for one. In simulations and scenarios, virtual time stands still until the call returns.
    */
   default <T extends @Nullable Object> CompletionStage<T> blocking(Callable<T> call) {
     return blocking(Cancellation.NEVER, call);

@@ -5,10 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callbacks for plugins that hold resources for nominated pods. A nomination is prepared, added and removed, in that order.
+ * Callbacks for plugins that hold resources for {@linkplain PodNominator nominated} pods. A nomination is prepared, added and removed, in
+ * that order. {@link Plugin} has the terms, and the rules for all plugins.
  *
- * <p>A nominated pod waits for its victims to leave. Without a hold, another pod could take what they free. Record the pod here, and
- * count it against pods of equal or lower priority in PreFilter or Filter:
+ * <p>A nominated pod waits for its victims to leave. Without a hold, another pod could take what they free. The scheduler holds the pod's
+ * room on its node, so implement this only for a resource that Filter cannot see there, such as a licence for the whole cluster. Record the
+ * pod here, and count it against other pods of equal or lower priority in PreFilter or Filter:
  *
  * <pre>{@code
  * public void addNomination(PodInfo pod, String nodeName, @Nullable Object data) {
@@ -23,9 +25,12 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>All calls come on the scheduler's thread. When a nomination is removed, the scheduler raises an {@code AssignedPod/Delete} event
- * for pods of equal or lower priority, unless the pod was placed on its nominated node. Publish other events in a task of {@link
- * Handle#schedulingExecutor()}, because the queue may be changing during a call.
+ * <p>All calls come on the scheduler's thread, and must change only the plugin's memory. Only an exception in {@link #prepareNomination}
+ * can prevent a nomination. After a restart, {@link #addNomination} is called for each pod whose status names a node.
+ *
+ * <p>When a nomination is removed, the scheduler raises an {@code AssignedPod/Delete} event for pods of equal or lower priority, unless the
+ * pod was placed on its nominated node. Publish other events in a task of {@link Handle#schedulingExecutor()}, because the queue may be
+ * changing during a call.
  *
  * <p>A plugin is created for each profile, and only the instance of the nominated pod's profile is called. Keep the holds in an object
  * from {@link Handle#shared}, or pods of other profiles will not see them. {@code NominationContract} tests a plugin.

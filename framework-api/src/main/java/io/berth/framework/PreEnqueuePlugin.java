@@ -4,7 +4,39 @@ import io.berth.framework.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a pod may enter the active queue at all. A pod that is held back is <em>gated</em>.
+ * A plugin that decides whether a pod may be tried at all. A pod that is held back is <em>gated</em>: it costs no cycles, evicts nothing,
+ * and is not marked as unschedulable, so an autoscaler adds no node for it. Use it for conditions that do not depend on a node, such as a
+ * quota. {@link Plugin} has the terms, and the rules for all plugins.
+ *
+ * <p>{@link #preEnqueue} is called on the scheduler's thread, any number of times for one pod. It must be quick and have no side effects.
+ *
+ * <ul>
+ *   <li>{@link Status#SUCCESS} passes the pod to the next plugin, and after the last one to the queue.
+ *   <li>Any other status gates the pod, and so does an exception. Users see the status's message, so name the remedy in it.
+ * </ul>
+ *
+ * <p>Implement {@link EnqueueExtensions} with the events that can lift the hold, or call {@link Handle#activate} when it ends:
+ *
+ * <pre>{@code
+ * public final class OnHold implements PreEnqueuePlugin, EnqueueExtensions {
+ *   @Override
+ *   public String name() {
+ *     return "OnHold";
+ *   }
+ *
+ *   @Override
+ *   public Status preEnqueue(PodInfo pod) {
+ *     return pod.labels().containsKey("hold") ? Status.unresolvable("remove the label hold to start the pod") : Status.SUCCESS;
+ *   }
+ *
+ *   @Override
+ *   public List<ClusterEventWithHint<?>> eventsToRegister() {
+ *     return List.of(ClusterEventWithHint.on(EventResource.TARGET_POD, ActionType.UPDATE_POD_LABEL));
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>{@code PreEnqueueContract} tests a plugin.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

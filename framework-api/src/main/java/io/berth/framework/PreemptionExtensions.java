@@ -16,6 +16,29 @@ import org.jspecify.annotations.Nullable;
  * <p>Called on the scheduler's thread, once for each search. An exception is a refusal. The preemptor is the pod that gets the room;
  * a plan that only empties nodes has none, and asks only {@link #refusalsToMove} and {@link #groupOf}.
  *
+ * <p>The rules must be quick and have no side effects, since a search asks about many pods that it then spares:
+ *
+ * <pre>{@code
+ * public final class SpareCheckpoints implements PreemptionExtensions, EnqueueExtensions {
+ *   @Override
+ *   public String name() {
+ *     return "SpareCheckpoints";
+ *   }
+ *
+ *   @Override
+ *   public VictimEligibility victimsOf(PodInfo preemptor) {
+ *     return (pod, victim, node) -> victim.labels().containsKey("saving")
+ *         ? PreemptionEligibility.notEligible("a checkpoint is being written")
+ *         : PreemptionEligibility.ELIGIBLE;
+ *   }
+ *
+ *   @Override
+ *   public List<ClusterEventWithHint<?>> eventsToRegister() {
+ *     return List.of(ClusterEventWithHint.on(EventResource.ASSIGNED_POD, ActionType.UPDATE_POD_LABEL));
+ *   }
+ * }
+ * }</pre>
+ *
  * @see io.berth.framework.disruption.VictimRules
  */
 public interface PreemptionExtensions extends Plugin {

@@ -3,7 +3,26 @@ package io.berth.framework;
 import io.berth.framework.model.PodInfo;
 
 /**
- * Brings one plugin's scores into the common range.
+ * The step that brings the raw scores of a {@link ScorePlugin} into the range from 0 to 100. Implement it in the plugin if a score, such as
+ * a count, has meaning only beside those of the other nodes.
+ *
+ * <p>{@link #normalizeScore} is called on the scheduler's thread once in each cycle, after all nodes are scored and before the weight is
+ * applied. It must change only the list. After any status other than success, or a score out of range, the attempt fails, and the pod is
+ * tried again after its backoff.
+ *
+ * <pre>{@code
+ * public long score(CycleState state, PodInfo pod, NodeInfo node) {
+ *   return (long) node.podCount() + nominator.nominatedPodsForNode(node.name()).size();
+ * }
+ *
+ * @Override
+ * public Status normalizeScore(CycleState state, PodInfo pod, NodeScoreList scores) {
+ *   ScoreExtensions.defaultNormalizeScore(MAX_NODE_SCORE, true, scores); // true: the lowest count wins
+ *   return Status.SUCCESS;
+ * }
+ * }</pre>
+ *
+ * <p>{@code ScoreContract} tests a plugin.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plugin that ranks the nodes that have passed Filter. Each score is multiplied by its plugin's weight, and the node with the highest
- * sum gets the pod.
+ * sum gets the pod; chance decides a tie. {@link Plugin} has the terms, and the rules for all plugins.
+ *
+ * <p>{@link #score} is called on the scheduler's thread for each such node, unless there is only one. It must be quick and have no side
+ * effects. If it throws, or a score is out of range, the attempt fails, and the pod is tried again after its backoff.
  *
  * <p>Use it for a preference; a requirement belongs in a {@link FilterPlugin}. After normalisation, a score must lie between 0 and
  * {@link #MAX_NODE_SCORE}. This one fills a GPU node before it begins the next:
@@ -18,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Compute what all nodes share in a {@link PreScorePlugin}. The weight is set in the {@link Profile}, and {@code ScoreContract} tests
- * a plugin.
+ * <p>Compute what all nodes share in a {@link PreScorePlugin}, and bring raw scores into the range with {@link ScoreExtensions}. The
+ * weight is set in the {@link Profile}, and {@code ScoreContract} tests a plugin.
  *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */

@@ -9,6 +9,53 @@ import java.util.Set;
  * thread. Implement {@link #unreleased} and {@link #departedPods}, so that no pod is evicted in place of a resource that is coming free.
  * Without them, a gang that the plugin rejects after its victims are gone waits only 30 s before it evicts others.
  *
+ * <p>Report only the victim's own resources, and find them by its UID, because a later pod may have the same name. {@code VictimContract}
+ * tests a plugin.
+ *
+ * <pre>{@code
+ * public final class ScratchDisks implements VictimExtensions {
+ *   private final Handle handle;
+ *   private final Lister<ConfigMap> disks; // Each has the UID of its pod as its name, and is deleted when the disk is wiped.
+ *
+ *   public ScratchDisks(Handle handle) {
+ *     this.handle = handle;
+ *     disks = handle.lister(ResourceKind.of(ConfigMap.class).inNamespace("scratch"));
+ *   }
+ *
+ *   @Override
+ *   public String name() {
+ *     return "ScratchDisks";
+ *   }
+ *
+ *   @Override
+ *   public List<String> unreleased(PodInfo victim) {
+ *     return disks.get("scratch", victim.uid()) == null ? List.of() : List.of("scratch disk of " + victim.key());
+ *   }
+ *
+ *   @Override
+ *   public List<PodInfo> departedPods(Set<String> nodeNames) {
+ *     return disks.list().stream().map(this::standIn).filter(pod -> nodeNames.contains(pod.nodeName()) && isGone(pod)).toList();
+ *   }
+ *
+ *   private PodInfo standIn(ConfigMap disk) {
+ *     Map<String, String> data = disk.getData();
+ *     return PodInfo.of(new PodBuilder()
+ *         .withNewMetadata().withNamespace(data.get("namespace")).withName(data.get("pod")).withUid(disk.getMetadata().getName())
+ *         .endMetadata().withNewSpec().withNodeName(data.get("node")).endSpec().build(), handle.effectiveRequests());
+ *   }
+ *
+ *   private boolean isGone(PodInfo pod) {
+ *     PodInfo current = handle.pod(pod.key());
+ *     return current == null || !current.uid().equals(pod.uid());
+ *   }
+ *
+ *   @Override
+ *   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
+ *     return PreemptionEligibility.ELIGIBLE;
+ *   }
+ * }
+ * }</pre>
+ *
  * <p>Source: pkg/scheduler/framework/interface.go (VictimExtensions), v1.38.0-rc.0.
  *
  * @see NominationExtensions

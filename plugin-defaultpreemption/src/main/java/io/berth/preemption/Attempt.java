@@ -2,7 +2,10 @@ package io.berth.preemption;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
+import io.berth.framework.PreFilterExtensions;
+import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
 import io.berth.framework.VictimOrder;
@@ -11,6 +14,8 @@ import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.disruption.internal.SpreadWinners;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -31,6 +36,7 @@ final class Attempt {
 
   final PodInfo preemptor;
   final VictimRules rules;
+  final SpreadWinners earlierWinners;
   private final Handle handle;
   private final PreemptionEvaluator.PossibleVictims possible;
   private final VictimOrder order;
@@ -66,6 +72,7 @@ final class Attempt {
     this.handle = handle;
     this.preemptor = preemptor;
     this.rules = rules;
+    this.earlierWinners = SpreadWinners.before(handle, List.of(preemptor));
     this.possible = possible;
     this.order = order;
     this.snapshot = snapshot;
@@ -82,6 +89,19 @@ final class Attempt {
   /** Returns the search of the preemptor's queue, if it has one. A user's own order comes before that. */
   Optional<QueueVictims.Search> searchOfQueue() {
     return order.equals(VictimOrder.UPSTREAM) ? QueueVictims.of(handle).searchFor(preemptor) : Optional.empty();
+  }
+
+  /** Makes the state of a dry run count the earlier winners. Filter adds those of the dry run's own node by itself. */
+  void countEarlierWinners(CycleState state, NodeInfo except) {
+    PreFilterExtensions spread =
+        earlierWinners.isEmpty() ? null
+            : RejectionKinds.of(handle).spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
+    for (PodInfo winner : earlierWinners.placed()) {
+      NodeInfo node = snapshot.node(winner.nodeName());
+      if (spread != null && node != null && !node.name().equals(except.name()) && node.pod(winner.uid()) == null) {
+        spread.addPod(state, preemptor, winner, node);
+      }
+    }
   }
 
   /** Returns the victims, and the members of their groups that cannot run without them. */

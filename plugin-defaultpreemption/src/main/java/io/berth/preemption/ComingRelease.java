@@ -11,6 +11,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -80,7 +81,8 @@ final class ComingRelease {
     if (!release(ended, node, after, attempt.preemptor)) {
       return false;
     }
-    if (handle.runner().runFilterPluginsWithNominatedPods(after, attempt.preemptor, node).isSuccess()) {
+    Status status = handle.runner().runFilterPluginsWithNominatedPods(after, attempt.preemptor, node);
+    if (status.isSuccess() || UndecidedNodes.isUndecided(status)) {
       return true;
     }
     PreemptionCost later = costOn(node, after, attempt);

@@ -18,13 +18,17 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
-import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
+import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -36,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * Makes room for a pod that fits nowhere: finds the node where evicting pods of lower priority costs least, nominates the pod to it, and
  * evicts them. The evictions go on when the cycle is over; meanwhile the pod is kept out of the active queue.
  *
- * <p>The default profile has this plugin. To add a rule, enable it again under {@link #NAME} with another factory:
+ * <p>The default profile has this plugin. To add a rule, {@linkplain io.berth.framework.Profile.Builder#replace replace} the plugin
+ * {@link #NAME} with another factory:
  *
  * <pre>{@code
  * VictimEligibility spareDatabases = (preemptor, victim, node) -> victim.labels().containsKey("database")
@@ -64,7 +69,8 @@ public final class DefaultPreemption
       EnqueueExtensions,
       RelevancePlugin,
       PreemptionExtensions,
-      FailureSigner {
+      FailureSigner,
+      RejectionSource {
   /** The name under which it is configured. */
   public static final String NAME = "DefaultPreemption";
 
@@ -118,13 +124,21 @@ public final class DefaultPreemption
     Objects.requireNonNull(rules, "rules");
     Objects.requireNonNull(observer, "observer");
     PluginFactory factory = handle -> new DefaultPreemption(handle, args, rules, observer);
-    boolean hasRules = !rules.victim().equals(VictimEligibility.ALL) || !rules.preemptor().equals(PreemptorEligibility.ALL);
-    return hasRules ? (FactoryWithRules) factory::create : factory;
+    return hasOwnRules(rules) ? (FactoryWithRules) factory::create : factory;
+  }
+
+  private static boolean hasOwnRules(PreemptionRules rules) {
+    return !rules.victim().equals(VictimEligibility.ALL) || !rules.preemptor().equals(PreemptorEligibility.ALL);
   }
 
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.PRECEDENCE;
   }
 
   @Override
@@ -148,9 +162,15 @@ public final class DefaultPreemption
     return evaluator.preEnqueue(pod);
   }
 
+  /** A lambda cannot register events, and most rules read labels. So a pod that one has refused is retried when those change. */
   @Override
   public List<ClusterEventWithHint<?>> eventsToRegister() {
-    return evaluator.eventsToRegister();
+    List<ClusterEventWithHint<?>> events = new ArrayList<>(evaluator.eventsToRegister());
+    if (hasOwnRules(rules)) {
+      events.add(ClusterEventWithHint.on(EventResource.ASSIGNED_POD, ActionType.UPDATE_POD_LABEL));
+      events.add(ClusterEventWithHint.on(EventResource.TARGET_POD, ActionType.UPDATE_POD_LABEL));
+    }
+    return events;
   }
 
   @Override
@@ -161,7 +181,7 @@ public final class DefaultPreemption
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
-    return HeldRoom.of(handle).byPriority(() -> gangs.preempt(group, members));
+    return gangs.preempt(group, members);
   }
 
   @Override

@@ -26,6 +26,8 @@ import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -84,6 +86,7 @@ final class GangPreemption {
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
+    earlier.forEach(RoomTracker.of(handle)::judgeNodes);
     if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it, group))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes" + unreleased(earlier), Set.of());
     }
@@ -97,6 +100,7 @@ final class GangPreemption {
     PodInfo weakest = Collections.min(core, Comparator.comparingInt(member -> ranks.rankOf(member).priority()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, weakest, ownRules);
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
+      RoomTracker.of(handle).awaitOwnRules(rules, members);
       return result(Code.UNSCHEDULABLE, not.reason(), rules.refusedBy());
     }
     handle.metrics().preemptionAttempt();
@@ -113,7 +117,7 @@ final class GangPreemption {
   private boolean awaitsRelease(Reservation reservation, PodGroupState group) {
     Set<String> placed = group.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
     Set<String> releasingLate = handle.runner().victimExtensions().stream().map(Plugin::name).collect(Collectors.toSet());
-    return reservation.expires() && handle.planning().trial(trial -> reservation.placements().stream()
+    return reservation.expires() && TrialView.PREEMPTING.trial(handle, trial -> reservation.placements().stream()
         .filter(placement -> !placed.contains(placement.pod().uid()))
         .anyMatch(placement -> releasingLate.contains(trial.fits(placement.pod(), placement.node()).plugin())));
   }
@@ -126,9 +130,9 @@ final class GangPreemption {
         .anyMatch(pod -> handle.room().isVictim(pod) && handle.room().isLeaving(pod));
   }
 
-  private static String unreleased(List<Reservation> reservations) {
+  private String unreleased(List<Reservation> reservations) {
     List<String> resources =
-        reservations.stream().flatMap(each -> each.awaited().stream()).filter(name -> !name.startsWith("pod ")).toList();
+        reservations.stream().filter(RoomTracker.of(handle)::hasOnlyDepartedVictims).flatMap(each -> each.awaited().stream()).toList();
     return resources.isEmpty() ? "" : ", waiting for the release of " + UnreleasedPods.inWords(resources);
   }
 
@@ -138,6 +142,9 @@ final class GangPreemption {
 
   /** The members with their nodes, and the pods that must be gone for them. */
   record Choice(List<PodInfo> placed, List<PodInfo> gone) {}
+
+  /** The status of the placement without all possible victims, and the choice among them if there is one. */
+  private record Outcome(Status status, @Nullable Choice choice) {}
 
   /** A search for one group. Its sets of pods hold possible victims, and pods that are leaving anyway. */
   private final class Search {
@@ -168,15 +175,26 @@ final class GangPreemption {
         return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
       }
       findRemovable(allowed);
+      Outcome outcome = UndecidedNodes.of(handle).avoidedBy(this::search, this::isJustified);
+      if (outcome == null) {
+        return result(Code.ERROR, "a plugin has timed out, so it is unknown which victims are needed", Set.of());
+      }
+      if (outcome.status.isError()) {
+        return new PostFilterResult(outcome.status, NominatingInfo.NOOP);
+      }
+      return outcome.choice == null ? noVictims() : open(outcome.choice);
+    }
+
+    private Outcome search() {
       PodGroupFit fit = removable.isEmpty() ? null : placeWithout(removable);
-      if (fit != null && fit.status().isError()) {
-        return new PostFilterResult(fit.status(), NominatingInfo.NOOP);
-      }
-      if (fit == null || !fit.status().isSuccess()) {
-        return noVictims();
-      }
-      Choice choice = choose(fit, removable);
-      return choice == null ? noVictims() : open(cheapest(choice));
+      Choice choice = fit != null && fit.status().isSuccess() ? choose(fit, removable) : null;
+      return new Outcome(fit == null ? Status.SUCCESS : fit.status(), choice == null ? null : cheapest(choice));
+    }
+
+    private boolean isJustified(Outcome outcome) {
+      TrialView view = TrialView.PREEMPTING.without(pods(removable.stream().filter(this::isLeaving).toList()));
+      return outcome.choice == null || outcome.choice.gone.stream().map(PodInfo::uid).allMatch(leaving::contains)
+          || StartCheck.withoutVictims(handle, members, group, view).isRejected();
     }
 
     /** A group of Kubernetes keeps upstream's choice. */
@@ -194,8 +212,7 @@ final class GangPreemption {
     }
 
     private PodGroupFit placeWithout(List<Unit> units) {
-      return handle.planning().trial(trial -> {
-        StartCheck.vacate(handle, trial, pods(units));
+      return TrialView.PREEMPTING.without(pods(units)).trial(handle, trial -> {
         List<Unit> victims = units.stream().filter(unit -> !isLeaving(unit)).toList();
         if (!group.root().putsCoreFirst()) {
           return group.searchRanked(trial, members, new VictimRanking(victims, overBudget, attempt)::order);
@@ -218,6 +235,7 @@ final class GangPreemption {
     }
 
     private PostFilterResult noVictims() {
+      RoomTracker.of(handle).awaitOwnRules(attempt.rules, members);
       return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
     }
 
@@ -369,11 +387,10 @@ final class GangPreemption {
     }
 
     private boolean fitsWithout(List<PodInfo> gone, List<PodInfo> arriving) {
-      return handle.planning().trial(trial -> {
+      return TrialView.PREEMPTING.without(gone).trial(handle, trial -> {
         // As in the search, the members' earlier nominations do not count.
         arriving.stream().map(PodInfo::nodeName).distinct().flatMap(node -> handle.nominator().nominatedPodsForNode(node).stream())
             .filter(pod -> memberUids.contains(pod.uid())).forEach(trial::remove);
-        StartCheck.vacate(handle, trial, gone);
         return arriving.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       });
     }

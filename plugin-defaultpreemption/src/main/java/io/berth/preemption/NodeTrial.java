@@ -4,6 +4,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginsRunner;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ final class NodeTrial {
     this.preemptor = attempt.preemptor;
     this.node = node;
     this.edit = node.edit();
+    attempt.countEarlierWinners(state, node);
   }
 
   /** What came of a dry run. */
@@ -157,8 +159,13 @@ final class NodeTrial {
       if (!lostGroups.contains(unit.group())) {
         if (!add(unit)) {
           return false;
-        } else if (filter().isSuccess()) {
+        }
+        Status status = filter();
+        if (status.isSuccess()) {
           continue;
+        } else if (UndecidedNodes.isUndecided(status)) { // the unit might stay, so the node is no candidate
+          failure = status;
+          return false;
         } else if (!remove(unit)) {
           return false;
         }

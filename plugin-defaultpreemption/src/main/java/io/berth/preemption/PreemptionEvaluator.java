@@ -14,6 +14,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.PluginExceptions;
@@ -130,8 +131,13 @@ public final class PreemptionEvaluator {
       if (latest.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }
+      RoomTracker.of(handle).awaitOwnRules(rules, List.of(latest));
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
+    }
+    var ofQueue = new QueueChoice(handle, attempt, state, statuses, budgets);
+    if (ofQueue.fitsOnceEarlierWinnersRun()) {
+      return PostFilterResult.unschedulable("waiting for nominated pods that its spread constraints count.");
     }
     DryRun.Found found = dryRun.candidates(state, attempt, statuses);
     PreemptionCost cheapest = found.cost();
@@ -139,7 +145,6 @@ public final class PreemptionEvaluator {
     if (!awaited.isEmpty()) {
       return PostFilterResult.unschedulable("waiting for ended pods to release " + UnreleasedPods.inWords(awaited) + ".");
     }
-    var ofQueue = new QueueChoice(handle, attempt, state, statuses, budgets);
     Optional<Candidate> chosen = found.best() == null ? Optional.empty() : ofQueue.find();
     if (chosen.isEmpty() && ofQueue.error().isError()) {
       return new PostFilterResult(ofQueue.error(), NominatingInfo.NOOP);
@@ -155,6 +160,8 @@ public final class PreemptionEvaluator {
     if (found.error().isError()) {
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);
     }
+    ofQueue.refusedWithoutVictims(found.reasons());
+    RoomTracker.of(handle).awaitOwnRules(rules, List.of(latest));
     String message = NoCandidates.message(latest, handle.snapshot().nodes().size(), found.reasons());
     return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR,
         comingRelease.pluginsToAwait(attempt, found.reasons()));

@@ -5,6 +5,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.NodeToStatus;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.PreemptionExecutor;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 
@@ -21,6 +22,9 @@ final class PreemptorCheck {
       PreemptionEligibility.notEligible("not eligible due to a terminating pod on the nominated node.");
   private static final PreemptionEligibility RESIZE_VICTIMS_ARE_GOING =
       PreemptionEligibility.notEligible("not eligible due to a terminating pod on the assigned node.");
+
+  private static final PreemptionEligibility NODE_IS_AWAY =
+      PreemptionEligibility.notEligible("not eligible for up to a minute, in which the nominated node may recover.");
 
   private final Handle handle;
 
@@ -44,6 +48,8 @@ final class PreemptorCheck {
       if (eligibility instanceof PreemptionEligibility.NotEligible) {
         return eligibility;
       }
+    } else if (RoomTracker.of(handle).awaitsReturnOfNode(pod, statuses.get(nominated))) {
+      return NODE_IS_AWAY;
     }
     return attempt.rules.mayPreempt();
   }

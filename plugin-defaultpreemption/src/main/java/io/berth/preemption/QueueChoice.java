@@ -11,6 +11,9 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.disruption.internal.SpreadWinners;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -50,6 +53,18 @@ final class QueueChoice implements QueueVictims.DryRuns {
       listPossibleVictims();
       return search.forPod(attempt.preemptor, possible, this, budgets);
     }).map(this::asCandidate).filter(found -> !found.victims().isEmpty());
+  }
+
+  /** Returns whether a node has room for the pod, which only has to start after the {@link SpreadWinners}. Their start wakes it. */
+  boolean fitsOnceEarlierWinnersRun() {
+    RejectionKinds kinds = RejectionKinds.of(handle);
+    return !attempt.earlierWinners.isEmpty() && statuses.nodesForStatusCode(Code.UNSCHEDULABLE).stream()
+        .anyMatch(node -> kinds.kindOf(statuses.get(node.name())) == RejectionKind.SPREAD && fitsWithout(node.name(), List.of()));
+  }
+
+  /** Reports the rejections of a dry run that has found no candidate. */
+  void refusedWithoutVictims(List<Status> rejections) {
+    QueueVictims.of(handle).searchFor(attempt.preemptor).ifPresent(search -> search.refusedWithoutVictims(attempt.preemptor, rejections));
   }
 
   /** Returns the last error of a plugin, or success. */
@@ -101,14 +116,23 @@ final class QueueChoice implements QueueVictims.DryRuns {
     return fitsWithout(node, withLeaving(node, victims));
   }
 
+  @Override
+  public boolean needsVictimsOn(String node) {
+    return statusWithout(node, withLeaving(node, List.of())).isRejected();
+  }
+
   private List<PodInfo> withLeaving(String node, List<PodInfo> victims) {
     return Stream.concat(victims.stream(), leavingByNode.getOrDefault(node, List.of()).stream()).toList();
   }
 
   private boolean fitsWithout(String node, List<PodInfo> gone) {
+    return statusWithout(node, gone).isSuccess();
+  }
+
+  private Status statusWithout(String node, List<PodInfo> gone) {
     NodeInfo info = requireNonNull(handle.snapshot().node(node));
     Status status = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), info).filterWithout(gone);
     error = status.isError() ? status : error;
-    return status.isSuccess();
+    return status;
   }
 }

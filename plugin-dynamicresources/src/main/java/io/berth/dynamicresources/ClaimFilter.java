@@ -11,6 +11,7 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.framework.CycleState;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -36,8 +37,10 @@ final class ClaimFilter {
   private final Allocator allocator;
   private final ExtendedResources extendedResources;
   private final DevicePreemption preemption;
+  private final UndecidedNodes undecided;
 
-  ClaimFilter(Allocator allocator, ExtendedResources extendedResources, DevicePreemption preemption) {
+  ClaimFilter(Allocator allocator, ExtendedResources extendedResources, DevicePreemption preemption, UndecidedNodes undecided) {
+    this.undecided = undecided;
     this.allocator = allocator;
     this.extendedResources = extendedResources;
     this.preemption = preemption;
@@ -63,10 +66,17 @@ final class ClaimFilter {
     DeviceSearch.Result allocated = null;
     BitSet unavailable = unavailable(cycle, state, node);
     if (state.search() != null) {
+      Status avoided = undecided.recorded(node.name());
+      if (avoided != null) {
+        return avoided;
+      }
       List<ClaimToAllocate> wanting = wanting(state, special);
       DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting);
-      if (!(result.outcome() instanceof Allocated)) {
-        Status failure = failure(result, node, unavailable == null && preemption.mightHelp(state.demand(), pod, node, wanting));
+      if (result.timedOut() && unavailable == null) {
+        return timedOut(node);
+      }
+      if (!result.timedOut() && !(result.outcome() instanceof Allocated)) {
+        Status failure = failure(result, unavailable == null && preemption.mightHelp(state.demand(), pod, node, wanting));
         String job = failure.isRejected() && unavailable == null ? jobInTheWay(cycle, state, node, wanting) : null;
         return job == null ? failure : Status.of(failure.code(), "node(s) had their devices held for " + job).withPlugin(DynamicResources.NAME);
       }
@@ -148,18 +158,27 @@ final class ClaimFilter {
         && (!allocation.skipsNodeOperations() || node.declaredFeatures().contains(OPTIONAL_NODE_OPERATIONS));
   }
 
-  private static Status failure(DeviceSearch.Result result, NodeInfo node, boolean resolvable) {
+  /** If no other node fits, the attempt is an error, which is retried and does not wait for an event. */
+  private Status timedOut(NodeInfo node) {
+    Status status =
+        UndecidedNodes.status("node " + node.name() + ": timed out trying to allocate devices").withPlugin(DynamicResources.NAME);
+    undecided.record(node.name(), status);
+    return status;
+  }
+
+  private static Status failure(DeviceSearch.Result result, boolean resolvable) {
     if (!(result.outcome() instanceof AllocationOutcome.Failed failed)) {
       return resolvable ? NOT_ENOUGH_NOW : NOT_ENOUGH;
-    }
-    if (result.timedOut()) {
-      // It may well be over the next time: an error is retried, and does not wait for an event.
-      return error("node " + node.name() + ": timed out trying to allocate devices");
     }
     if (!failed.thisNodeOnly()) {
       return error(failed.message());
     }
     return resolvable ? Status.unschedulable(failed.message()).withPlugin(DynamicResources.NAME) : unresolvable(failed.message());
+  }
+
+  /** Returns whether the status says that the search has found too few devices. */
+  static boolean lacksDevices(Status status) {
+    return status.reasons().contains(CANNOT_ALLOCATE);
   }
 
   private static Status error(String message) {

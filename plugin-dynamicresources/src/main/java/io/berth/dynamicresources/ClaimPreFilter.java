@@ -10,11 +10,13 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.dynamicresources.internal.SlowSearches;
 import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
@@ -28,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go (PreFilter, validateDeviceClass), v1.38.0-rc.0.
  */
 final class ClaimPreFilter {
+  private static final String DEVICE_CLASS = ": device class ";
+  private static final String DOES_NOT_EXIST = " does not exist";
   private final DeviceManager manager;
   private final PodClaims podClaims;
   private final TrialClaims trial;
@@ -47,11 +52,12 @@ final class ClaimPreFilter {
   private final PodGroups groups;
   private final HeldRoom jobHolds;
   private final Options options;
+  private final SlowSearches slowSearches;
 
   /**
    * What the plugin's arguments and gates say.
    *
-   * @param searchLimit how long a search on one node may take; zero for no limit
+   * @param searchLimit how long the searches of one attempt may take; zero for no limit
    * @param prioritizedList whether requests may have alternatives
    * @param conditions whether devices are ready; {@code null} while binding conditions are off
    */
@@ -74,6 +80,7 @@ final class ClaimPreFilter {
     this.groups = handle.podGroups();
     this.jobHolds = HeldRoom.of(handle);
     this.options = options;
+    this.slowSearches = new SlowSearches(timers, options.searchLimit(), manager::deviceClass);
   }
 
   Outcome look(PodInfo pod) {
@@ -86,7 +93,8 @@ final class ClaimPreFilter {
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
     }
-    List<WideHold> wide = jobHolds.isAsIfEmpty() ? List.of() : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
+    List<WideHold> wide = jobHolds.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of()
+        : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
     wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
     for (ClaimInfo claim : claims) {
@@ -128,7 +136,9 @@ final class ClaimPreFilter {
   }
 
   private DeviceSearch searchFor(PodInfo pod) {
-    return new DeviceSearch(manager.allocator(), manager.pools(), timers, options.searchLimit(), link.orderFor(pod));
+    PodGroupState group = groups.of(pod);
+    String job = group == null ? pod.uid() : pod.namespace() + "/" + group.root().name();
+    return new DeviceSearch(manager.allocator(), manager.pools(), slowSearches, job, link.orderFor(pod));
   }
 
   /**
@@ -233,7 +243,15 @@ final class ClaimPreFilter {
       return Status.error("request " + request + ": unsupported request type");
     }
     return manager.deviceClass(className) == null
-        ? Status.unresolvable("request " + request + ": device class " + className + " does not exist")
+        ? Status.unresolvable("request " + request + DEVICE_CLASS + className + DOES_NOT_EXIST)
         : null;
+  }
+
+  /** Returns the device class that a status of {@link #classProblem} names. */
+  static Optional<String> missingClassIn(Status status) {
+    String message = status.message();
+    int start = message.indexOf(DEVICE_CLASS);
+    return start < 0 || !message.endsWith(DOES_NOT_EXIST) ? Optional.empty()
+        : Optional.of(message.substring(start + DEVICE_CLASS.length(), message.length() - DOES_NOT_EXIST.length()));
   }
 }

@@ -65,6 +65,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     allocator = new Allocator(features, this::deviceClass, cel, () -> shareId(random));
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     slices = new SliceFeed(handle, features);
+    DoublyOfferedGpus.watch(handle);
     claims.addListener(specialClaims);
     release = new ClaimRelease(claims, specialClaims::of, handle);
     changes = handle.nodeChanges();

@@ -38,11 +38,14 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceTotals;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -99,7 +102,8 @@ public final class DynamicResources
         NominationExtensions,
         VictimExtensions,
         TrialExtensions,
-        FailureSigner {
+        FailureSigner,
+        RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "DynamicResources";
 
@@ -151,7 +155,7 @@ public final class DynamicResources
     HeldRoom.of(handle).readDevicesWith(trial::devicesOf);
     hints = new ClaimHints(podClaims, users(handle));
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
-    filter = new ClaimFilter(manager.allocator(), extendedResources, preemption);
+    filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, UndecidedNodes.of(handle));
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     signatures = new FilterSignatures(manager, extendedResources);
@@ -182,6 +186,22 @@ public final class DynamicResources
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.DEVICES;
+  }
+
+  /** The other rejections pass, such as that for a claim which is being deallocated. */
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return ClaimFilter.lacksDevices(rejection) || SpecialClaimTemplate.isItsRejection(rejection) || !missingIn(rejection).isEmpty();
+  }
+
+  @Override
+  public List<String> missingIn(Status rejection) {
+    return ClaimPreFilter.missingClassIn(rejection).stream().toList();
   }
 
   @Override

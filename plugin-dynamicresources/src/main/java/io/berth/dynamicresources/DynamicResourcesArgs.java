@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/apis/config/types_pluginargs.go and validation/validation_pluginargs.go, v1.38.0-rc.0.
  *
- * @param filterTimeout how long the search for devices on one node may take, zero for no limit; {@code null} for
+ * @param filterTimeout how long the search for devices may take on all nodes of an attempt, zero for no limit; {@code null} for
  *     {@link #DEFAULT_FILTER_TIMEOUT} if the gate DRASchedulerFilterTimeout is on
  * @param bindingTimeout how long a pod waits for its devices' binding conditions; {@code null} for
  *     {@link #DEFAULT_BINDING_TIMEOUT}

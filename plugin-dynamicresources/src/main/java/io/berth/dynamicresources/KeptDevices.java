@@ -2,8 +2,10 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.TakenDevices;
+import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.List;
@@ -25,7 +27,9 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<TakenDevices> ofWin
   /** Returns the devices that are kept from the pod, and has it retried when they change. */
   static KeptDevices from(PodInfo pod, HeldRoom all, List<TakenDevices> ofWinners) {
     List<JobRoom> holds = all.jobsAgainst(pod).stream().filter(hold -> !hold.devices().isEmpty()).toList();
-    holds.forEach(hold -> hold.retryLater(pod));
+    if (!all.view().assumes(Assumption.ONLY_A_CHECK)) {
+      holds.forEach(hold -> hold.retryLater(pod));
+    }
     return holds.isEmpty() && ofWinners.isEmpty() ? NONE : new KeptDevices(holds, all.ownNode(pod), ofWinners);
   }
 

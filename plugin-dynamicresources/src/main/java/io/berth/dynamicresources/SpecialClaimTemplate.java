@@ -43,6 +43,11 @@ final class SpecialClaimTemplate {
   private static final OnNode NOT_THERE =
       new OnNode.Reject(Status.unresolvable("cannot fit resource").withPlugin(DynamicResources.NAME));
 
+  /** Returns whether the status is one of those two. */
+  static boolean isItsRejection(Status status) {
+    return List.of(LEFT_OVER, NOT_THERE).contains(new OnNode.Reject(status));
+  }
+
   private final PodInfo pod;
   private final ClaimInfo claim;
   private final ResourceName[] names;

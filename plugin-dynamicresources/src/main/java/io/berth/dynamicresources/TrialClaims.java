@@ -9,6 +9,7 @@ import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -51,11 +52,11 @@ final class TrialClaims {
   }
 
   AllocatedState allocated() {
-    return requireNonNullElse(allocated, held.isAsIfEmpty() ? none : manager.allocated());
+    return requireNonNullElse(allocated, held.view().assumes(Assumption.EMPTY_CLUSTER) ? none : manager.allocated());
   }
 
   PersistentMap<String, ClaimAllocation> booked() {
-    return requireNonNullElse(booked, held.isAsIfEmpty() ? PersistentMap.empty() : manager.claims().booked());
+    return requireNonNullElse(booked, held.view().assumes(Assumption.EMPTY_CLUSTER) ? PersistentMap.empty() : manager.claims().booked());
   }
 
   boolean hasPlaced(PodInfo pod) {

@@ -16,6 +16,7 @@ import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -361,7 +362,7 @@ class ClaimAllocationTest {
     var search = new DeviceSearch(bench.manager().allocator(), bench.manager().pools(), new Ticking(), Duration.ofSeconds(10));
     var wanting = List.of(bench.claim("c").toAllocate(bench.manager().allocator()));
     var demand = new PodDemand(List.of(bench.claim("c")), null, node -> null, wanting, search, bench.manager().allocated(), bench.tracker().booked());
-    var filter = new ClaimFilter(bench.manager().allocator(), ExtendedResources.NONE, DevicePreemption.DISABLED);
+    var filter = new ClaimFilter(bench.manager().allocator(), ExtendedResources.NONE, DevicePreemption.DISABLED, new UndecidedNodes());
 
     assertThat(filter.filter(bench.state, new ClaimsState(demand, new BitSet(), KeptDevices.NONE), pod, bench.node1()))
         .isError()

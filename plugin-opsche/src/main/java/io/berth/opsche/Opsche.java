@@ -30,6 +30,8 @@ import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
@@ -85,7 +87,8 @@ public final class Opsche
       PodGroupPostFilterPlugin,
       ReservePlugin,
       PermitPlugin,
-      PreemptionExtensions {
+      PreemptionExtensions,
+      RejectionSource {
   /** The name under which the plugin is configured. */
   public static final String NAME = SnapshotReader.PLUGIN;
 
@@ -154,6 +157,11 @@ public final class Opsche
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.PLAN;
   }
 
   @Override

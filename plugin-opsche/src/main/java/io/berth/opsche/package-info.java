@@ -1,4 +1,8 @@
-/** The OPSche plugin, which places pending pods by moving running ones. */
+/**
+ * The OPSche plugin, which places pending pods by moving running ones.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugin-opsche}
+ */
 @NullMarked
 package io.berth.opsche;
 

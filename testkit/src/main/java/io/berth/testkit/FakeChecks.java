@@ -8,12 +8,14 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.ScoreExtensions;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.PreQueueingHintFn;
 import io.berth.framework.event.QueueingHintFn;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.guard.ThreadConfinement;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.PluginExceptions;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.lang.StackWalker.StackFrame;
@@ -51,6 +53,7 @@ final class FakeChecks {
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final Set<String> printed = new HashSet<>();
   private final Set<ResourceKind<?>> requestedByConstructors = ConcurrentHashMap.newKeySet();
+  private final LikelyMistakes mistakes = new LikelyMistakes();
   final ThreadConfinement thread = new ThreadConfinement();
   final HandleGuard guard = HandleGuard.failing("a plugin", thread, failure -> failures.add(String.valueOf(failure.getMessage())));
   final BorrowedObjects borrowed = new BorrowedObjects();
@@ -59,6 +62,11 @@ final class FakeChecks {
 
   FakeChecks() {
     thread.claim();
+    mistakes.reportTo(warning -> System.err.println("FakeHandle: " + warning));
+  }
+
+  <T> Informer<T> guard(ResourceKind<?> kind, Informer<T> informer) {
+    return guard.guard(mistakes.check("a plugin", kind, informer));
   }
 
   /** A unit test calls its plugin directly and has no start, so the call stack shows whether the plugin is already at work. */

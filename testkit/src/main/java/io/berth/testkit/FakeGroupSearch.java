@@ -70,12 +70,14 @@ record FakeGroupSearch(List<Plugin> plugins) implements PodGroupIndex.Searcher {
   }
 
   @Override
-  public Status fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
-    return placements(group, trial).stream().filter(placement -> members.stream().allMatch(it -> placement.nodes().contains(it.nodeName())))
-        .map(placement -> fill(group, trial, placement, members, false, (pod, earlier) -> Stream.of(pod.nodeName())))
-        .map(fit -> fit.placed().size() == members.size() ? fit.status() : tooFew(group, fit.placed()))
-        .min(Comparator.comparing(status -> !status.isSuccess()))
-        .orElse(Status.unschedulable("the members of gang " + group.root().name() + " are not in one placement"));
+  public PodGroupFit fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
+    Status status =
+        placements(group, trial).stream().filter(placement -> members.stream().allMatch(it -> placement.nodes().contains(it.nodeName())))
+            .map(placement -> fill(group, trial, placement, members, false, (pod, earlier) -> Stream.of(pod.nodeName())))
+            .map(fit -> fit.placed().size() == members.size() ? fit.status() : tooFew(group, fit.placed()))
+            .min(Comparator.comparing(each -> !each.isSuccess()))
+            .orElse(Status.unschedulable("the members of gang " + group.root().name() + " are not in one placement"));
+    return new PodGroupFit(status, status.isSuccess() ? members : List.of(), "");
   }
 
   private PodGroupFit fill(IndexedGroup group, Trial trial, Placement placement, List<PodInfo> members, boolean coreOnly,

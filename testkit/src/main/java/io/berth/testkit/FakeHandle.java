@@ -420,7 +420,7 @@ public final class FakeHandle implements Handle {
   @SuppressWarnings("unchecked") // an informer is stored under the kind that it was made for
   public <T extends HasMetadata> Informer<T> informer(ResourceKind<T> kind) {
     checks.listerRequested(kind);
-    return (Informer<T>) guardedInformers.computeIfAbsent(kind, k -> checks.guard.guard(objects(kind)));
+    return (Informer<T>) guardedInformers.computeIfAbsent(kind, k -> checks.guard(kind, objects(kind)));
   }
 
   @Override

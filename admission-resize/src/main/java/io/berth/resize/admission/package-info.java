@@ -8,6 +8,8 @@
  * none -- growth admitted, no dry run --&gt; reserved -- admitted again: the larger target, a new timeout --&gt; reserved
  * none &lt;-- outcome observed, pod deleted, or timeout -- reserved
  * </pre>
+ *
+ * <p>Artifact: {@code io.berth:berth-resize-accounting}
  */
 @NullMarked
 package io.berth.resize.admission;

@@ -9,6 +9,7 @@ import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.gpus.GpuPart;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuSupply;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.queues.GpuClaim.Ask;
@@ -142,6 +143,71 @@ final class GpuCatalog {
       return node.isEmpty() ? byName.min(estimates.cost(ask, node)) : byName;
     }
     return estimates.cost(ask, node);
+  }
+
+  /** Returns the GPUs that a pod takes from its node, or would take from any. */
+  List<GpuUse> uses(QueuePod pod) {
+    List<GpuUse> uses = new ArrayList<>(1);
+    pod.gpus().claims().forEach(key -> addUsesOfClaim(key, uses));
+    GpuRequest.ResourcesClaim made = pod.gpus().resourcesClaim();
+    boolean isProvided = made != null && pod.placed() && addUsesOfClaim(made.key(), uses);
+    double amount = pod.placed() && pod.gpus().isFraction() ? leastOfFraction(pod) : 0;
+    for (ResourceName name : pod.extendedResources()) {
+      if (!isProvided || !requireNonNull(made).resources().contains(name.name())) {
+        amount += leastPerUnit(name, pod.node()).doubleValue() * (double) pod.requests().resources().get(name);
+      }
+    }
+    if (amount > 0) {
+      uses.add(GpuUse.ofAmount(pod.uid(), amount));
+    }
+    return uses;
+  }
+
+  /** Returns whether the claim has devices. One that is no longer published takes none of the GPUs that the node offers. */
+  private boolean addUsesOfClaim(String key, List<GpuUse> uses) {
+    Claim claim = claims.get(key);
+    if (claim == null) {
+      return false;
+    }
+    for (int i = 0; i < claim.charges.size(); i++) {
+      GpuClaim.Held held = claim.content.devices().get(i);
+      GpuPool pool = supply.pool(held.poolKey());
+      if (pool != null && pool.part(held.device()) != null) {
+        uses.add(new GpuUse(key, pool.gpuOf(held.device()), claim.charges.get(i).doubleValue(), 0, 0));
+      }
+    }
+    claim.content.requests().stream().filter(options -> !options.isEmpty()).forEach(options -> uses.add(leastOf(key, options)));
+    return !claim.charges.isEmpty();
+  }
+
+  /** Any alternative of the request may be the one that it gets. */
+  private GpuUse leastOf(String claim, List<GpuClaim.Option> options) {
+    double amount = Double.MAX_VALUE;
+    double eachDevice = Double.MAX_VALUE;
+    long devices = Long.MAX_VALUE;
+    for (GpuClaim.Option option : options) {
+      double smallest = estimates.smallestDevice(option.ask()).doubleValue();
+      boolean takesAllGpus = option.ask().all() && smallest > 0;
+      amount = Math.min(amount, takesAllGpus ? estimates.cost(option.ask(), "").doubleValue() : smallest * (double) option.count());
+      eachDevice = Math.min(eachDevice, smallest);
+      devices = Math.min(devices, option.count());
+    }
+    return new GpuUse(claim, "", amount, eachDevice, devices);
+  }
+
+  /** The share of a request for memory is rounded up, so the shares of one GPU may add up to more than 1. */
+  private double leastOfFraction(QueuePod pod) {
+    BigDecimal rounding = pod.gpus().memoryMiB() == 0 ? BigDecimal.ZERO : BigDecimal.ONE.movePointLeft(SHARE_DECIMALS);
+    return share(pod.gpus(), pod.node()).subtract(rounding).doubleValue() * (double) pod.gpus().devices();
+  }
+
+  private BigDecimal leastPerUnit(ResourceName name, String node) {
+    Ask ask = classByResource.get(name);
+    BigDecimal byName = supply.names().perUnit(name);
+    if (ask == null || (name.isExtended() && !estimates.selectsGpus(ask)) || (!node.isEmpty() && supply.offers(node, name))) {
+      return byName;
+    }
+    return node.isEmpty() && supply.offers(node, name) ? byName.min(estimates.smallestDevice(ask)) : estimates.smallestDevice(ask);
   }
 
   boolean dependsOnNode(QueuePod pod) {

@@ -44,6 +44,12 @@ final class GpuEstimates {
     @Nullable List<String> selectors;
     final Map<String, BigDecimal> byNode = new HashMap<>();
     final TreeMap<BigDecimal, Integer> nodesByCost = new TreeMap<>();
+    /** The cost of the smallest matching device on each node, and the number of nodes with each such cost. */
+    final Map<String, BigDecimal> smallestByNode = new HashMap<>();
+    final TreeMap<BigDecimal, Integer> nodesBySmallest = new TreeMap<>();
+
+    boolean selectsOtherDevices;
+
     /** The cost while no GPU matches. */
     BigDecimal guess = BigDecimal.ZERO;
     int users;
@@ -111,6 +117,12 @@ final class GpuEstimates {
     return local != null ? local : Objects.requireNonNullElse(remote, estimate.least());
   }
 
+  /** Returns the least that any one matching device costs. It is 0 if the ask may get a device that is no GPU. */
+  BigDecimal smallestDevice(Ask ask) {
+    Estimate estimate = of(ask);
+    return estimate.nodesBySmallest.isEmpty() || estimate.selectsOtherDevices ? BigDecimal.ZERO : estimate.nodesBySmallest.firstKey();
+  }
+
   boolean dependsOnNode(Ask ask) {
     return of(ask).varies() || (ask.all() && selectsGpus(ask));
   }
@@ -150,7 +162,8 @@ final class GpuEstimates {
   }
 
   private void guess(Ask ask, Estimate estimate) {
-    boolean gpus = estimate.byNode.isEmpty() && supply.names().suggestsGpus(ask.deviceClass()) && !selectsOtherDevice(estimate.selectors);
+    estimate.selectsOtherDevices = selectsOtherDevice(estimate.selectors);
+    boolean gpus = estimate.byNode.isEmpty() && supply.names().suggestsGpus(ask.deviceClass()) && !estimate.selectsOtherDevices;
     estimate.guess = gpus ? BigDecimal.ONE : BigDecimal.ZERO;
   }
 
@@ -162,17 +175,21 @@ final class GpuEstimates {
 
   private void estimateOn(String node, Ask ask, Estimate estimate) {
     BigDecimal cost = null;
+    BigDecimal smallest = null;
     for (GpuPool pool : supply.poolsOn(node)) {
       for (Map.Entry<GpuPart, Long> devices : matching(pool, ask, estimate.selectors).entrySet()) {
         BigDecimal one = devices.getKey().node().equals(node) ? devices.getKey().chargeForRequest(ask.capacity()) : null;
         if (one != null) {
           BigDecimal others = Objects.requireNonNullElse(cost, BigDecimal.ZERO);
           cost = ask.all() ? others.add(one.multiply(BigDecimal.valueOf(devices.getValue()))) : others.max(one);
+          smallest = smallest == null ? one : smallest.min(one);
         }
       }
     }
     BigDecimal old = cost == null ? estimate.byNode.remove(node) : estimate.byNode.put(node, cost);
     GpuCatalog.recount(estimate.nodesByCost, old, cost);
+    BigDecimal oldSmallest = smallest == null ? estimate.smallestByNode.remove(node) : estimate.smallestByNode.put(node, smallest);
+    GpuCatalog.recount(estimate.nodesBySmallest, oldSmallest, smallest);
   }
 
   /** Without its selectors, a class whose name suggests GPUs may select any of them. */

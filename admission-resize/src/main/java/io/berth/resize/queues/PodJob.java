@@ -122,6 +122,11 @@ public final class PodJob {
     return owners.owners().isEmpty() ? Map.of() : owners.top().annotations();
   }
 
+  /** Returns the labels of the top owner. */
+  public Map<String, String> topOwnerLabels() {
+    return owners.owners().isEmpty() ? Map.of() : owners.top().labels();
+  }
+
   /** Returns the keys of the annotations of all owners. */
   public Set<String> ownerAnnotationKeys() {
     return owners.owners().stream().flatMap(owner -> owner.annotations().keySet().stream()).collect(Collectors.toUnmodifiableSet());

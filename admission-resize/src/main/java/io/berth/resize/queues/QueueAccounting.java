@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.kai.KaiPodGroup;
@@ -154,6 +155,26 @@ public final class QueueAccounting {
   /** Returns the GPUs that a node offers, each counted once. The empty name stands for the devices that several nodes can use. */
   public BigDecimal gpusOf(String node) {
     return gpus.supply().on(node);
+  }
+
+  /**
+   * Returns the GPUs that a pod takes from its node, or would take from any. The pod need not be counted here.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public List<GpuUse> gpuUses(QueuePod pod) {
+    return gpus.uses(pod);
+  }
+
+  /**
+   * Returns the pools with a GPU of this node.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public List<GpuPool> gpuPoolsOn(String node) {
+    return gpus.supply().poolsOn(node);
   }
 
   /** As {@link QueueAmounts#of(Resources)}, with the {@linkplain JobRules#withExtraResources extra resources} as GPUs. */

@@ -50,6 +50,17 @@ public final class SharedGpus {
     return QueuePod.value(pod.getMetadata().getLabels(), "app").equals("kai-resource-reservation");
   }
 
+  /** Returns the shared GPUs that KAI has assigned to a pod with these labels. A pod with several has a label for each. */
+  public static List<String> groupsOf(Map<String, String> labels) {
+    List<String> groups = List.of();
+    for (Map.Entry<String, String> label : labels.entrySet()) {
+      if (label.getKey().equals(GROUP_LABEL) || label.getKey().startsWith(GROUP_LABEL + "/")) {
+        groups = Stream.concat(groups.stream(), Stream.of(label.getValue())).distinct().sorted().toList();
+      }
+    }
+    return groups;
+  }
+
   /** Returns whether {@link #fits} can be false for the pod: it asks for a fraction, or for whole GPUs while fractions are placed. */
   public boolean concerns(PodInfo pod) {
     return annotationOf(pod.pod().getMetadata().getAnnotations()) != null

@@ -11,6 +11,8 @@
  *
  * <p>A pending pod counts in {@code Requested}. A placed pod also counts in {@code Allocated} and, unless it is preemptible, in {@code
  * AllocatedNonPreemptible}.
+ *
+ * <p>Artifact: {@code io.berth:berth-resize-accounting}
  */
 @NullMarked
 package io.berth.resize.queues;

@@ -4,9 +4,12 @@ import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.whatif.internal.report.TreeWriter;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The option {@code -o} as a picocli mixin, and the one way in which commands print reports, warnings and errors. */
@@ -68,6 +71,13 @@ public final class Output {
     answer.run();
     console.out().flush();
     return ExitCodes.OK;
+  }
+
+  /** Returns the console for a report. If this page or recording takes standard output, the report goes to standard error. */
+  public static Console beside(@Nullable Path file, Console console) {
+    return OutputFile.isStandardOutput(file)
+        ? new Console(console.in(), console.err(), console.err(), console.errIsTerminal(), console.nanoTime())
+        : console;
   }
 
   /** Prints a warning as one line. */

@@ -15,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,11 @@ final class LiveRecording {
 
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
   private static final long PATIENCE_SECONDS = 60;
+
+  /** The file or stream that takes the recording. */
+  interface Destination {
+    OutputFile open() throws IOException;
+  }
 
   private final Console console;
   private final Path out;
@@ -49,24 +56,25 @@ final class LiveRecording {
    *
    * @param report tells of the recorder, which has come to its end, and gives the exit status
    */
-  int record(Path kubeconfig, PluginInputs inputs, ToIntFunction<ClusterRecorder> report) throws UnusableException {
+  int record(Path kubeconfig, PluginInputs inputs, Destination destination, ToIntFunction<ClusterRecorder> report)
+      throws UnusableException {
     var work =
         new ThreadPoolExecutor(
             1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LiveRecording::thread, new ThreadPoolExecutor.DiscardPolicy());
     try (Termination termination = Termination.listen();
         KubernetesClient client = ClusterAccess.connect(kubeconfig, System.getenv());
-        OutputFile file = OutputFile.open(out)) {
+        OutputFile file = destination.open()) {
       var cluster = new Fabric8Cluster(client, Clock.systemUTC(), Runnable::run, "berth-record");
-      ClusterRecorder recorder = ClusterRecorder.start(cluster, Clock.systemUTC(), work, file.stream(), options, inputs);
+      ClusterRecorder recorder = ClusterRecorder.startLive(cluster, Clock.systemUTC(), work, file.stream(), options, inputs);
       console.err().println(Printable.line("berth: recording " + client.getMasterUrl()));
       console.err().flush();
-      awaitEnd(recorder, termination, file);
+      awaitEnd(recorder, termination, file, work);
       recorder.end();
       work.shutdown();
       if (!work.awaitTermination(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
         throw new UnusableException(out + ": the recording could not be written to its end within " + PATIENCE_SECONDS + " s");
       }
-      if (recorder.hasBegun()) {
+      if (recorder.problem().isEmpty()) {
         file.publish();
       }
       int status = report.applyAsInt(recorder);
@@ -84,7 +92,8 @@ final class LiveRecording {
   }
 
   /** The time counts from when everything that was there has been listed. */
-  private void awaitEnd(ClusterRecorder recorder, Termination termination, OutputFile file) throws InterruptedException, IOException {
+  private void awaitEnd(ClusterRecorder recorder, Termination termination, OutputFile file, Executor work)
+      throws InterruptedException, IOException {
     long looks = 0;
     while (!recorder.hasBegun()) {
       boolean tooLong = ++looks * BETWEEN_LOOKS.toMillis() > TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS);
@@ -92,12 +101,17 @@ final class LiveRecording {
         return;
       }
     }
-    file.publish(); // so that a kill leaves what has been recorded
+    CompletableFuture.runAsync(recorder::flush, work).join();
+    if (recorder.problem().isPresent()) {
+      return;
+    }
+    file.publish(); // it plays from here on, so a kill leaves what has been recorded
     long begin = console.nanoTime().getAsLong();
     while (!isOver(begin) && !termination.awaitRequest(BETWEEN_LOOKS)) {
       if (recorder.problem().isPresent()) {
         return;
       }
+      work.execute(recorder::flush);
     }
   }
 

@@ -5,6 +5,7 @@ import io.berth.app.ExitCodes;
 import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.internal.Output;
+import io.berth.app.internal.StreamWriter;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.internal.OutputFile;
@@ -71,7 +72,8 @@ public final class RecordingCommand implements Callable<Integer> {
 
   @Mixin private SimulationOptions simulation = new SimulationOptions();
 
-  @Option(names = "--out", paramLabel = "FILE", required = true, description = "The file to write; an existing one is replaced.")
+  @Option(names = "--out", paramLabel = "FILE", required = true,
+      description = "The file to write; an existing one is replaced, and - is standard output.")
   private Path out = Path.of("");
 
   @Option(
@@ -99,16 +101,16 @@ public final class RecordingCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Console console;
-  private final SimulationRun run;
+  private final PluginRegistry plugins;
   private @Nullable ClusterRecorder recorder;
 
   /** Creates the command with these plugins. */
   public RecordingCommand(Console console, PluginRegistry plugins) {
-    run = new SimulationRun(simulation, console, plugins);
     this.console = console;
+    this.plugins = plugins;
   }
 
-  private void startRecorder(InMemoryCluster cluster, VirtualTime time, OutputFile file) {
+  private void startRecorder(SimulationRun run, InMemoryCluster cluster, VirtualTime time, OutputFile file) {
     PluginInputs inputs = toRecord(run.pluginInputs().orElseThrow());
     try {
       recorder = ClusterRecorder.start(cluster, time::now, Runnable::run, file.stream(), options(), inputs);
@@ -123,18 +125,22 @@ public final class RecordingCommand implements Callable<Integer> {
     if (anonymise && !annotations.isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--annotation can't be combined with --anonymise: its values cannot be anonymised.");
     }
+    if (OutputFile.isStandardOutput(out) && "-".equals(String.valueOf(spec.findOption("--html").<Path>getValue()))) {
+      throw new ParameterException(spec.commandLine(), "Standard output can take only one of --out and --html; name a file for the other.");
+    }
+    var run = new SimulationRun(simulation, Output.beside(out, console), plugins);
     String reason = IoReason.againstReplacingInput(out, read());
     if (reason != null) {
       return unwritable(reason);
     }
     try {
       if (kubeconfig != null) {
-        return live(kubeconfig);
+        return live(run, kubeconfig);
       }
       if (length != null) {
         throw new ParameterException(spec.commandLine(), "--for goes with --kubeconfig; a simulation ends by itself, or with --until.");
       }
-      return simulated();
+      return simulated(run);
     } catch (IOException | UncheckedIOException e) {
       return unwritable(IoReason.ofWriting(out, e));
     }
@@ -149,7 +155,7 @@ public final class RecordingCommand implements Callable<Integer> {
     return ExitCodes.UNUSABLE;
   }
 
-  private int live(Path kubeconfig) {
+  private int live(SimulationRun run, Path kubeconfig) {
     LogTimes.show();
     if (!spec.commandLine().getParseResult().matchedPositionals().isEmpty()) {
       throw new ParameterException(spec.commandLine(), "--kubeconfig records a cluster, and files do not go with it.");
@@ -164,7 +170,7 @@ public final class RecordingCommand implements Callable<Integer> {
       return ExitCodes.UNUSABLE;
     }
     try {
-      return new LiveRecording(console, out, options(), atMost).record(kubeconfig, toRecord(inputs.get()), this::report);
+      return new LiveRecording(console, out, options(), atMost).record(kubeconfig, toRecord(inputs.get()), this::open, this::report);
     } catch (UnusableException e) {
       Output.error(String.valueOf(e.getMessage()), console);
       return ExitCodes.UNUSABLE;
@@ -184,17 +190,28 @@ public final class RecordingCommand implements Callable<Integer> {
     return new ClusterRecorder.Options(anonymise, !withoutDevices);
   }
 
-  private int simulated() throws IOException {
-    try (OutputFile file = OutputFile.open(out)) {
-      int status = run.execute(read(), (cluster, time) -> startRecorder(cluster, time, file));
-      if (recorder == null) {
+  private OutputFile open() throws IOException {
+    if (!OutputFile.isStandardOutput(out)) {
+      return OutputFile.open(out);
+    }
+    if (console.out() instanceof StreamWriter writer) {
+      return OutputFile.of(writer.stream());
+    }
+    throw new IOException("this program's output takes only text");
+  }
+
+  /** A run that is refused after it has begun leaves the older file as it was. */
+  private int simulated(SimulationRun run) throws IOException {
+    try (OutputFile file = open()) {
+      int status = run.execute(read(), (cluster, time) -> startRecorder(run, cluster, time, file));
+      if (recorder == null || status != ExitCodes.OK) {
         return status;
       }
       recorder.end();
       if (recorder.problem().isEmpty()) {
         file.publish();
       }
-      return Math.max(status, report(recorder));
+      return report(recorder);
     }
   }
 

@@ -8,16 +8,14 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.metrics.Counter;
-import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
-import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs and counts every eviction, whatever its cause, and counts abandoned requests and the workloads under the brake. */
+/** Logs and counts every eviction, whatever its cause, and counts abandoned requests. */
 final class EvictionReport implements RoomListener {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.Evictions");
@@ -25,14 +23,11 @@ final class EvictionReport implements RoomListener {
 
   private final Counter evictions;
   private final Counter abandoned;
-  private final Gauge brakes;
-  private int braked;
 
   EvictionReport(SchedulerMetrics metrics) {
     evictions = metrics.counter("berth_evictions_total", "Pods that the scheduler has evicted.", "cause");
     abandoned = metrics.counter("berth_abandoned_requests_total", "Requests for room that had victims, and were given up.", "cause");
-    brakes = metrics.gauge("berth_eviction_braked_workloads", "Workloads that reclaims and plans leave alone after futile evictions.");
-    brakes.set(0);
+    EvictionGauges.brakedWorkloads(metrics).set(0);
     EvictionGauges.stoppedWinners(metrics).set(0);
     for (EvictionCause cause : EvictionCause.values()) {
       evictions.add(0, label(cause));
@@ -60,16 +55,6 @@ final class EvictionReport implements RoomListener {
     if (reservation.state() == Reservation.State.ABANDONED && !reservation.request().victims().isEmpty()) {
       abandoned.increment(label(reservation.request().cause()));
     }
-  }
-
-  @Override
-  public void brakeApplied(String workload, Instant until) {
-    brakes.set(++braked);
-  }
-
-  @Override
-  public void brakeReleased(String workload) {
-    brakes.set(--braked);
   }
 
   private static String label(EvictionCause cause) {

@@ -2,10 +2,6 @@ package io.berth.app.run;
 
 import io.berth.app.config.LeaderElectionSettings;
 import io.berth.cluster.LeaseOptions;
-import io.berth.framework.cluster.ClusterWrites;
-import io.berth.framework.internal.state.ConfigMapStorage;
-import io.berth.framework.internal.state.StateStorage;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -52,9 +48,12 @@ final class LeaderOptions {
     }
   }
 
-  /** Returns the storage of the scheduler's state on a cluster. It is named after the Lease, also if there is no election. */
-  Function<ClusterWrites, StateStorage> stateStorage(LeaderElectionSettings file, String firstProfile) {
-    return cluster -> new ConfigMapStorage(cluster, namespace(file), name(file, firstProfile) + "-state");
+  /** The ConfigMap of the stored state. */
+  record StateName(String namespace, String name) {}
+
+  /** Returns where the state is stored. It is named after the Lease, also if there is no election. */
+  StateName stateName(LeaderElectionSettings file, String firstProfile) {
+    return new StateName(namespace(file), name(file, firstProfile) + "-state");
   }
 
   private String namespace(LeaderElectionSettings file) {

@@ -145,9 +145,9 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
-    var storage = leader.stateStorage(process.leaderElection(), configuration.profiles().get(0).schedulerName());
+    var state = leader.stateName(process.leaderElection(), configuration.profiles().get(0).schedulerName());
     try (RunningScheduler running = RunningScheduler.start(
-        configuration, preBindTimeout(), kubeconfig, process, lease(configuration), storage, serving.endpoint(spec))) {
+        configuration, preBindTimeout(), kubeconfig, process, lease(configuration), state, serving.endpoint(spec))) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
         String problem = running.lostLease().map(loss -> "no longer the leader: " + loss)

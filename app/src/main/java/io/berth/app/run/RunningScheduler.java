@@ -5,14 +5,12 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.server.ProcessMetrics;
 import io.berth.app.internal.server.RestClientMetrics;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
+import io.berth.app.run.LeaderOptions.StateName;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.cluster.LeaseOptions;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.Cluster;
-import io.berth.framework.cluster.ClusterWrites;
-import io.berth.framework.internal.state.StateStorage;
-import io.berth.framework.internal.state.StoredState;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -26,7 +24,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -46,15 +43,14 @@ final class RunningScheduler implements AutoCloseable {
 
   private RunningScheduler(
       SchedulerConfiguration configuration, Duration preBindTimeout, KubernetesClient client, ProcessSettings process,
-      @Nullable LeaseOptions lease, Function<ClusterWrites, StateStorage> storage, @Nullable Endpoint endpoint) throws UnusableException {
+      @Nullable LeaseOptions lease, StateName state, @Nullable Endpoint endpoint) throws UnusableException {
     closing.push(client::close);
     closing.push(new ProcessMetrics(registry)::close);
     Fabric8Cluster cluster = Fabric8Cluster.of(client);
     cluster.setRequestListener(new RestClientMetrics(metrics));
     this.leadership = lease == null ? null : new Leadership(cluster, lease, process.leaderElection().delayCacheUntilActive(), registry);
     Cluster fenced = leadership == null ? cluster : leadership.cluster();
-    this.scheduler = scheduler(configuration, preBindTimeout, fenced);
-    StoredState.of(scheduler.room()).keepIn(storage.apply(fenced));
+    this.scheduler = scheduler(configuration, preBindTimeout, fenced, state);
     closing.push(this::closeScheduler);
     WatchMetrics.register(scheduler, registry);
     waitingJobs.register(scheduler, registry, Clock.systemUTC());
@@ -69,11 +65,11 @@ final class RunningScheduler implements AutoCloseable {
       @Nullable Path kubeconfig,
       ProcessSettings process,
       @Nullable LeaseOptions lease,
-      Function<ClusterWrites, StateStorage> storage,
+      StateName state,
       @Nullable Endpoint endpoint)
       throws UnusableException {
     KubernetesClient client = ClusterAccess.connect(kubeconfig, process, System.getenv());
-    RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, process, lease, storage, endpoint);
+    RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, process, lease, state, endpoint);
     if (running.leadership == null) {
       running.scheduler.start();
     } else {
@@ -91,14 +87,15 @@ final class RunningScheduler implements AutoCloseable {
     return running;
   }
 
-  private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster)
+  private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster, StateName state)
       throws UnusableException {
     metrics.startAtZero(configuration.profiles().stream().map(Profile::schedulerName).toList());
     metrics.gauge("berth_effective_requests_rule", "The rule by which pod requests are counted.", "rule")
         .set(1, configuration.requestRule().toString()); // berth webhook compares its own rule with this one
     try {
       Scheduler built = configuration.withProfiles(configuration.profiles().stream().map(waitingJobs::watching).toList()).schedulerBuilder()
-          .cluster(cluster).preBindTimeout(preBindTimeout).metrics(metrics).observer(kaiWarnings).build();
+          .cluster(cluster).storedState(state.namespace(), state.name())
+          .preBindTimeout(preBindTimeout).metrics(metrics).observer(kaiWarnings).build();
       built.room().addListener(new EvictionReport(metrics));
       return built;
     } catch (IllegalArgumentException e) {
@@ -149,8 +146,7 @@ final class RunningScheduler implements AutoCloseable {
   /** Returns when the watches have ended. While a write is in flight, the Lease is left to expire. */
   private void closeScheduler() {
     scheduler.close();
-    CompletableFuture<Boolean> ended = scheduler.closed().thenCompose(nothing -> StoredState.of(scheduler.room()).writesEnded())
-        .thenApply(nothing -> true).toCompletableFuture();
+    CompletableFuture<Boolean> ended = scheduler.closed().thenApply(nothing -> true).toCompletableFuture();
     if (ended.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join() && leadership != null) {
       leadership.release();
     }

@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
@@ -38,9 +37,8 @@ final class WaitingPodsEndpoint {
     String filter = path.substring(PATH.length()).replaceAll("^/|/$", "");
     try {
       Copy copy =
-          CompletableFuture
-              .supplyAsync(() -> new Copy(jobs.describe(scheduler, select(filter)), room.select(filter, this::isWaiting)),
-                  scheduler.schedulingExecutor())
+          scheduler.call(() -> new Copy(jobs.describe(scheduler, select(filter)), room.select(filter, this::isWaiting)))
+              .toCompletableFuture()
               .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .join();
       Map<String, Object> tree = new LinkedHashMap<>();

@@ -152,7 +152,7 @@ public final class DumpCommand implements Callable<Integer> {
       String what = "the dump lacks " + String.join(", ", dump.forbidden()) + ", which this user may not list";
       problems.warning("forbidden", new Problem(null, "", "", what, "grant list on those that the cluster has"));
     }
-    if (out == null) {
+    if (out == null || OutputFile.isStandardOutput(out)) {
       print(dump, console.out());
       return;
     }

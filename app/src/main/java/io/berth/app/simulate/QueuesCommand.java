@@ -13,8 +13,10 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.whatif.internal.Session;
 import io.berth.whatif.internal.Setup;
 import io.berth.whatif.internal.questions.QueuesQuestion;
+import io.berth.whatif.result.QueueShares;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,7 +83,8 @@ public final class QueuesCommand implements Callable<Integer> {
     PluginRegistry defaults = profiles.file() == null ? QueuesQuestion.likeKai(plugins) : QueuesQuestion.withQueues(plugins);
     Setup setup = profiles.setup(cluster.kubeconfig(), inputs, defaults, console, problems);
     setup.plugins = plugins;
-    new Session(setup, problems).queues().ifPresent(answer -> output.print(answer::toString, answer::toMap, console));
-    return Output.printProblems(problems, console);
+    Optional<QueueShares> shares = new Session(setup, problems).queues();
+    Runnable print = () -> shares.ifPresent(answer -> output.print(answer::toString, answer::toMap, console));
+    return Output.printWithProblems(print, output.isTable(), problems, console);
   }
 }

@@ -1,6 +1,7 @@
 package io.berth.app.simulate;
 
 import io.berth.app.Console;
+import io.berth.app.internal.Output;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.Moment;
@@ -10,6 +11,7 @@ import io.berth.app.timeline.internal.Timeline;
 import io.berth.whatif.internal.RunListener;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.engine.World;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,13 +29,15 @@ final class ReportOutput implements RunListener {
 
   private final SimulationOptions options;
   private final Console console;
+  private final PrintWriter standardOutput;
   private final Consumer<World> prepare;
   private @Nullable Recorder recorder;
   private @Nullable PageOutput page;
 
   ReportOutput(SimulationOptions options, Console console, Consumer<World> prepare) {
     this.options = options;
-    this.console = console;
+    this.console = Output.beside(options.html, console);
+    this.standardOutput = console.out();
     this.prepare = prepare;
   }
 
@@ -85,7 +89,7 @@ final class ReportOutput implements RunListener {
     Timeline history = options.timeline && recorder != null ? recorder.timeline() : null;
     options.output.print(() -> text(table.get(), history), () -> tree(tree.get(), history), console);
     if (page != null) {
-      page.write(title(), problems);
+      page.write(title(), standardOutput, problems);
     }
   }
 

@@ -21,6 +21,7 @@ import io.berth.whatif.internal.input.StartTime;
 import io.berth.whatif.internal.replay.RecordingReplay;
 import io.berth.whatif.internal.replay.ReplayReport;
 import io.berth.whatif.internal.replay.TraceReport;
+import io.berth.whatif.internal.report.Guesses;
 import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.result.Answer;
@@ -129,7 +130,8 @@ public final class SimulationRun {
       Section report = options.replay == null ? replayTrace(world, problems) : replayRecording(options.replay, world, problems);
       if (report != null) {
         output.ends();
-        output.write(report::text, report::fields, problems);
+        var guesses = new Guesses(problems.guesses());
+        output.write(() -> report.text() + guesses.text(), () -> guesses.addTo(report.fields()), problems);
       }
     }
   }

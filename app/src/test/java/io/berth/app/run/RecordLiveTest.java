@@ -8,9 +8,12 @@ import io.berth.app.BerthCommand;
 import io.berth.app.Console;
 import io.berth.simulator.record.Recording;
 import io.berth.simulator.record.RecordingReader;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +43,38 @@ final class RecordLiveTest {
       assertThat(err.toString()).contains("berth: recording http://127.0.0.1:").contains("berth: recorded 0 changes in " + file);
       Recording recording = RecordingReader.read(file);
       assertThat(recording.initial()).extracting(object -> object.getMetadata().getName()).containsExactly("n1", "runs", "waits");
+    }
+  }
+
+  /** The command reads its clock once the file is published, so a copy from that moment is what a kill would leave. */
+  @Test
+  void aKillLeavesAFileThatPlays() throws Exception {
+    try (MockApiServer server = new MockApiServer()) {
+      server.serve("/api/v1/nodes", node("n1").capacity("cpu", "2", "memory", "4Gi", "pods", "10").obj());
+      server.serve("/api/v1/pods", pod("waits").req("cpu", "1").obj());
+      Path file = folder.resolve("live.berth");
+      Path killed = folder.resolve("killed");
+      long[] clock = {0};
+      var console = new Console(InputStream.nullInputStream(), new PrintWriter(err), new PrintWriter(err), false, () -> {
+        copyOnce(file, killed);
+        return clock[0] += 1_000_000_000L;
+      });
+      BerthCommand.execute(console, "record", "--kubeconfig", server.kubeconfig(folder).toString(), "--for", "1s", "--out", file.toString());
+
+      assertThat(berth("simulate", "--replay", killed.toString())).as(err.toString()).isZero();
+      assertThat(err.toString()).contains("killed: breaks off, and is played only up to its last whole change");
+      assertThat(berth("simulate", "--replay", file.toString(), "--html", killed.toString())).isEqualTo(2);
+      assertThat(berth("record", "../examples/manifests/shop", "--out", killed.toString())).isZero();
+    }
+  }
+
+  private static void copyOnce(Path from, Path to) {
+    try {
+      if (Files.exists(from) && !Files.exists(to)) {
+        Files.copy(from, to);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -12,9 +12,6 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.LeaseOptions;
-import io.berth.framework.cluster.ClusterWrites;
-import io.berth.framework.internal.state.MemoryStorage;
-import io.berth.framework.internal.state.StateStorage;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.DeviceFixtures;
@@ -36,7 +33,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RunningSchedulerTest {
-  private static final Function<ClusterWrites, StateStorage> NO_STATE = cluster -> new MemoryStorage();
+  private static final LeaderOptions.StateName STATE = new LeaderOptions.StateName("kube-system", "berth-state");
   private static final SchedulerConfiguration BERTH = SchedulerConfiguration.ofDefaults(List.of("berth"));
 
   @TempDir private Path folder;
@@ -84,7 +80,7 @@ final class RunningSchedulerTest {
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
       try (var running =
-          RunningScheduler.start(configuration, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, NO_STATE, endpoint)) {
+          RunningScheduler.start(configuration, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, endpoint)) {
         server.nextWrite("/binding");
         String metrics = running.describe().replaceFirst(".*; ", "");
 
@@ -244,7 +240,7 @@ final class RunningSchedulerTest {
 
   private static RunningScheduler start(Path kubeconfig, @Nullable LeaseOptions lease, @Nullable Endpoint endpoint)
       throws UnusableException {
-    return RunningScheduler.start(BERTH, ZERO, kubeconfig, ProcessSettings.DEFAULT, lease, NO_STATE, endpoint);
+    return RunningScheduler.start(BERTH, ZERO, kubeconfig, ProcessSettings.DEFAULT, lease, STATE, endpoint);
   }
 
   private static String get(String uri) throws IOException, InterruptedException {

@@ -3,18 +3,12 @@ package io.berth.app.simulate;
 import static io.berth.app.simulate.GpuInput.DRIVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The reasons that a pod gets when it finds no devices. */
 final class DeviceAdviceScenarioTest {
-  @TempDir private Path folder;
-
   private static GpuInput oneGpu() {
     return new GpuInput().deviceClass(DRIVER, "").deviceNode("n0", DRIVER, 1, "")
         .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 90}");
@@ -40,11 +34,9 @@ final class DeviceAdviceScenarioTest {
   }
 
   @Test
-  void anImpossibleClaimForManyPartitionsEndsAtTheBoundOfItsSearch() throws IOException {
-    Path config = Files.writeString(folder.resolve("config.yaml"), "{apiVersion: kubescheduler.config.k8s.io/v1,"
-        + " kind: KubeSchedulerConfiguration, profiles: [{pluginConfig: [{name: DynamicResources, args: {filterTimeout: 100ms}}]}]}");
+  void anImpossibleClaimForManyPartitionsIsRefused() {
     GpuInput input = new GpuInput().deviceClass(DRIVER, "").node("n0", "").partitions("n0", DRIVER, 4, 7).claiming("p", "count: 29", "");
 
-    assertThat(input.run("--config=" + config).out()).contains("timed out trying to allocate devices");
+    assertThat(input.run().out()).contains("cannot allocate all claims").doesNotContain("timed out");
   }
 }

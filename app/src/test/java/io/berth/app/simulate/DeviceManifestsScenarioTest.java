@@ -290,8 +290,11 @@ class DeviceManifestsScenarioTest {
         dir.resolve("config.yaml"),
         "{apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{pluginConfig: "
             + "[{name: DynamicResources, args: {filterTimeout: 100ms}}]}]}");
-    String request = exactly(", count: 32, selectors: [{cel: {expression: \"'group' in device.attributes['gpu.example.com']\"}}]");
-    String hard = claim("hard", request + "], constraints: [{matchAttribute: gpu.example.com/group}");
+    String request = exactly(", count: 31, selectors: [{cel: {expression: \"'group' in device.attributes['gpu.example.com']\"}}]");
+    // No branch gets as far as this request, whose selector would fail, so the search cannot be pruned.
+    String failing = "{name: last, exactly: {deviceClassName: gpu.example.com,"
+        + " selectors: [{cel: {expression: \"device.attributes['x'].y == 1\"}}]}}";
+    String hard = claim("hard", request + ", " + failing + "], constraints: [{matchAttribute: gpu.example.com/group}");
     String out = run("gpu", hard + claim("easy", exactly("")) + slices + pod("p", "{name: gpu, resourceClaimName: hard}")
         + pod("q", "{name: gpu, resourceClaimName: easy}"), "--config", config.toString());
     assertThat(out).contains("timed out trying to allocate devices").endsWith("1 placed, 1 pending\n");

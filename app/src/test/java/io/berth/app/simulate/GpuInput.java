@@ -119,12 +119,25 @@ final class GpuInput {
 
   /** Adds a running pod whose claim has a device. */
   GpuInput holding(String name, String node, String device, String request, String result) {
+    return holdingResults(name, node, request, "[" + result(node, device, result) + "]");
+  }
+
+  /** Adds a running pod whose claim has a range of the devices d0, d1 and so on. */
+  GpuInput holdingMany(String name, String node, int first, int count) {
+    return holdingResults(name, node, "count: " + count, list(count, i -> result(node, "d" + (first + i), "")));
+  }
+
+  private static String result(String node, String device, String fields) {
+    return "{request: r, driver: %s, pool: %s, device: %s, %s}".formatted(DRIVER, node, device, fields);
+  }
+
+  private GpuInput holdingResults(String name, String node, String request, String results) {
     add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaim,"
         + " metadata: {name: %s, finalizers: [resource.kubernetes.io/delete-protection]},"
         + " spec: {devices: {requests: [{name: r, exactly: {deviceClassName: devices, %s}}]}},"
         + " status: {reservedFor: [{resource: pods, name: %1$s, uid: %1$s}],"
-        + " allocation: {devices: {results: [{request: r, driver: %s, pool: %s, device: %s, %s}]}}}}",
-        name, request, DRIVER, node, device, result);
+        + " allocation: {devices: {results: %s}}}}",
+        name, request, results);
     return add("{apiVersion: v1, kind: Pod, metadata: {name: %s, uid: %1$s, labels: {%s}},"
         + " spec: {nodeName: %s, schedulerName: %s, containers: [{name: c, image: i}],"
         + " resourceClaims: [{name: r, resourceClaimName: %1$s}]}}",
@@ -142,6 +155,11 @@ final class GpuInput {
   Outcome simulate(String... options) {
     return new Outcome(
         JsonMapper.shared().readTree(run(Stream.concat(Stream.of("-o", "json"), Stream.of(options)).toArray(String[]::new)).out()));
+  }
+
+  /** Returns the report of {@code berth plan}. */
+  JsonNode plan() {
+    return JsonMapper.shared().readTree(Ran.withStdin(String.join("\n---\n", documents), "plan", "-", "-o", "json").out());
   }
 
   Outcome simulateQueues() {

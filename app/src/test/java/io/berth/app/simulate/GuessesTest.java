@@ -137,8 +137,9 @@ class GuessesTest {
         {apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: "pre-install,pre-upgrade"}},
          spec: {template: {spec: {restartPolicy: Never, containers: [{name: c, image: %s}]}}}}""";
 
-    Ran ran = cluster.add(job.formatted("old")).simulate("--apply", new Sample().add(job.formatted("new")).writeTo(folder));
-    assertThat(ran.out()).as(ran.err()).contains("created: Job default/migrate", "Pods: 1 added");
+    Ran ran = cluster.add(job.formatted("old").replace("name: migrate", "name: migrate, uid: stored"))
+        .simulate("--apply", new Sample().add(job.formatted("new")).writeTo(folder));
+    assertThat(ran.out()).as(ran.err()).contains("created: Job default/migrate", "4 placed");
   }
 
   @Test

@@ -41,7 +41,7 @@ class SimulateDocTest {
     assertThat(words.get(0)).isEqualTo("./berth");
     String[] args = words.stream().skip(1).map(w -> w.replaceFirst("^(exec:)?examples/", "$1../examples/")).toArray(String[]::new);
     var ran = Ran.berth(args);
-    boolean warnsFirst = ran.out().contains("\nGuessed or left out\n"); // as in a terminal, where the guesses come last
+    boolean warnsFirst = ran.out().endsWith(", and may be wrong.\n"); // as in a terminal, where the guesses come last
     String printed = (warnsFirst ? ran.err() + ran.out() : ran.out() + ran.err()).replace("../examples/", "examples/");
     String[] shown = block.output.split("(?m)^\\.\\.\\.\n", -1); // a line "..." stands for omitted lines
     if (shown.length == 1) {

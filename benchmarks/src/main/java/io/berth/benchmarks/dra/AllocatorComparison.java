@@ -15,6 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class AllocatorComparison {
 
   private static final JsonMapper JSON = new JsonMapper();
+  private static final String WARM_UP_MILLIS = "5000";
 
   private final List<String> upstream;
   private final List<String> ours;
@@ -40,10 +41,8 @@ final class AllocatorComparison {
       err.println("benchmarks/compare allocator: wants the oracle, a file of cases, and the numbers of runs and iterations");
       return 2;
     }
-    String java = ProcessHandle.current().info().command().orElse("java");
     var comparison = new AllocatorComparison(List.of(args[0], "bench", "-cases", args[1], "-n", args[3]),
-        List.of(java, "-XX:+UseSerialGC", "-cp", System.getProperty("java.class.path"), AllocatorTiming.class.getName(), args[1],
-            args[3]), err);
+        AllocatorTiming.command(args[1], args[3], WARM_UP_MILLIS), err);
     try {
       for (Map<String, Object> line : comparison.compare(Integer.parseInt(args[2]))) {
         out.println(JSON.writeValueAsString(line));
@@ -100,7 +99,7 @@ final class AllocatorComparison {
   }
 
   /** Runs a command that prints one JSON line a case. */
-  private static List<JsonNode> measure(List<String> command) throws IOException, InterruptedException {
+  static List<JsonNode> measure(List<String> command) throws IOException, InterruptedException {
     Process process = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     int status = process.waitFor();
@@ -124,7 +123,7 @@ final class AllocatorComparison {
     return sorted.size() % 2 == 1 ? sorted.get(middle) : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
-  private static double rounded(double value) {
+  static double rounded(double value) {
     return Math.round(value * 100) / 100.0;
   }
 }

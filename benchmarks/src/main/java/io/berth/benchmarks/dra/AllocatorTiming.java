@@ -12,7 +12,10 @@ import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.framework.Cancellation;
 import io.berth.framework.model.NodeInfo;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -30,8 +33,6 @@ final class AllocatorTiming {
   /** How many iterations go before one that is measured, so that the code is compiled. */
   private static final int WARM_UP = 1000;
 
-  private static final long MOST_WARM_UP_NANOS = 5_000_000_000L;
-
   private final AllocatorCase input;
   private final Allocator allocator;
   private final DevicePools pools;
@@ -48,31 +49,41 @@ final class AllocatorTiming {
     this.state = input.state();
   }
 
-  /** {@code CASES ITERATIONS}: prints one JSON line a case. */
+  /** Returns the command that runs {@link #main} in a JVM of its own. */
+  static List<String> command(String cases, String iterations, String warmUpMillis) {
+    return List.of(ProcessHandle.current().info().command().orElse("java"), "-XX:+UseSerialGC", "-cp",
+        System.getProperty("java.class.path"), AllocatorTiming.class.getName(), cases, iterations, warmUpMillis);
+  }
+
+  /** {@code CASES ITERATIONS WARM-UP-MILLIS}: prints one JSON line a case. */
   public static void main(String[] args) throws IOException {
     JsonMapper json = new JsonMapper();
     int iterations = Integer.parseInt(args[1]);
     for (AllocatorCase one : AllocatorCase.read(Path.of(args[0]))) {
-      System.out.println(json.writeValueAsString(measure(one, iterations)));
+      System.out.println(json.writeValueAsString(measure(one, iterations, Duration.ofMillis(Long.parseLong(args[2])))));
     }
   }
 
-  /** The median time of an iteration, the steps of one, and upstream's steps. */
-  static Map<String, Object> measure(AllocatorCase input, int iterations) {
+  /** The median time of an iteration, its mean processor time, the steps of one, and upstream's steps. */
+  static Map<String, Object> measure(AllocatorCase input, int iterations, Duration mostWarmUp) {
     AllocatorTiming timing = new AllocatorTiming(input);
     long[] times = new long[iterations];
-    long end = System.nanoTime() + MOST_WARM_UP_NANOS;
-    for (int i = 0; i < WARM_UP * iterations && System.nanoTime() < end; i++) {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    long end = threads.getCurrentThreadCpuTime() + mostWarmUp.toNanos();
+    for (int i = 0; i < WARM_UP * iterations && threads.getCurrentThreadCpuTime() < end; i++) {
       timing.once();
     }
+    long cpuAtStart = threads.getCurrentThreadCpuTime();
     for (int i = 0; i < iterations; i++) {
       times[i] = timing.once();
     }
+    long cpu = threads.getCurrentThreadCpuTime() - cpuAtStart;
     Arrays.sort(times);
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("name", input.name());
     line.put("ns", times[iterations / 2]);
     line.put("p90", times[iterations * 9 / 10]);
+    line.put("cpuNs", cpu / iterations);
     line.put("steps", timing.steps);
     line.put("upstreamSteps", input.steps());
     if (input.nodes().size() > 1) {

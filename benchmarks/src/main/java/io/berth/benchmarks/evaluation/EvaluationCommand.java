@@ -53,8 +53,8 @@ public final class EvaluationCommand implements Callable<Integer> {
 
   @Option(names = "--set", paramLabel = "NAME=VALUE", split = ",",
       description = "Changes a constant: release=timeout, hold=plan-nodes, post-filter=plan-first, pop-from-backoff=off, "
-          + "topology-spread=off, objective=paper, ticks=unchanged, latency=first-pods, solve-ms=N, pause-ms=N, cycle-ms=N, "
-          + "termination-ms=N.")
+          + "topology-spread=off, objective=paper, outages=counted, ticks=unchanged, latency=first-pods, solve-ms=N, pause-ms=N, "
+          + "cycle-ms=N, termination-ms=N.")
   private List<String> assignments = new ArrayList<>();
 
   @Option(names = "--out", paramLabel = "DIR", description = "The directory for the results (default: ${DEFAULT-VALUE}).")

@@ -102,7 +102,7 @@ public final class Experiment {
       if (mode == Mode.PERIODIC && parameters.is(Parameter.TICKS, "unchanged")) {
         SkippedTicks.start(handle, args.periodicInterval());
       }
-      Outages.IGNORED.unlessSet(handle);
+      (parameters.is(Parameter.OUTAGES, "counted") ? Outages.COUNTED : Outages.IGNORED).unlessSet(handle);
       return Opsche.factory(args, new FixedCostSolver(solver, handle.timers(), cost), observer).create(handle);
     };
   }

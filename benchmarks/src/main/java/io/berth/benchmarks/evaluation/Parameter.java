@@ -10,6 +10,7 @@ enum Parameter {
   HOLD(true, "all", "plan-nodes"),
   POST_FILTER(true, "preemption-first", "plan-first"),
   OBJECTIVE(true, "berth", "paper"),
+  OUTAGES(true, "ignored", "counted"),
   SOLVE_MS(true, 700, 16_000),
   PAUSE_MS(true, 0, 16_000),
   TICKS(true, "all", "unchanged"),

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +42,7 @@ class AllocatorComparisonTest {
   @Test
   void anIterationAllocatesTheClaimsAndCountsTheSteps() throws IOException {
     List<AllocatorCase> read = AllocatorCase.read(cases);
-    Map<String, Object> line = AllocatorTiming.measure(read.get(0), 3);
+    Map<String, Object> line = AllocatorTiming.measure(read.get(0), 3, Duration.ZERO);
     assertThat(line).containsEntry("name", "one").containsEntry("devices", 2L).containsEntry("steps", 5L)
         .containsEntry("upstreamSteps", 4L);
   }

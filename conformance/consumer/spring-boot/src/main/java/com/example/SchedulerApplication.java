@@ -2,11 +2,17 @@ package com.example;
 
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.cluster.Fabric8Cluster;
+import io.berth.framework.Profile;
 import io.berth.profile.DefaultProfile;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.health.contributor.Health;
@@ -27,11 +33,26 @@ public class SchedulerApplication {
 
   @Bean(initMethod = "start")
   Scheduler berth(KubernetesClient client, MeterRegistry registry) {
+    Profile withQueues = DefaultProfile.builder("berth")
+        .enable(QueueCapacity.NAME, QueueCapacity.factory())
+        .disable("PrioritySort")
+        .enable(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .build();
     return Scheduler.builder()
         .cluster(Fabric8Cluster.of(client))
-        .profile(DefaultProfile.builder("berth").build())
+        .profile(withQueues)
+        .storedState("kube-system", "berth-state")
         .metrics(new MicrometerSchedulerMetrics(registry))
         .build();
+  }
+
+  /** Spring destroys this bean before the client, which the scheduler needs for the last write of its state. */
+  @Bean
+  DisposableBean berthShutdown(Scheduler berth) {
+    return () -> {
+      berth.close();
+      berth.closed().toCompletableFuture().get(10, TimeUnit.SECONDS);
+    };
   }
 
   @Bean

@@ -24,6 +24,8 @@ public final class HarmChecks {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   /** Longer than the time for which the claims of ended pods count as coming free, and than the periodic retry of a pod. */
   private static final Duration OUTAGE = Duration.ofSeconds(330);
+  /** Longer than the 30 s between two checks of a waiting request. */
+  private static final Duration DRIVER_RESTART = Duration.ofSeconds(40);
   private static final String CONFIGURATION = """
       apiVersion: kubescheduler.config.k8s.io/v1
       kind: KubeSchedulerConfiguration
@@ -97,6 +99,7 @@ public final class HarmChecks {
       createGang(STUCK);
       createGang(REFUSED);
       Instant end = Instant.now().plus(OUTAGE);
+      checks.check("a driver that restarts on a gang's nodes costs no further victim", this::restartDriver);
       Checks.await(OUTAGE.plus(TIMEOUT), "the end of the outage", () -> Instant.now().isAfter(end));
       checks.check("with the claim controller stopped, a gang of two evicts two pods and names their claims",
           () -> expectTwoVictims(STUCK, "ReleaseOverdue", "claim " + STUCK + "/low"));
@@ -126,17 +129,39 @@ public final class HarmChecks {
     Checks.expect(conditions.contains(cause), "the pod does not name the cause: " + conditions);
   }
 
+  /** A kubelet deletes a driver's slices at each start. The gang is waiting for its victims' claims meanwhile. */
+  private void restartDriver() throws InterruptedException {
+    Checks.await(TIMEOUT, "two victims", () -> events(STUCK, "Preempted").size() >= 2 && nominatedNodes().size() == 2);
+    for (String node : nominatedNodes()) {
+      world.client().resourceList(slice(node)).delete();
+      Instant back = Instant.now().plus(DRIVER_RESTART);
+      Checks.await(TIMEOUT, "the end of the restart", () -> Instant.now().isAfter(back));
+      Checks.expect(nominatedNodes().contains(node), "the gang has given up node " + node);
+      world.client().resourceList(slice(node)).create();
+    }
+    Checks.expectEquals(2, nominatedNodes().size(), "nominated nodes");
+    Checks.expectEquals(2, events(STUCK, "Preempted").size(), "victims");
+  }
+
+  private List<String> nominatedNodes() {
+    return world.pods(STUCK).stream().flatMap(pod -> Stream.ofNullable(pod.getStatus().getNominatedNodeName())).toList();
+  }
+
+  private static String slice(String node) {
+    return """
+        ---
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s},
+          spec: {driver: harm.example.com, nodeName: %1$s, pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: [{name: d}]}}
+        """.formatted(node);
+  }
+
   /** Where bindings are refused, further pods wait to take the room that the gang gives up, as replacements would. */
   private void fill(String namespace) throws InterruptedException {
     world.namespace(namespace);
     for (int i = 0; i < NODES; i++) {
       Node node = world.node(namespace + "-" + i, "1");
       created.add(world.client().resource(node).edit(it -> it.edit().editMetadata().addToLabels("story", namespace).endMetadata().build()));
-      create("""
-          ---
-          {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s},
-            spec: {driver: harm.example.com, nodeName: %1$s, pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: [{name: d}]}}
-          """.formatted(node.getMetadata().getName()));
+      create(slice(node.getMetadata().getName()));
     }
     for (int i = 0; i < (namespace.equals(REFUSED) ? 2 * NODES : NODES); i++) {
       world.create(pod(namespace, "low", i).build());

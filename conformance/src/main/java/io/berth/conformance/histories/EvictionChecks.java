@@ -50,6 +50,9 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private final List<String> preemptors = new ArrayList<>();
   private final List<String> evictedSinceChange = new ArrayList<>();
   private final Set<String> braked = new HashSet<>();
+
+  /** The winners that a fault or a change has met while they waited, or whose room upstream would not have held either. */
+  private final Set<PodInfo> disturbed = new HashSet<>();
   private List<ThemeRun> themes = List.of();
   private @Nullable World world;
   private @Nullable HoldChecks holds;
@@ -173,6 +176,24 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     if (Collections.frequency(evictedSinceChange, workload) >= BRAKE_ROUNDS) {
       here.violated("brake", "only the brake stops the evictions of " + workload + ", without a fault or change");
     }
+  }
+
+  /**
+   * Returns whether the pod's policy lets it evict, and the winners' brake has not stopped it. No history outlasts that pause. A stop needs
+   * a winner of the same workload whom a fault or a change has met.
+   * {@code FaultsScenarioTest.aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault} has the faults in which evictions cannot
+   * help.
+   */
+  boolean mayEvict(Pod pod) {
+    if (!PodStates.isStopped(pod)) {
+      return !"Never".equals(pod.getSpec().getPreemptionPolicy());
+    }
+    count("winners stopped after a fault or change");
+    String workload = RoomService.workloadOf(PodInfo.of(pod, EffectiveRequests.upstream()));
+    if (disturbed.stream().noneMatch(it -> RoomService.workloadOf(it).equals(workload) || ThemeRun.areSiblings(themes, it.pod(), pod))) {
+      requireNonNull(world).violated("brake", "the brake stops the evictions for " + workload + ", without a fault or change");
+    }
+    return false;
   }
 
   /** Returns whether the brake has protected the pod's workload. */
@@ -381,6 +402,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     requireNonNull(holds).afterEvent();
     excuseForLostNeighbour(here);
     excuseForOtherNominees(here);
+    promises.stream().filter(promise -> promise.has(Excuse.FAULT) || promise.has(Excuse.CHANGE) || promise.has(Excuse.UPSTREAM))
+        .forEach(promise -> disturbed.addAll(promise.room.winners()));
     promises.removeIf(promise -> isSettled(here, promise));
   }
 

@@ -6,12 +6,15 @@ import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.profile.DefaultProfile;
 import io.berth.scenario.Component;
 import io.berth.scenario.InvariantViolation;
 import io.berth.scenario.World;
+import io.berth.scenario.WorldObserver;
 import io.berth.scenario.WorldSettings;
+import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.KubeletOptions;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
@@ -72,6 +75,12 @@ final class HistoryRun {
     self.set(world);
     world.observe(ScriptedFailure.NO_OTHER);
     world.observe(new StateKeeper());
+    world.observe(new WorldObserver() {
+      @Override
+      public void schedulerStarted(World here, Scheduler scheduler) {
+        ShortcutCheck.set(scheduler.room(), true);
+      }
+    });
     world.observe(naive);
     world.observe(waiting);
     world.observe(retries);

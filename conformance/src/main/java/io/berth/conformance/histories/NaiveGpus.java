@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -69,6 +70,12 @@ final class NaiveGpus {
   long on(Node node) {
     long ofPlugin = NaivePod.amounts(node.getStatus().getAllocatable()).getOrDefault(NodeSpec.GPU, 0L) * ONE;
     return Math.max(ofPlugin, devices.publishedOn(node.getMetadata().getName()));
+  }
+
+  /** Returns the node's tainted GPUs, apart from those that these pods use. */
+  long taintedOn(Node node, List<Pod> except) {
+    return devices.taintedOn(node.getMetadata().getName()) - except.stream().flatMap(this::claimsOf).distinct()
+        .mapToLong(key -> devices.taintedPartOf(requireNonNull(claims.get(key)))).sum();
   }
 
   private static boolean asksForResource(Pod pod) {

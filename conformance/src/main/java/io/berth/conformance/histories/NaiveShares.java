@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +36,9 @@ final class NaiveShares {
   private final Map<String, Long> allocated = new HashMap<>();
 
   /**
-   * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If that also depends on its gang,
-   * its devices or its volumes, both answers are tried, and the division that the scheduler has made is taken if it is among the results.
+   * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If it passes, but that also
+   * depends on its gang, its devices or its volumes, both answers are tried. One choice of answers must explain the scheduler's shares of
+   * all resources.
    *
    * @param running the pods that count as allocated
    */
@@ -47,18 +49,18 @@ final class NaiveShares {
     List<Pod> requesting = seen.all(ResourceKind.PODS).stream()
         .filter(pod -> !pod.isMarkedForDeletion() && (PodStates.hasNode(pod) || pod.getSpec().getSchedulingGates().isEmpty())).toList();
     Predicate<Pod> isJudged = pod -> reader.savesWork && nodeOf(seen, pod) == null;
-    Predicate<Pod> isDoubtful = isJudged.and(isInGang.or(NaiveShares::hasDevicesOrVolumes));
-    List<Pod> sure = requesting.stream().filter(isDoubtful.negate()).filter(pod -> !isJudged.test(pod) || couldRun(seen, pod)).toList();
-    for (String resource : RESOURCES) {
-      long total = total(seen, resource);
-      for (Map<String, Long> requests : possibleRequests(sure, requesting.stream().filter(isDoubtful).toList(), resource)) {
-        requested.putAll(requests);
-        shares.keySet().removeAll(requests.keySet());
-        divide("", resource, total);
-        if (ofScheduler.stream().allMatch(share -> share(share.name(), resource) == amountOf(share, resource))) {
-          break;
-        }
+    Predicate<Pod> isDoubtful = isJudged.and(isInGang.or(pod -> hasDevicesOrVolumes(seen, pod)));
+    List<Pod> counted = requesting.stream().filter(pod -> !isJudged.test(pod) || couldRun(seen, pod)).toList();
+    Map<String, Long> totals = RESOURCES.stream().collect(Collectors.toMap(resource -> resource, resource -> total(seen, resource)));
+    for (Map<String, Long> requests : possibleRequests(counted, counted.stream().filter(isDoubtful).toList())) {
+      requested.putAll(requests);
+      shares.clear();
+      RESOURCES.forEach(resource -> divide("", resource, requireNonNull(totals.get(resource))));
+      if (ofScheduler.stream().allMatch(share -> all(resource -> share(share.name(), resource) == amountOf(share, resource)))) {
+        break;
       }
+    }
+    for (String resource : RESOURCES) {
       for (String queue : queues.keySet()) {
         allocated.put(queue + resource, sum(running, queue, resource));
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
@@ -66,22 +68,26 @@ final class NaiveShares {
     }
   }
 
-  private static boolean hasDevicesOrVolumes(Pod pod) {
+  private static boolean hasDevicesOrVolumes(Seen seen, Pod pod) {
     return !pod.getSpec().getResourceClaims().isEmpty() || !pod.getSpec().getVolumes().isEmpty()
-        || NaivePod.of(pod).wants().keySet().stream().anyMatch(name -> name.contains("/"));
+        || NaivePod.of(pod).wants().keySet().stream().anyMatch(name -> isServedByDevices(seen, name));
+  }
+
+  private static boolean isServedByDevices(Seen seen, String resource) {
+    return seen.all(ResourceKind.DEVICE_CLASSES).stream().anyMatch(each -> resource.equals(each.getSpec().getExtendedResourceName()));
   }
 
   /** Returns the requests of all queues for each choice among the doubtful pods, beginning with all of them. */
-  private Set<Map<String, Long>> possibleRequests(List<Pod> sure, List<Pod> doubtful, String resource) {
+  private Set<Map<String, Long>> possibleRequests(List<Pod> counted, List<Pod> doubtful) {
     Map<String, Long> most = new HashMap<>();
-    queues.keySet().forEach(queue -> most.put(queue + resource, sum(sure, queue, resource) + sum(doubtful, queue, resource)));
+    queues.keySet().forEach(queue -> RESOURCES.forEach(resource -> most.put(queue + resource, sum(counted, queue, resource))));
     Set<Map<String, Long>> all = new LinkedHashSet<>(List.of(most));
     for (Pod pod : doubtful) {
-      List<String> path = path(pod);
-      long amount = takes(pod, resource);
+      Map<String, Long> own = new HashMap<>();
+      path(pod).forEach(queue -> RESOURCES.forEach(resource -> own.put(queue + resource, takes(pod, resource))));
       for (Map<String, Long> with : List.copyOf(all)) {
         Map<String, Long> without = new HashMap<>(with);
-        path.forEach(queue -> without.merge(queue + resource, -amount, Long::sum));
+        own.forEach((key, amount) -> without.merge(key, -amount, Long::sum));
         all.add(without);
       }
     }
@@ -108,9 +114,10 @@ final class NaiveShares {
   }
 
   private long offered(Seen seen, Node node, String resource) {
-    return allocatable(node, resource)
-        - seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
-            .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).mapToLong(pod -> takes(pod, resource)).sum();
+    List<Pod> outside = seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
+        .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).toList();
+    return allocatable(node, resource) - outside.stream().mapToLong(pod -> takes(pod, resource)).sum()
+        - (resource.equals("gpu") ? tree.gpus().taintedOn(node, outside) : 0);
   }
 
   private static @Nullable String nodeOf(Seen seen, Pod pod) {
@@ -119,7 +126,10 @@ final class NaiveShares {
   }
 
   private boolean couldRun(Seen seen, Pod pod) {
-    return openNodes(seen).anyMatch(node -> reader.mayRunOn(pod, node) && all(r -> takes(pod, r) <= allocatable(node, r)));
+    Map<String, Long> wants = new HashMap<>(NaivePod.of(pod).wants());
+    wants.keySet().removeIf(name -> isServedByDevices(seen, name));
+    return openNodes(seen).filter(node -> reader.mayRunOn(pod, node)).map(node -> NaivePod.amounts(node.getStatus().getAllocatable()))
+        .anyMatch(offers -> wants.entrySet().stream().allMatch(want -> want.getValue() <= offers.getOrDefault(want.getKey(), 0L)));
   }
 
   private void divide(String parent, String resource, long total) {

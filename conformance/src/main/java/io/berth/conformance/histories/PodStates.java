@@ -44,13 +44,10 @@ public final class PodStates {
         && !isEnded(pod);
   }
 
-  /**
-   * Returns whether the pod's policy lets it evict, and it does not report that the brake has stopped it. No history outlasts that pause.
-   * {@code FaultsScenarioTest.aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault} has the faults in which evictions cannot help.
-   */
-  static boolean mayEvict(Pod pod) {
-    return !"Never".equals(pod.getSpec().getPreemptionPolicy()) && pod.getStatus().getConditions().stream()
-        .map(condition -> String.valueOf(condition.getMessage())).noneMatch(text -> text.matches("(?s).*(were in vain|the brake stops).*"));
+  /** Returns whether the pod reports that the winners' brake has stopped it. */
+  static boolean isStopped(Pod pod) {
+    return pod.getStatus().getConditions().stream().map(condition -> String.valueOf(condition.getMessage()))
+        .anyMatch(text -> text.matches("(?s).*(were in vain|the brake stops).*"));
   }
 
   /** Returns whether the pod's profile has the plugin. */

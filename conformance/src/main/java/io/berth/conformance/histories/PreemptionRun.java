@@ -283,7 +283,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   }
 
   /** Not those with rules about other pods: such rules may be about the victims. */
-  private static boolean waits(World here, Pod pod) {
-    return PodStates.waits(here, pod) && PodStates.mayEvict(pod) && !PodRules.dependOnOthers(pod);
+  private boolean waits(World here, Pod pod) {
+    return PodStates.waits(here, pod) && EvictionChecks.among(others).mayEvict(pod) && !PodRules.dependOnOthers(pod);
   }
 }

@@ -273,7 +273,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     checkShares(naive);
     for (Pod pod : pods) {
       long members = membersOfJob(pod, running).size();
-      boolean asks = PodStates.waits(here, pod) && PodStates.mayEvict(pod);
+      boolean asks = PodStates.waits(here, pod) && evictions.mayEvict(pod);
       if (asks && members + 1 >= naive.minMember(pod)) {
         checkQuota(pod, naive, running);
       }

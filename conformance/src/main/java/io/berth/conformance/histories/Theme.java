@@ -22,6 +22,11 @@ public interface Theme {
     return false;
   }
 
+  /** Returns whether the other themes are to give contended pods many constraints. */
+  default boolean isConstrained() {
+    return false;
+  }
+
   /**
    * Returns the number of the theme's own random stream, or 0 for the common one. A theme with its own takes no other step's place, so it
    * leaves the other themes' draws unchanged.

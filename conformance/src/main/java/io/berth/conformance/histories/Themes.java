@@ -17,6 +17,7 @@ final class Themes {
 
   static {
     ALL.put(BackfillTheme.NAME, BackfillTheme::new);
+    ALL.put(ConstraintsTheme.NAME, ConstraintsTheme::new);
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
     ALL.put(FitTheme.NAME, FitTheme::new);
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);
@@ -36,13 +37,13 @@ final class Themes {
 
   /**
    * The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices, and
-   * leaves out {@code failover}, under which few plans would end.
+   * leaves out {@code failover}, under which few plans would end, and {@code constraints}, under which few pods are plain.
    */
   static List<Theme> named(String names) {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      ALL.keySet().stream().filter(name -> !name.equals(other) && !name.equals(FailoverTheme.NAME)).forEach(chosen::add);
+      ALL.keySet().stream().filter(name -> !List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME).contains(name)).forEach(chosen::add);
     }
     List<Theme> themes = new ArrayList<>();
     for (String name : chosen) {

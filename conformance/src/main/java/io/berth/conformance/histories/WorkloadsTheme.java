@@ -56,10 +56,16 @@ record WorkloadsTheme() implements Theme {
     private final List<PodSpec> templates = new ArrayList<>();
     private @Nullable Function<String, PodSpec> newPods;
     private int replicas;
+    private boolean constrained;
 
     Draft(RandomGenerator random) {
       this.random = random;
       this.rulesPercent = chance(25) ? 60 : 0;
+    }
+
+    @Override
+    public void meet(List<Theme> others) {
+      constrained = others.stream().anyMatch(Theme::isConstrained);
     }
 
     @Override
@@ -95,6 +101,10 @@ record WorkloadsTheme() implements Theme {
       int priority = early ? life.priority() / 20 * 10 : chance(4) ? PodStates.SYSTEM_CRITICAL : life.priority();
       PodSpec.Rules rules = chance(rulesPercent)
           ? new PodSpec.Rules("", "", "", pod.rules().near(), pod.rules().spread()) : PodSpec.Rules.NONE;
+      if (constrained && chance(40)) {
+        var overZones = new PodSpec.Spread(1, true, pod.app(), NodeSpec.ZONE, false);
+        rules = new PodSpec.Rules("", "", "", List.of(), List.of(overZones));
+      }
       int milliCpu = random.nextInt(2, early ? 6 : 9) * 250;
       PodSpec plain = pod.with(rules)
           .with(new PodSpec.Size(milliCpu, random.nextInt(2) * 512, Math.min(1, pod.size().gpus()), 0))

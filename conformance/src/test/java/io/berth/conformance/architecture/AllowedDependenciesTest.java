@@ -45,7 +45,7 @@ class AllowedDependenciesTest {
       manifests                 resize-accounting plugin-queues plugin-dynamicresources tools.jackson.core:*
                                 org.apache.commons:commons-compress org.snakeyaml:snakeyaml-engine io.fabric8:kubernetes-client-api:test
       config                    manifests plugins-default default-profile plugin-dynamicresources plugin-opsche plugin-queues
-                                scheduler fit-check info.picocli:picocli
+                                scheduler fit-check info.picocli:picocli tools.jackson.core:*
       simulator                 api-defaults de.siegmar:fastcsv tools.jackson.core:*
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
                                 api-defaults tools.jackson.core:jackson-databind dev.cel:cel

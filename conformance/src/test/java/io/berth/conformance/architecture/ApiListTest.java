@@ -98,10 +98,29 @@ class ApiListTest {
   }
 
   @Test
-  void theOverviewOfTheJavadocNamesThirtyTypesOfTheApi() throws IOException {
+  void theOverviewOfTheJavadocNamesTheCentralTypesOfTheApi() throws IOException {
     String overview = Files.readString(Path.of("../packaging/overview.html"));
 
     assertThat(Pattern.compile("<code>(.*?)</code>").matcher(overview).results().map(found -> found.group(1)))
-        .hasSize(30).isSubsetOf(Files.readAllLines(Path.of("../packaging/api.txt")));
+        .hasSize(31).isSubsetOf(Files.readAllLines(Path.of("../packaging/api.txt")));
+  }
+
+  @Test
+  void eachPublicPackageNamesItsArtifact() throws IOException {
+    List<String> packages = Files.readAllLines(Path.of("..", LIST)).stream().filter(line -> line.matches("io\\.berth\\S*"))
+        .map(type -> type.substring(0, type.lastIndexOf('.')).replace('.', '/')).distinct().toList();
+    List<String> found = new ArrayList<>();
+    for (MavenModule module : MavenModule.allIn(Path.of(".."))) {
+      // Users depend on the artifact that adds the default profile to the runner.
+      String artifact = "berth-" + module.name().replace("scenario-runner", "testkit-scenario");
+      for (String name : packages) {
+        Path info = module.folder().resolve("src/main/java/" + name + "/package-info.java");
+        if (Files.exists(info)) {
+          assertThat(info).content().contains("<p>Artifact: {@code io.berth:" + artifact + "}");
+          found.add(name);
+        }
+      }
+    }
+    assertThat(found).containsExactlyInAnyOrderElementsOf(packages);
   }
 }

@@ -42,11 +42,13 @@ final class ModuleBoundariesTest {
   /** For each internal package of {@code framework-api}, the modules that may use it. An entry does not cover subpackages. */
   private static final Map<String, Set<String>> FRAMEWORK_FRIENDS = Map.of(
       "io.berth.framework.disruption.internal", Set.of(
-          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner"),
-      "io.berth.framework.podgroup.internal", Set.of("scheduler", "plugins-default", "plugin-queues", "whatif", "testkit"),
+          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
+          "conformance"),
+      "io.berth.framework.podgroup.internal", Set.of(
+          "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-queues", "whatif", "testkit"),
       "io.berth.framework.internal.refusals", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app"),
       "io.berth.framework.internal.state", Set.of(
-          "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "app", "conformance"),
+          "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "conformance"),
       "io.berth.framework.internal.gpus", Set.of("plugin-dynamicresources", "plugin-queues", "resize-accounting", "whatif"),
       "io.berth.framework.internal.volumes", Set.of("plugins-default", "plugin-opsche", "api-defaults", "fit-check", "simulator", "whatif"),
       "io.berth.framework.internal", Set.of(
@@ -58,7 +60,7 @@ final class ModuleBoundariesTest {
   private static final Map<String, Set<String>> FRIENDS = Map.of(
       "scheduler", Set.of("fit-check"),
       "api-defaults", Set.of("simulator", "fit-check", "whatif"),
-      "manifests", Set.of("whatif", "app"),
+      "manifests", Set.of("config", "whatif", "app"),
       "simulator", Set.of("whatif"),
       "scenario-runner", Set.of("testkit-scenario"),
       "cluster-fabric8", Set.of("app"),

@@ -4,7 +4,7 @@ import static io.berth.conformance.harm.FullCluster.condition;
 import static io.berth.conformance.harm.FullCluster.events;
 import static io.berth.conformance.harm.FullCluster.hasStarted;
 import static io.berth.conformance.harm.FullCluster.victims;
-import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.podGroup;
@@ -19,16 +19,23 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.scenario.World;
+import io.berth.scenario.WorldObserver;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.internal.Sweep;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Taint;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -123,6 +130,112 @@ final class FaultsScenarioTest {
     stage.stopClaimController().startClaimController();
     stage.world().kubelets().start();
     cluster.replaceVictims(true);
+  }
+
+  /** The faults that pass by themselves, each with its duration. */
+  private enum Disturbance {
+    NO_SLICE_FOR_A_MOMENT(5),
+    NO_SLICE(20),
+    NO_DEVICE_PLUGIN(20),
+    NOT_READY(40),
+    CORDON(50),
+    NO_API_SERVER(20);
+
+    final int seconds;
+
+    Disturbance(int seconds) {
+      this.seconds = seconds;
+    }
+  }
+
+  /** A single pod without queues preempts elsewhere as soon as its node is unresolvable, as the parity cases of upstream demand. */
+  static List<Arguments> remediesAndDisturbances() {
+    return Sweep.share(Stream.of(Remedy.values()).flatMap(remedy -> Stream.of(Disturbance.values())
+        .filter(disturbance -> remedy != Remedy.POD_PREEMPTION || disturbance == Disturbance.NO_API_SERVER)
+        .flatMap(disturbance -> Stream.of(false, true).map(isAfterVictims -> Arguments.of(remedy, disturbance, isAfterVictims)))).toList());
+  }
+
+  @ParameterizedTest(name = "{0}, {1}, when a victim has just gone: {2}")
+  @MethodSource("remediesAndDisturbances")
+  void aPassingDisturbanceCostsNoFurtherVictim(Remedy remedy, Disturbance disturbance, boolean isAfterVictims) {
+    var cluster = new FullCluster(remedy, disturbance != Disturbance.NO_DEVICE_PLUGIN);
+    cluster.scenario
+        .when("a disturbance awaits the first victim",
+            stage -> atFirstVictim(stage, isAfterVictims, node -> disturb(disturbance, node, stage)))
+        .when("the winner asks", cluster::ask).after(ofMinutes(4)).then(stage -> {
+          assertThat(hasStarted(stage, "winner-0")).as(condition(stage, "winner-0")).isTrue();
+          assertThat(victims(stage)).isEqualTo(remedy.victims);
+          assertThat(events(stage, "EvictedInVain")).isEmpty();
+        }).run();
+  }
+
+  /** Calls back with the first victim's node, two seconds after its eviction or as soon as it is gone. */
+  private static void atFirstVictim(Stage stage, boolean isGone, Consumer<String> action) {
+    stage.world().observe(new WorldObserver() {
+      private @Nullable Pod victim;
+      private boolean isDone;
+
+      @Override
+      public void afterEvent(World world) {
+        if (victim == null) {
+          victim = world.cluster().list(ResourceKind.PODS).stream().filter(Pod::isMarkedForDeletion).findFirst().orElse(null);
+        } else if (!isDone && (!isGone || world.cluster().get(victim) == null)) {
+          isDone = true;
+          String node = victim.getSpec().getNodeName();
+          if (isGone) {
+            action.accept(node);
+          } else {
+            world.time().schedule(ofSeconds(2), () -> action.accept(node));
+          }
+        }
+      }
+    });
+  }
+
+  private static void disturb(Disturbance disturbance, String node, Stage stage) {
+    Runnable end = switch (disturbance) {
+      case NO_SLICE_FOR_A_MOMENT, NO_SLICE -> {
+        stage.cluster().remove(slice(node, "gpu-0", "gpu-1"));
+        yield () -> stage.create(slice(node, "gpu-0", "gpu-1"));
+      }
+      case NO_DEVICE_PLUGIN -> {
+        offerGpus(stage, node, "0");
+        yield () -> offerGpus(stage, node, "2");
+      }
+      case NOT_READY -> {
+        stage.changeNode(node,
+            it -> it.editOrNewSpec().withTaints(new Taint("NoSchedule", "node.kubernetes.io/not-ready", null, null)).endSpec());
+        yield () -> stage.changeNode(node, it -> it.editSpec().withTaints(List.of()).endSpec());
+      }
+      case CORDON -> {
+        stage.changeNode(node, it -> it.editOrNewSpec().withUnschedulable(true).endSpec());
+        yield () -> stage.changeNode(node, it -> it.editSpec().withUnschedulable(false).endSpec());
+      }
+      case NO_API_SERVER -> {
+        stage.faults().arm(WriteFault.of(new WriteDecision.Fail("the connection was refused")).when(any -> true));
+        Stream.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS)
+            .forEach(kind -> stage.cluster().disconnectWatches(kind, ofSeconds(disturbance.seconds)));
+        yield stage.faults()::clear;
+      }
+    };
+    stage.world().time().schedule(ofSeconds(disturbance.seconds), end);
+  }
+
+  private static void offerGpus(Stage stage, String node, String count) {
+    stage.changeNode(node, it -> it.editStatus().addToAllocatable(GpuCluster.GPU, new Quantity(count)).endStatus());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GANG_PREEMPTION", "GANG_PREEMPTION_IN_QUEUE", "GANG_RECLAIM"})
+  void aGangThatLosesOneNodeEvictsOnlyForThatPlace(Remedy remedy) {
+    var cluster = new FullCluster(remedy);
+    cluster.scenario.when("a cordon awaits the first victim", stage -> atFirstVictim(stage, false,
+        node -> stage.changeNode(node, it -> it.editOrNewSpec().withUnschedulable(true).endSpec())))
+        .when("the winner asks", cluster::ask).after(ofSeconds(100)).then(stage -> {
+          assertThat(hasStarted(stage, "winner-0")).as(condition(stage, "winner-0")).isTrue();
+          assertThat(victims(stage)).isEqualTo(6);
+          assertThat(events(stage, "EvictedInVain")).isEmpty();
+        }).run();
   }
 
   @ParameterizedTest

@@ -32,6 +32,20 @@ final class NeedlessEvictionsTest {
     assertThat(Story.play("released-claim-wakes-no-preemptor", "--until=20m").starts()).containsEntry("urgent", 130);
   }
 
+  @Test
+  void aHeldNodeThatReturnsGoesToTheJobWhoseTurnItIs() {
+    Story story = Story.play("held-node-returns", Story.QUEUES, "--until=190m");
+    assertThat(story.victims()).isEmpty();
+    assertThat(story.starts().get("me")).isBetween(3 * 3600, 3 * 3600 + 300);
+  }
+
+  @Test
+  void aPreemptorKeepsTheReplacementOfItsVictimOutOfItsZone() {
+    Story story = Story.play("shunned-replica", Story.QUEUES, "--until=20m");
+    assertThat(story.victims()).containsExactly("noisy");
+    assertThat(story.starts()).containsKey("quiet");
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 3})
   void releasedDevicesGoToTheHigherPriority(int seconds) {

@@ -1,4 +1,8 @@
-/** Reading and checking of plugin arguments, for every module that brings plugins. */
+/**
+ * Reading and checking of plugin arguments, for every module that brings plugins.
+ *
+ * <p>Artifact: {@code io.berth:berth-framework-api}
+ */
 @NullMarked
 package io.berth.framework.config;
 

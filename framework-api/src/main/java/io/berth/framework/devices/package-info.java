@@ -2,6 +2,8 @@
  * What plugins share about devices: which classes stand for resources, and how many devices a node has.
  *
  * <p>Source: kube-scheduler/framework/listers.go (SharedDRAManager), v1.38.0-rc.0.
+ *
+ * <p>Artifact: {@code io.berth:berth-framework-api}
  */
 @NullMarked
 package io.berth.framework.devices;

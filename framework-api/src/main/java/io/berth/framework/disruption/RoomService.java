@@ -15,23 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The one service that makes room. Preemption, resizes, reclaims and plans each have their own search. All ask this service which pods
  * may be evicted, and hand it their result. It nominates the winners, evicts the victims, and holds the room until the winners are bound.
  *
- * <pre>
- *  open
- *   │ the room is held, and the winners are nominated
- *   ▼
- *  EVICTING ─────┐ an eviction fails for good, or shows no effect for 30 s
- *   │ every eviction is accepted
- *   ▼            │
- *  RELEASING ────┤ the winners are deleted, or the search gives up
- *   │ the victims are gone, and their claims are deallocated
- *   ▼            │
- *  FREE ─────────┤ a preemptor loses its nomination or preempts again; a reclaim's winner is not placed for 30 s
- *   │            │
- *   ▼            ▼
- *  BOUND      ABANDONED
- * </pre>
- *
- * <p>Each arrow to {@code ABANDONED} can be taken from every open state, and winners that fit early lead to {@code BOUND} from each.
+ * <p>A request passes through the {@linkplain Reservation.State states} {@code EVICTING}, {@code RELEASING} and {@code FREE}, and ends as
+ * {@code BOUND} or {@code ABANDONED}. The eviction reference of the manual draws them, with each reason for which a request is given up.
  *
  * <table>
  *   <caption>What the cause decides</caption>
@@ -41,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><th>after a failure</th><td>the pod searches again</td><td colspan="2">five attempts</td><td>repeated only if throttled</td></tr>
  *   <tr><th>node and devices are held against</th><td colspan="2">equal and lower priorities</td>
  *     <td colspan="2">all but system-critical pods</td></tr>
- *   <tr><th>topology domains are held</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
+ *   <tr><th>topology domains are held</th><td colspan="2">with queues, backfill or plans</td><td colspan="2">yes</td></tr>
  *   <tr><th>limits and the brake for victims apply</th><td colspan="2">no</td><td colspan="2">yes</td></tr>
  * </table>
  *

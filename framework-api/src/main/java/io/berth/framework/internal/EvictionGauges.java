@@ -7,6 +7,10 @@ import io.berth.framework.metrics.SchedulerMetrics;
 public final class EvictionGauges {
   private EvictionGauges() {}
 
+  public static Gauge brakedWorkloads(SchedulerMetrics metrics) {
+    return metrics.gauge("berth_eviction_braked_workloads", "Workloads that reclaims and plans leave alone after futile evictions.");
+  }
+
   public static Gauge stoppedWinners(SchedulerMetrics metrics) {
     return metrics.gauge("berth_eviction_stopped_winners", "Workloads for which no pod is evicted after futile or refused evictions.");
   }

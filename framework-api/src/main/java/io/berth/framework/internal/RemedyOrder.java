@@ -2,12 +2,14 @@ package io.berth.framework.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The remedies that come before a plan. Only tenant queues have any: room that is coming free, a reclaim and a preemption. */
 public final class RemedyOrder {
   private Earlier earlier = new Earlier() {};
+  private final List<Runnable> beforeCycle = new ArrayList<>();
 
   /** The planner's questions to the earlier remedies. For the scheduler's thread, outside of trials. */
   public interface Earlier {
@@ -43,5 +45,14 @@ public final class RemedyOrder {
   /** Sets the earlier remedies. Call it while plugins are created. */
   public void putBeforePlans(Earlier remedies) {
     earlier = remedies;
+  }
+
+  /** Adds an action that runs before each scheduling cycle. Call it while plugins are created. */
+  public void beforeEachCycle(Runnable action) {
+    beforeCycle.add(action);
+  }
+
+  public void cycleBegins() {
+    beforeCycle.forEach(Runnable::run);
   }
 }

@@ -9,6 +9,25 @@ import java.util.List;
  * Ranks the feasible placements of a group or subgroup. The score is multiplied by the plugin's weight and added to the engine's score
  * for the number of placed members. NodeResourcesFit prefers the fullest placement.
  *
+ * <p>It is called on the scheduler's thread, also in trials, so it must be quick and have no side effects. After an exception, or a score
+ * out of range, the attempt fails, and the group is tried again after its backoff. {@link PlacementGeneratePlugin} creates the placements.
+ *
+ * <pre>{@code
+ * public final class FewestNodes implements PlacementScorePlugin {
+ *   @Override
+ *   public String name() {
+ *     return "FewestNodes";
+ *   }
+ *
+ *   @Override
+ *   public long scorePlacement(PodGroupInfo group, Placement placement, List<PodInfo> placed, Snapshot snapshot) {
+ *     return 100 / Math.max(1, placed.stream().map(PodInfo::nodeName).distinct().count());
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>{@code PlacementContract} tests a plugin.
+ *
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */
 public interface PlacementScorePlugin extends Plugin {

@@ -11,6 +11,36 @@ import org.jspecify.annotations.Nullable;
  * A plugin that assigns the pods of its profile to pod groups. With a source in a profile, the engine adds the plugin
  * {@value #GANG_SCHEDULING}, which holds members until enough of them exist. A pod that two sources claim is held. Called on the
  * scheduler's thread; an exception holds the pod with its message.
+ *
+ * <p>A pod group, or gang, is bound only if its minimum fits at once. All members must resolve to equal trees. This source needs no
+ * objects, so it has no changes to report:
+ *
+ * <pre>{@code
+ * public final class Pairs implements PodGroupSource {
+ *   @Override
+ *   public String name() {
+ *     return "Pairs";
+ *   }
+ *
+ *   @Override
+ *   public @Nullable String groupKeyOf(PodInfo pod) {
+ *     String pair = pod.labels().get("pair");
+ *     return pair == null ? null : pod.namespace() + "/" + pair;
+ *   }
+ *
+ *   @Override
+ *   public Resolution resolve(PodInfo pod) {
+ *     String key = groupKeyOf(pod);
+ *     if (key == null) {
+ *       return Resolution.NONE;
+ *     }
+ *     PodGroupInfo gang = PodGroupInfo.builder("Pair", key).minPods(2).build();
+ *     return new Resolution.Member(gang, gang);
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>{@code PodGroupSourceContract} tests a plugin.
  */
 public interface PodGroupSource extends Plugin {
   /** The name of the engine's plugin that holds members, and applies the {@linkplain PodGroupInfo#disruptionMode rules for evictions}. */

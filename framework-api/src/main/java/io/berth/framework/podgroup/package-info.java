@@ -10,6 +10,8 @@
  *
  * <p>The <em>core</em> of a group is the members that it needs for its minimum; the others are <em>elastic</em>. A member that needs no
  * other pending member, and has no topology constraint, takes the path of a single pod.
+ *
+ * <p>Artifact: {@code io.berth:berth-framework-api}
  */
 @NullMarked
 package io.berth.framework.podgroup;

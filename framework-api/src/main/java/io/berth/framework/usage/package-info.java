@@ -1,4 +1,8 @@
-/** Resource usage of pods, summed by a key such as a team or a queue. */
+/**
+ * Resource usage of pods, summed by a key such as a team or a queue.
+ *
+ * <p>Artifact: {@code io.berth:berth-framework-api}
+ */
 @NullMarked
 package io.berth.framework.usage;
 

@@ -3,6 +3,7 @@ package io.berth.cluster;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class CatchUp {
   static final Duration BRIEF_WATCH = Duration.ofSeconds(1);
   static final Duration LIST_AFTER = Duration.ofSeconds(6);
+  private static final Pattern NUMBER = Pattern.compile("\\d+");
 
   final CompletableFuture<Void> done = new CompletableFuture<>();
   private @Nullable String target;
@@ -25,9 +27,13 @@ final class CatchUp {
     target = version;
   }
 
-  /** Versions of one kind are decimal numbers that grow. Any others are only compared for equality. */
   boolean isReachedAt(String version) {
-    return target != null && (version.equals(target)
-        || (version.matches("\\d+") && target.matches("\\d+") && new BigInteger(version).compareTo(new BigInteger(target)) > 0));
+    return target != null && (version.equals(target) || isAhead(version, target));
+  }
+
+  /** Versions of one kind are decimal numbers that grow. Of any others, none is ahead. */
+  static boolean isAhead(@Nullable String version, String other) {
+    return version != null && NUMBER.matcher(version).matches() && NUMBER.matcher(other).matches()
+        && new BigInteger(version).compareTo(new BigInteger(other)) > 0;
   }
 }

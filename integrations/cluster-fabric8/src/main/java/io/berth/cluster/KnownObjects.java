@@ -49,7 +49,7 @@ final class KnownObjects<T extends HasMetadata> {
   void put(JsonNode tree) {
     String key = key(tree);
     T before = objects.get(key);
-    if (before != null && !has(tree, "uid", before.getMetadata().getUid())) { // deleted and created again between two lists
+    if (before != null && isReplaced(before, tree)) {
       removeUnseen(key);
       put(tree);
     } else if (before == null || !has(tree, "resourceVersion", before.getMetadata().getResourceVersion())) {
@@ -59,6 +59,15 @@ final class KnownObjects<T extends HasMetadata> {
         sink.accept(before == null ? to -> to.added(object) : to -> to.updated(before, object));
       }
     }
+  }
+
+  /**
+   * Returns whether the object was deleted and created again between two lists, or has gone back to an older version in a restore of etcd.
+   * Neither is an update, since a sink relies on it that versions grow and that a pod keeps its node.
+   */
+  private boolean isReplaced(T before, JsonNode now) {
+    return !has(now, "uid", before.getMetadata().getUid())
+        || CatchUp.isAhead(before.getMetadata().getResourceVersion(), metadata(now, "resourceVersion"));
   }
 
   void remove(JsonNode tree) {

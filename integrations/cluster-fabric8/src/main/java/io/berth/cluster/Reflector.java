@@ -39,6 +39,9 @@ import tools.jackson.databind.node.MissingNode;
  *  +--------------------+
  * </pre>
  *
+ * <p>After a restore of etcd, a watch from a version that the server has not reached stays silent. So a watch that is resumed also asks
+ * for the server's version, with a list of one object. If that is behind its own, the watches of all kinds list again.
+ *
  * <p>It replaces fabric8's informer, which reconnects forever without reporting a failure (fabric8io/kubernetes-client#7164) and has no
  * limit for a stalled list. The state and all calls of the sink are guarded by this object's lock. The work runs on a thread of the
  * reflector's own, which ends when idle, so that neither parsing nor a slow sink occupies the client's network threads.
@@ -71,10 +74,14 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
   private final Watchdog retry;
   private final Executor thread;
   private final Consumer<Answer> onOutage = this::onProbeFailed;
+  private final Runnable onRestore = this::onServerRestored;
   private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
 
   /** The version to watch from; {@code null} when a list is needed. */
   private @Nullable String version;
+
+  /** True from an interruption until the server has shown that it has reached {@link #version}. */
+  private boolean mayBeAhead;
 
   private @Nullable Session session;
   private @Nullable Reason reported;
@@ -106,7 +113,7 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
 
   synchronized void start(Runnable whenStopped) {
     onStop = whenStopped;
-    probe.add(onOutage);
+    probe.add(onOutage, onRestore);
     post(this::connect);
   }
 
@@ -179,10 +186,45 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
 
   private void onLatestVersion(Answer answer, CatchUp pending) {
     if (answer.isSuccess()) {
-      pending.setTarget(KnownObjects.metadata(tree(answer), "resourceVersion"));
+      String latest = KnownObjects.metadata(tree(answer), "resourceVersion");
+      pending.setTarget(latest);
+      listAllIfAhead(version, latest);
       connect();
     } else {
       failed(answer);
+    }
+  }
+
+  /** Asks whether the server has reached the version from which a watch was resumed. The watch is given up without an answer. */
+  private void checkVersion(Session resumed) {
+    transport
+        .send(transport.request(KindResources.list(selection, 1, ""), KindResources.accept(scope.kind(), true)), Transport.REQUEST_LIMIT)
+        .thenAccept(answer -> resumed.ifCurrent(() -> {
+          if (answer.isSuccess()) {
+            listAllIfAhead(resumed.from, KnownObjects.metadata(tree(answer), "resourceVersion"));
+          } else {
+            failed(answer);
+          }
+        }));
+  }
+
+  private void listAllIfAhead(@Nullable String own, String latest) {
+    mayBeAhead = false;
+    if (CatchUp.isAhead(own, latest)) {
+      LOG.warn(
+          "the API server has {} at version {}, behind version {} that it had sent, as after a restore of etcd; listing all kinds again",
+          plural(), latest, own);
+      probe.restored(onRestore);
+      listAgain();
+    }
+  }
+
+  /** Drops the version, also of an open watch. A request that is in flight, or a pause, leads to a list by itself. */
+  private void listAgain() {
+    version = null;
+    if (session != null) {
+      endSession();
+      connect();
     }
   }
 
@@ -239,6 +281,7 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
       return;
     }
     known.retain(listed);
+    mayBeAhead = false;
     version = KnownObjects.metadata(page, "resourceVersion");
     if (!synced) {
       synced = true;
@@ -268,6 +311,10 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
     }
   }
 
+  private void onServerRestored() {
+    post(this::listAgain);
+  }
+
   private void onProbeFailed(Answer answer) {
     post(() -> serverLost(new AnswerStatuses(json).message(answer)));
   }
@@ -290,6 +337,7 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
       stop(new NoAnswerException("the Kubernetes client has been closed"));
       return;
     }
+    mayBeAhead |= code == 0 || code > 500;
     serverErrors = code >= 500 && !probe.isDown() ? serverErrors + 1 : 0;
     if ((code / 100 == 4 && code != 401 && code != TOO_MANY_REQUESTS) || serverErrors >= MAX_SERVER_ERRORS) {
       version = null;
@@ -378,7 +426,7 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
   private synchronized void stop(@Nullable Throwable cause) {
     if (!stopped) {
       stopped = true;
-      probe.remove(onOutage);
+      probe.remove(onOutage, onRestore);
       retry.stop();
       endSession();
       caughtUp();
@@ -417,6 +465,9 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
       ifCurrent(
           () -> {
             serverErrors = 0;
+            if (mayBeAhead) {
+              checkVersion(this);
+            }
             if (reported != null) {
               retries = reported == Reason.UNREACHABLE ? 0 : retries;
               reported = null;
@@ -434,6 +485,7 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
     public void ended(boolean byServer) {
       ifCurrent(
           () -> {
+            mayBeAhead |= !byServer;
             if (brief && byServer && from.equals(version)) {
               caughtUp();
             }

@@ -19,6 +19,7 @@ final class ServerProbe {
   private final Transport transport;
   private final Watchdog next;
   private final List<Consumer<Answer>> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> onRestore = new CopyOnWriteArrayList<>();
   private boolean running;
   private volatile boolean down;
 
@@ -27,16 +28,23 @@ final class ServerProbe {
     this.next = transport.watchdog();
   }
 
-  /** Adds a listener that is called with the first failed probe of each outage. */
-  synchronized void add(Consumer<Answer> listener) {
+  /** Adds a listener that is called with the first failed probe of each outage, and a task for {@link #restored}. */
+  synchronized void add(Consumer<Answer> listener, Runnable whenRestored) {
     listeners.add(listener);
+    onRestore.add(whenRestored);
     if (!running) {
       scheduleNext();
     }
   }
 
-  void remove(Consumer<Answer> listener) {
+  void remove(Consumer<Answer> listener, Runnable whenRestored) {
     listeners.remove(listener);
+    onRestore.remove(whenRestored);
+  }
+
+  /** Notifies the other watches that the server has gone back. It may have passed the versions of some of them again. */
+  void restored(Runnable ofCaller) {
+    onRestore.stream().filter(task -> !task.equals(ofCaller)).forEach(Runnable::run);
   }
 
   /** Returns whether the last probe failed. */

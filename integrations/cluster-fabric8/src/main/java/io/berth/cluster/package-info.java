@@ -1,4 +1,8 @@
-/** A real cluster behind the framework's ports, on the fabric8 client. */
+/**
+ * A real cluster behind the framework's ports, on the fabric8 client.
+ *
+ * <p>Artifact: {@code io.berth:berth-cluster-fabric8}
+ */
 @NullMarked
 package io.berth.cluster;
 

@@ -164,6 +164,45 @@ final class ReflectorTest {
   }
 
   @Test
+  void aWatchThatIsAheadOfTheServerAfterAnOutageMakesAllKindsListAgain() throws InterruptedException {
+    QueuedSink<Node> nodes = new QueuedSink<>();
+    server.serve("/api/v1/nodes", "7", node("lost").obj());
+    server.follow(cluster, ResourceKind.NODES, nodes);
+    nodes.next(2);
+    server.nextWatch();
+    server.serve(PODS, "90", version(5, "a"), version(80, "b"), version(90, "c"));
+    server.follow(cluster, ResourceKind.PODS, sink);
+    sink.next(4);
+
+    server.serve("/api/v1/nodes", "20");
+    server.serve(PODS, "20", version(5, "a"), version(6, "b"), version(20, "new"));
+    interrupt(server.nextWatch());
+
+    assertThat(sink.next(4))
+        .containsExactly("deleted(default/b, unknown)", "added(default/b)", "added(default/new)", "deleted(default/c, unknown)");
+    assertThat(nodes.next(1)).containsExactly("deleted(lost, unknown)");
+  }
+
+  @Test
+  void aWatchThatTheServerHasReachedIsResumedAfterAnOutage() throws InterruptedException {
+    server.serve(PODS, "7", version(5, "a"));
+    server.follow(cluster, ResourceKind.PODS, sink);
+    OpenWatch first = server.nextWatch();
+    server.serve(PODS, "9", version(5, "a"), version(9, "b"));
+
+    interrupt(first);
+
+    assertThat(server.nextWatch().path()).contains("resourceVersion=7");
+    assertThat(server.requestsSoFar()).filteredOn(request -> request.contains("limit=500")).hasSize(1);
+  }
+
+  /** Ends the watch, and refuses the next one as a load balancer without a backend does. */
+  private void interrupt(OpenWatch watch) {
+    server.answerOnce("WATCH " + PODS, 503, "no backend");
+    watch.ends();
+  }
+
+  @Test
   void aWatchIsOpenedOnTheEventLoopSoThatItsFirstEventCannotBeLost() throws InterruptedException {
     var onEventLoop = new LinkedBlockingQueue<Boolean>();
     var spy = new Interceptor() {

@@ -7,7 +7,9 @@ import io.berth.dynamicresources.slices.PoolView;
 import io.berth.framework.model.NodeInfo;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,39 @@ final class Bookings {
   int lastClaim() {
     Booking last = depth == 0 ? null : stack[depth - 1];
     return last == null ? -1 : last.claim;
+  }
+
+  /** A choice that has been taken back, and can be made again. */
+  record Choice(int claim, Wish wish, int pool, int index) {}
+
+  /** Takes back all choices, and returns them in their order. */
+  List<Choice> undoAll(List<ClaimState> claims) {
+    List<Choice> choices = new ArrayList<>(depth);
+    while (depth > 0) {
+      Booking last = Objects.requireNonNull(stack[depth - 1]);
+      choices.add(0, new Choice(last.claim, last.wish, last.pool, last.place - candidates.place(last.pool, 0)));
+      undo(claims.get(last.claim));
+    }
+    return choices;
+  }
+
+  /** Makes the choices again that {@link #undoAll} has returned. */
+  void redo(List<Choice> choices, List<ClaimState> claims) throws SearchAborted {
+    for (Choice choice : choices) {
+      ClaimState claim = claims.get(choice.claim);
+      if (!choose(choice.claim, claim, claim.wish(choice.wish.number), choice.pool, choice.index, false)) {
+        throw new IllegalStateException("device " + candidates.device(choice.pool, choice.index) + " cannot be chosen again");
+      }
+    }
+  }
+
+  /** Returns the places of the chosen devices. */
+  BitSet places() {
+    BitSet places = new BitSet();
+    for (int i = 0; i < depth; i++) {
+      places.set(Objects.requireNonNull(stack[i]).place);
+    }
+    return places;
   }
 
   List<Picked> picks() {
@@ -125,7 +160,7 @@ final class Bookings {
     return true;
   }
 
-  private boolean isUsableOnNode(int pool, int index) {
+  boolean isUsableOnNode(int pool, int index) {
     Device device = candidates.device(pool, index);
     if (!device.slice().skipNodeOperations().isEmpty()
         && (!features.optionalNodeOperations() || node == null || !node.declaredFeatures().contains(OPTIONAL_OPERATIONS))) {

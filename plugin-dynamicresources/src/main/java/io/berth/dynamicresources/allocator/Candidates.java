@@ -112,6 +112,10 @@ final class Candidates {
     return held[place];
   }
 
+  int shares(int place) {
+    return shares[place];
+  }
+
   void hold(int place, int more) {
     held[place] += more;
   }

@@ -130,6 +130,13 @@ final class CapacityDemand {
     return amounts;
   }
 
+  /** Returns what the device's shares leave of the capacity at this place. */
+  ExactQuantity left(DeviceUsage usage, int place) {
+    Capacity capacity = capacities.get(place);
+    ExactQuantity consumed = usage.consumed() == null ? null : lookUp(usage.consumed(), capacity);
+    return consumed == null ? capacity.value() : capacity.value().minus(consumed);
+  }
+
   /** Whether the device has that much, beside what its shares take and what this search has given away. */
   boolean fits(DeviceUsage usage, ExactQuantity @Nullable [] given) {
     Map<String, ExactQuantity> consumed = usage.consumed();

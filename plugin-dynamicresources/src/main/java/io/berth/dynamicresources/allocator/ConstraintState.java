@@ -44,12 +44,9 @@ final class ConstraintState {
     if (!constraint.applies()[wish.number]) {
       return true;
     }
-    Attribute attribute = wish.derived.isEmpty() ? stored(device, place) : lookUp(wish, device, place);
-    if (attribute == ABSENT) {
+    Attribute attribute = valueOf(wish, device, place);
+    if (attribute == null) {
       return false;
-    }
-    if (attribute.kind() == null || (attribute.list() && !lists)) {
-      throw new SearchAborted("device " + device.id() + ": unsupported attribute value for " + constraint.attribute());
     }
     Attribute top = constraint.distinct() ? distinct(attribute) : common(attribute);
     if (top == null) {
@@ -60,6 +57,27 @@ final class ConstraintState {
     }
     stack[depth++] = top;
     return true;
+  }
+
+  /** Returns the device's value for a wish that the constraint applies to, or {@code null} if the device has none. */
+  @Nullable Attribute valueOf(Wish wish, Device device, int place) throws SearchAborted {
+    Attribute attribute = wish.derived.isEmpty() ? stored(device, place) : lookUp(wish, device, place);
+    if (attribute == ABSENT) {
+      return null;
+    }
+    if (attribute.kind() == null || (attribute.list() && !lists)) {
+      throw new SearchAborted("device " + device.id() + ": unsupported attribute value for " + constraint.attribute());
+    }
+    return attribute;
+  }
+
+  Constraint constraint() {
+    return constraint;
+  }
+
+  /** Returns what further devices are compared with: the values that all chosen ones share, or for distinct values those of each. */
+  List<Attribute> chosen() {
+    return Arrays.asList(stack).subList(constraint.distinct() ? 0 : Math.max(0, depth - 1), depth);
   }
 
   /** Takes back the last device that {@link #add} took. */

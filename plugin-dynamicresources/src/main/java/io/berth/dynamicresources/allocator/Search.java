@@ -6,7 +6,9 @@ import io.berth.dynamicresources.slices.PoolView;
 import io.berth.framework.Cancellation;
 import io.berth.framework.model.NodeInfo;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One search at a time; its arrays serve for many. Not thread-safe.
@@ -15,12 +17,18 @@ import java.util.List;
  * is tried with all that follows before the next one. Within a request devices are taken in ascending order, so that a set of
  * devices is tried once and not in all of its orders.
  *
+ * <p>Most searches end within microseconds. One that goes on starts {@link Pruning}, which skips the branches that have no solution. The
+ * order stays the same, so the first solution does too.
+ *
  * <p>Source: structured/internal/experimental/allocator_experimental.go Allocate, allocateOne, v1.38.0-rc.0.
  */
 final class Search {
 
   /** How many devices a claim can get (resource.k8s.io/v1 AllocationResultsMaxSize). */
   static final int MOST_DEVICES = 32;
+
+  /** Pruning starts at the first dead end after this many questions. A shorter search costs less than the survey of the node would. */
+  static final long QUESTIONS_BEFORE_PRUNING = 1000;
 
   private static final int LOOKS_BETWEEN_QUESTIONS = 16;
   private static final int NO = 0;
@@ -33,13 +41,24 @@ final class Search {
   private final Candidates candidates = new Candidates();
   private final Bookings bookings;
   private final Preparation preparation;
+  private final long questionsBeforePruning;
   private ClaimState[] claims = new ClaimState[0];
   private int claimCount;
   private Cancellation cancellation = Cancellation.NEVER;
   private long steps;
   private long looked;
+  private long questions;
+  private boolean surveyed;
+  /** Whether a count has ruled out the node, so that the search only takes back its choices. */
+  private boolean hopeless;
+  private @Nullable Pruning pruning;
 
   Search(Features features, ParsedClasses classes, Solution.Context context) {
+    this(features, classes, context, QUESTIONS_BEFORE_PRUNING);
+  }
+
+  Search(Features features, ParsedClasses classes, Solution.Context context, long questionsBeforePruning) {
+    this.questionsBeforePruning = questionsBeforePruning;
     this.features = features;
     this.context = context;
     this.bookings = new Bookings(features, candidates);
@@ -50,6 +69,9 @@ final class Search {
       NodePools pools, AllocatedState state, NodeInfo node, List<ClaimToAllocate> wanted, Cancellation until) {
     steps = 0;
     looked = 0;
+    questions = 0;
+    surveyed = false;
+    hopeless = false;
     if (pools.error() != null) {
       return new AllocationOutcome.Failed("gather pool information: " + pools.error(), false, 0);
     }
@@ -61,7 +83,7 @@ final class Search {
       for (int i = 0; i < claimCount; i++) {
         preparation.prepare(claims[i], candidates);
       }
-      int found = next(0, 0, 0, 0, false, 0, 0);
+      int found = begin(0, 0);
       if (found == YES) {
         return found(wanted, node);
       }
@@ -72,6 +94,7 @@ final class Search {
       return new AllocationOutcome.Failed(String.valueOf(e.getMessage()), e.thisNodeOnly(), steps);
     } finally {
       cancellation = Cancellation.NEVER;
+      pruning = null;
     }
     for (PoolView pool : pools.pools()) {
       if (pool.invalidReason() != null) {
@@ -138,9 +161,7 @@ final class Search {
 
   /** Takes back all that the last search has chosen. */
   void takeBack() {
-    while (bookings.depth() > 0) {
-      bookings.undo(claims[bookings.lastClaim()]);
-    }
+    bookings.undoAll(Arrays.asList(claims));
   }
 
   /** Whether nothing is chosen, and nothing is left behind of what was. */
@@ -178,15 +199,28 @@ final class Search {
     return new Solution(wanted, bookings.picks(), alternatives, classes, node.name(), context);
   }
 
+  /** Finds the devices of a request and all that follow it. */
+  private int begin(int claimIndex, int request) throws SearchAborted {
+    if (pruning != null && pruning.hasFailedBefore(claimIndex, request)) {
+      return NO;
+    }
+    int found = next(claimIndex, request, 0, 0, false, 0, 0, null);
+    if (pruning != null && found == NO && !hopeless) {
+      pruning.recordFailure(claimIndex, request);
+    }
+    return found;
+  }
+
   /**
    * Finds the next device and all that follow it.
    *
    * @param device how many devices the request has already
    * @param decided whether the alternative is decided on
    * @param fromPool the first pool to look into, and in it {@code fromIndex}
+   * @param among the places of the devices that pruning has left to the request; {@code null} for all
    */
-  private int next(int claimIndex, int request, int alternative, int device, boolean decided, int fromPool, int fromIndex)
-      throws SearchAborted {
+  private int next(int claimIndex, int request, int alternative, int device, boolean decided, int fromPool, int fromIndex,
+      @Nullable BitSet among) throws SearchAborted {
     steps++;
     goOn();
     if (claimIndex >= claimCount) {
@@ -196,7 +230,7 @@ final class Search {
     List<Request> requests = claim.claim().requests();
     if (request >= requests.size()) {
       // A prior claim may leave more to this one by another of its alternatives.
-      return next(claimIndex + 1, 0, 0, 0, false, 0, 0) == YES ? YES : NO;
+      return begin(claimIndex + 1, 0) == YES ? YES : NO;
     }
     Request asked = requests.get(request);
     if (!decided && asked.prioritized()) {
@@ -208,7 +242,7 @@ final class Search {
       return NO;
     }
     if (device >= wish.count()) {
-      return next(claimIndex, request + 1, 0, 0, false, 0, 0);
+      return begin(claimIndex, request + 1);
     }
     if (wish.count() - device > MOST_DEVICES - claim.chosen()) {
       return TOO_MANY;
@@ -217,17 +251,22 @@ final class Search {
       if (!bookings.choose(claimIndex, claim, wish, wish.poolOf(device), wish.indexOf(device), true)) {
         return NO;
       }
-      int found = next(claimIndex, request, alternative, device + 1, decided, 0, 0);
+      int found = next(claimIndex, request, alternative, device + 1, decided, 0, 0, null);
       if (found != YES) {
         bookings.undo(claim);
       }
       return found;
     }
+    BitSet viable = pruning == null ? null
+        : pruning.viable(new Position(claimIndex, request, alternative, device), candidates.place(fromPool, fromIndex), among);
     int pools = candidates.pools().size();
     for (int p = fromPool; p < pools; p++) {
       PoolView pool = candidates.pools().get(p);
       int size = pool.size();
       for (int i = p == fromPool ? fromIndex : 0; i < size; i++) {
+        if (viable != null && !viable.get(candidates.place(p, i))) {
+          continue;
+        }
         if (++looked % LOOKS_BETWEEN_QUESTIONS == 0) {
           goOn();
         }
@@ -242,7 +281,7 @@ final class Search {
           }
           continue;
         }
-        int found = next(claimIndex, request, alternative, device + 1, decided, p, i + 1);
+        int found = next(claimIndex, request, alternative, device + 1, decided, p, i + 1, viable);
         if (found == YES) {
           return YES;
         }
@@ -250,13 +289,46 @@ final class Search {
         if (found == TOO_MANY) {
           return TOO_MANY;
         }
+        startPruningIfDue();
+        if (hopeless) {
+          return NO;
+        }
+        if (pruning != null) {
+          viable = pruning.viableAfter(new Position(claimIndex, request, alternative, device), candidates.place(p, i), viable);
+        }
       }
     }
     return NO;
   }
 
+  /** The first count is that of the whole node, which mostly decides. So the choices are taken back for it. */
+  private void startPruningIfDue() throws SearchAborted {
+    if (surveyed || questions < questionsBeforePruning) {
+      return;
+    }
+    surveyed = true;
+    List<ClaimState> all = Arrays.asList(claims).subList(0, claimCount);
+    Survey survey = Survey.of(features, all, candidates, bookings, this::spend);
+    if (survey != null) {
+      List<Bookings.Choice> choices = bookings.undoAll(all);
+      pruning = new Pruning(survey, candidates, bookings, this::spend);
+      hopeless = pruning.refutesAllRequests();
+      bookings.redo(choices, all);
+    }
+  }
+
+  /** Counts the work of pruning, so that a time limit also ends it in virtual time. */
+  private void spend(int looks) throws SearchAborted {
+    long due = (looked + looks) / LOOKS_BETWEEN_QUESTIONS - looked / LOOKS_BETWEEN_QUESTIONS;
+    looked += looks;
+    for (long i = 0; i < due; i++) {
+      goOn();
+    }
+  }
+
   /** Asks whether to give up: at each step, and among many devices more often. */
   private void goOn() throws SearchAborted {
+    questions++;
     String cancelled = cancellation.reason();
     if (cancelled != null) {
       throw new SearchAborted("filter operation aborted: " + cancelled);
@@ -268,9 +340,12 @@ final class Search {
     boolean tooManyAlways = true;
     for (int alternative = 0; alternative < asked.wishes().size(); alternative++) {
       claims[claimIndex].take(request, alternative);
-      int found = next(claimIndex, request, alternative, 0, true, 0, 0);
+      int found = next(claimIndex, request, alternative, 0, true, 0, 0, null);
       if (found == YES) {
         return YES;
+      }
+      if (hopeless) {
+        return NO;
       }
       tooManyAlways &= found == TOO_MANY;
     }

@@ -3,6 +3,8 @@
  *
  * <p>Source: staging/src/k8s.io/dynamic-resource-allocation/structured, v1.38.0-rc.0 (its experimental implementation, which has
  * every feature).
+ *
+ * <p>Artifact: {@code io.berth:berth-plugin-dynamicresources}
  */
 @NullMarked
 package io.berth.dynamicresources.allocator;

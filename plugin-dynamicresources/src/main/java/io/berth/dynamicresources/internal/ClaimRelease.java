@@ -8,7 +8,7 @@ import io.berth.dynamicresources.claims.PendingAllocation;
 import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -203,7 +203,7 @@ public final class ClaimRelease {
     }
     PodInfo pod = known(claim, consumer);
     return pod != null && pod.terminating() && node.equals(pod.nodeName()) && takesPart(pod)
-        && LeavingPods.overdueAt(pod).isAfter(handle.timers().now());
+        && RoomTracker.of(handle).isLeaving(pod);
   }
 
   /** Whether the claim is reserved for a pod that is on its way out, wherever that is. */

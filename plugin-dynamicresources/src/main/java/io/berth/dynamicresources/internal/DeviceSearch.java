@@ -19,26 +19,30 @@ import org.jspecify.annotations.Nullable;
 public final class DeviceSearch {
   private final Allocator allocator;
   private final DevicePools pools;
-  private final Timers timers;
-  private final Duration limit;
+  private final SlowSearches slow;
+  private final String job;
   private final @Nullable DeviceOrder order;
 
   /**
-   * A search.
+   * A search with a time limit of its own.
    *
-   * @param limit how long it may take on one node; zero for no limit
+   * @param limit how long all its calls may take; zero for no limit
    */
   public DeviceSearch(Allocator allocator, DevicePools pools, Timers timers, Duration limit) {
-    this(allocator, pools, timers, limit, null);
+    this(allocator, pools, new SlowSearches(timers, limit, name -> null), "", null);
   }
 
-  /** A search whose results can be {@linkplain Result#packed packed} in this order. */
-  public DeviceSearch(Allocator allocator, DevicePools pools, Timers timers, Duration limit, @Nullable DeviceOrder order) {
+  /**
+   * A search whose results can be {@linkplain Result#packed packed} in this order.
+   *
+   * @param job names the pod or the gang, all of whose searches share one time limit
+   */
+  public DeviceSearch(Allocator allocator, DevicePools pools, SlowSearches slow, String job, @Nullable DeviceOrder order) {
     this.order = order;
     this.allocator = allocator;
     this.pools = pools;
-    this.timers = timers;
-    this.limit = limit;
+    this.slow = slow;
+    this.job = job;
   }
 
   /**
@@ -61,24 +65,46 @@ public final class DeviceSearch {
 
   /** Looks for devices that the node can use. */
   public Result on(NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
-    TimeLimit time = new TimeLimit(timers, limit);
-    AllocationOutcome outcome = allocator.allocate(pools, state, node, claims, time);
-    if (order != null && outcome instanceof Allocated first) {
-      return new Result(outcome, false, () -> pack(order, first, node, state, claims));
+    Result known = recall(node, state, claims);
+    Result result = known != null ? known : slow.within(job, time -> search(node, state, claims, time));
+    if (order != null && result.outcome() instanceof Allocated first) {
+      return new Result(first, false, () -> pack(order, first, node, state, claims));
     }
-    return new Result(outcome, outcome instanceof AllocationOutcome.Failed && time.isUp(), null);
+    return result;
+  }
+
+  private Result search(NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims, TimeLimit time) {
+    AllocationOutcome outcome = allocator.allocate(pools, state, node, claims, time);
+    if (SlowSearches.isSlow(time)) {
+      slow.record(job, question(node, state, claims), outcome, time);
+    }
+    return new Result(outcome, time.isUp(), null);
+  }
+
+  private @Nullable Result recall(NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
+    AllocationOutcome earlier = slow.concerns(node.name()) ? slow.recall(job, question(node, state, claims)) : null;
+    if (earlier instanceof Allocated found) {
+      Result checked = again(node, state, found);
+      return checked.outcome() instanceof Allocated ? checked : null;
+    }
+    return earlier == null ? null : new Result(earlier, true, null);
+  }
+
+  private SlowSearches.Question question(NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
+    return new SlowSearches.Question(node, pools.poolsFor(node.name(), node.labels()), state, claims);
   }
 
   /** Keeps the first devices if the other order takes too long, or would cost the pod an alternative that it prefers. */
   private Allocated pack(DeviceOrder by, Allocated first, NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
     NodePools sorted = by.sort(node, pools.poolsFor(node.name(), node.labels()), state, claims);
-    AllocationOutcome outcome = PackingAccess.allocate(allocator, sorted, state, node, claims, new TimeLimit(timers, limit));
+    AllocationOutcome outcome = slow.within(job, time -> PackingAccess.allocate(allocator, sorted, state, node, claims, time));
     return outcome instanceof Allocated packed && PackingAccess.haveSameAlternatives(first, packed) ? packed : first;
   }
 
   /** Returns why {@link #on} finds no devices. */
   public List<String> explain(NodeInfo node, AllocatedState state, List<ClaimToAllocate> claims) {
-    return allocator.explain(pools, state, node, claims, new TimeLimit(timers, limit));
+    Result known = recall(node, state, claims);
+    return known != null && known.timedOut() ? List.of() : slow.within(job, time -> allocator.explain(pools, state, node, claims, time));
   }
 
   /** Whether the node has enough of what the claims ask for, whoever it is allocated to. */

@@ -16,6 +16,7 @@ public final class TimeLimit implements Cancellation {
   private final long start;
   private final long limit;
   private long questions;
+  private long spent;
   private boolean up;
 
   /** From now on; a limit of zero never fires. */
@@ -32,15 +33,23 @@ public final class TimeLimit implements Cancellation {
 
   @Override
   public @Nullable String reason() {
-    if (!up && limit > 0 && passed() >= limit) {
-      up = true;
+    if (!up && limit > 0) {
+      questions++;
+      long passed = timers.nanoTime() - start;
+      spent = passed > 0 ? passed : questions * QUESTION_NANOS;
+      up = spent >= limit;
     }
     return up ? "timed out trying to allocate devices" : null;
   }
 
-  private long passed() {
-    long passed = timers.nanoTime() - start;
-    return passed > 0 ? passed : ++questions * QUESTION_NANOS;
+  /** Returns the time that the search had taken at its last question. */
+  Duration spent() {
+    return Duration.ofNanos(spent);
+  }
+
+  /** Returns the time that the search would have taken in virtual time, which no pause of the process changes. */
+  Duration work() {
+    return Duration.ofNanos(questions * QUESTION_NANOS);
   }
 
   /** Not supported: a search asks at every step. */

@@ -240,6 +240,9 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     if (holders.isEmpty() || (claim.isAllocated() && !lapses(claim, List.of()))) {
       return false;
     }
+    if (holders.stream().anyMatch(holder -> outranks(holder, pod))) {
+      return true;
+    }
     if (holders.stream().anyMatch(holder -> holder.uid().equals(pod.uid()) || wide.areSiblings(holder, pod))) {
       return claim.isAllocated() && claim.reservedFor().stream().allMatch(consumer -> devices.release().known(claim, consumer) == null);
     }
@@ -249,6 +252,11 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     List<PodInfo> ahead = holders.stream().filter(holder -> handle.room().isHeldAgainst(holder, pod)).toList();
     ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> HeldRoom.of(handle).retryAfter(holder, pod));
     return !ahead.isEmpty();
+  }
+
+  /** Such a holder chooses the claim's node even if the pod has a hold of its own. */
+  private boolean outranks(PodInfo holder, PodInfo pod) {
+    return holder.priority() > pod.priority() && !wide.areSiblings(holder, pod) && !handle.room().isHeldAgainst(pod, holder);
   }
 
   private boolean hasHold(PodInfo pod) {

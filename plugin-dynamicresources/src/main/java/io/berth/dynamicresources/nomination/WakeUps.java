@@ -75,7 +75,7 @@ final class WakeUps {
     ResourceClaim claim = hold.claims().get(0).claim();
     releasing = hold;
     try {
-      handle.publisher().publish(HOLD_RELEASED, ClaimCopies.allocate(claim, hold.held().get(0)), claim);
+      handle.publisher().publish(HOLD_RELEASED, ClaimCopies.allocate(claim, hold.held().get(0)), ClaimCopies.deallocate(claim));
     } finally {
       releasing = null;
     }

@@ -40,9 +40,19 @@ public final class CounterBudget {
     overdrawn = closed;
   }
 
+  /** Returns whether {@link #take} would succeed. */
+  public boolean canTake(CounterUse use) {
+    return admits(use) && isEnough(use);
+  }
+
+  /** Returns what is left of a counter, in its unit. Valid only if the pool's counters fit into 64 bits. */
+  public long left(int counter) {
+    return left[counter];
+  }
+
   /** Takes what a device draws, if there is enough and it goes with the others; else nothing changes. */
   public boolean take(CounterUse use) {
-    if (!admits(use) || !isEnough(use)) {
+    if (!canTake(use)) {
       return false;
     }
     add(use, -1);

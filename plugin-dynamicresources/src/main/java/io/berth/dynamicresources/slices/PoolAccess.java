@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * The parts of pools that packing uses.
+ * The parts of pools that packing and the bounds of the search use.
  *
  * @hidden not API
  */
@@ -33,6 +33,22 @@ public final class PoolAccess {
       amounts.put(use.counter(i), use.amount(i));
     }
     return amounts;
+  }
+
+  /** Returns a value that is equal for two devices of a pool if they draw the same amounts, in the same compatibility groups. */
+  public static Object signature(PoolModel model, CounterUse use) {
+    Object exact = hasLongCounters(model) ? List.of() : IntStream.range(0, use.size()).mapToObj(use::exactAmount).toList();
+    return List.of(model.id(), amounts(use), exact, use.memberships());
+  }
+
+  /** Returns the name of a counter, as {@code set/counter}. */
+  public static String counterName(PoolModel model, int counter) {
+    return model.counters().numbers.names().get(counter);
+  }
+
+  /** Returns the unit of a counter's amounts, in billionths. */
+  public static double unit(PoolModel model, int counter) {
+    return model.counters().numbers.units()[counter].doubleValue();
   }
 
   /** Returns the amount that is left of a counter. */

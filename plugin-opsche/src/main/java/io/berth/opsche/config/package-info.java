@@ -1,4 +1,8 @@
-/** The arguments of the OPSche plugin. */
+/**
+ * The arguments of the OPSche plugin.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugin-opsche}
+ */
 @NullMarked
 package io.berth.opsche.config;
 

@@ -60,9 +60,8 @@ final class EvictionPhase implements RoomListener {
     if (awaited.isEmpty()) {
       finished.run();
     } else if (left.isNegative() || left.isZero()) {
-      List<RoomRequest.Placement> winners = reservation.placements();
-      run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited));
-      new Takeover(RoomTracker.of(handle)).keepWaiting(winners);
+      new Takeover(RoomTracker.of(handle)).keepWaiting(reservation,
+          () -> run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited)));
     } else {
       run.after(Collections.min(List.of(args.evictionPollInterval(), left)), () -> poll(reservation, finished));
     }

@@ -6,8 +6,10 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.Takeover;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
@@ -95,8 +97,7 @@ final class PlanMachine implements Enforcer {
 
   /** A turn that could not renew its room during a run would lose it to the pods that are released afterwards. */
   private boolean looksAhead() {
-    HeldRoom held = HeldRoom.of(handle);
-    return planner.isSearching() || held.isAsIfEmpty() || (handle.planning().isInTrial() && held.isReviewingTurns());
+    return planner.isSearching() || TrialView.current(handle).assumes(Assumption.NO_PAUSES);
   }
 
   private Restriction byPlan(PodInfo pod) {
@@ -233,7 +234,8 @@ final class PlanMachine implements Enforcer {
       if (open.isEmpty()) {
         finish(installed);
       } else {
-        end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open));
+        new Takeover(RoomTracker.of(handle)).keepWaiting(installed.reservation(),
+            () -> end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open)));
       }
     }
 

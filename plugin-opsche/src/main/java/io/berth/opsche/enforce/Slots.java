@@ -118,7 +118,7 @@ final class Slots {
     reservation = opened;
   }
 
-  private Reservation reservation() {
+  Reservation reservation() {
     return requireNonNull(reservation);
   }
 

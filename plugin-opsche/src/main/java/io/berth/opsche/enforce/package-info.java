@@ -12,6 +12,8 @@
  * }</pre>
  *
  * <p>One routine handles every end and leads back to IDLE. All state is in memory and is owned by the scheduler's thread.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugin-opsche}
  */
 @NullMarked
 package io.berth.opsche.enforce;

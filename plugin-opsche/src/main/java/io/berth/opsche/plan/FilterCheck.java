@@ -8,6 +8,7 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.CustomLimits;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.planning.Trial;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.Pods;
@@ -125,7 +126,8 @@ final class FilterCheck {
       }
     }
     for (Step step : rejected.keySet()) {
-      cuts.add(new Cut(step.pod().uid(), step.to(), fitsAfterClearing(step) ? staying.getOrDefault(step.to(), List.of()) : List.of()));
+      boolean needsMoreRoom = !UndecidedNodes.isUndecided(rejected.getOrDefault(step, Status.SUCCESS)) && fitsAfterClearing(step);
+      cuts.add(new Cut(step.pod().uid(), step.to(), needsMoreRoom ? staying.getOrDefault(step.to(), List.of()) : List.of()));
     }
     Map.Entry<Step, Status> first = rejected.entrySet().iterator().next();
     String reason = first.getValue().plugin() + " rejects pod " + first.getKey().pod() + " on node " + first.getKey().to();
@@ -134,7 +136,7 @@ final class FilterCheck {
 
   /** Cuts all nodes on which the same plugin objects, or a large cluster would take one round per node. */
   private Stream<Cut> cutsOnAllNodes(SnapshotPod pod, Status rejection, Map<String, List<String>> staying) {
-    Map<String, Status> statuses = rejection.isError()
+    Map<String, Status> statuses = rejection.isError() && !UndecidedNodes.isUndecided(rejection)
         ? onAll(staying.keySet(), rejection) // it may come from the placement itself, which Filter does not show
         : fits(pod, staying.keySet());
     return staying.entrySet().stream().flatMap(node -> Stream.ofNullable(statuses.get(node.getKey()))

@@ -180,7 +180,8 @@ public final class Obstacles {
 
   private List<String> destinations(String except) {
     return snapshot.nodes().stream()
-        .filter(node -> node.unusable() == null && !goal.nodes().contains(node.name()) && (except.isEmpty() || !emptied.contains(node)))
+        .filter(node -> node.unusable() == null && !goal.nodes().contains(node.name()))
+        .filter(node -> except.isEmpty() || !(emptied.contains(node) || node.isAwaited()))
         .map(SnapshotNode::name)
         .filter(name -> !name.equals(except))
         .toList();

@@ -4,6 +4,8 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
@@ -110,6 +112,9 @@ public final class Validator {
         ProtectionEnds.of(handle).reportProtection(UnreleasedPods.of(handle).firstDeadline());
         objection = "ended pods are about to release what it needs";
       }
+      if (objection == null && mayFitUndecidedNode(job)) {
+        objection = "the search for its devices has timed out on a node that it may fit";
+      }
       if (objection != null) {
         List<Cut> cuts =
             job.stream().flatMap(pod -> fresh.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
@@ -117,6 +122,17 @@ public final class Validator {
       }
     }
     return Optional.empty();
+  }
+
+  /** Only the search for named claims can take long enough to time out. */
+  private boolean mayFitUndecidedNode(List<PodInfo> job) {
+    if (job.stream().flatMap(pod -> Stream.ofNullable(pod.pod().getSpec().getResourceClaims())).allMatch(List::isEmpty)) {
+      return false;
+    }
+    List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pending.get(0)) ? null : handle.podGroups().of(pending.get(0));
+    return Stream.of(List.<PodInfo>of(), UnreleasedPods.of(handle).all()).distinct()
+        .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, TrialView.REAL.without(gone))));
   }
 
   private boolean needsOnlyRelease(List<PodInfo> job) {

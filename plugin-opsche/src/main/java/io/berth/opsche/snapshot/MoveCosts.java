@@ -2,7 +2,6 @@ package io.berth.opsche.snapshot;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.HashMap;
@@ -30,7 +29,7 @@ final class MoveCosts {
 
   MoveCosts(List<PodInfo> running, Instant now) {
     this.now = now;
-    running.stream().filter(OrderedSets::isReady).forEach(pod -> readyByWorkload.merge(RoomService.workloadOf(pod), 1, Integer::sum));
+    running.stream().filter(OrderedSets::isReady).forEach(pod -> readyByWorkload.merge(Pods.rootWorkload(pod), 1, Integer::sum));
   }
 
   int of(PodInfo pod) {
@@ -38,10 +37,15 @@ final class MoveCosts {
     long seconds = start == null ? 0 : Math.max(0, now.getEpochSecond() - start.getEpochSecond());
     double cost = Math.min(HIGHEST, LOWEST + PER_LOG_SECOND * StrictMath.log1p((double) seconds));
     cost += (HIGHEST - cost) * PART_FOR_LONG_GRACE * slowness(pod);
-    if (OrderedSets.isReady(pod) && readyByWorkload.getOrDefault(RoomService.workloadOf(pod), 0) == 1) {
+    if (readyPodsLike(pod) == 1) {
       cost += (HIGHEST - cost) * PART_FOR_OUTAGE;
     }
     return (int) cost;
+  }
+
+  /** Returns the number of ready pods of the pod's workload; 0 if the pod itself is not ready. */
+  int readyPodsLike(PodInfo pod) {
+    return OrderedSets.isReady(pod) ? readyByWorkload.getOrDefault(Pods.rootWorkload(pod), 0) : 0;
   }
 
   /** Returns 0 up to the usual grace period, and 1 from a long one on. */

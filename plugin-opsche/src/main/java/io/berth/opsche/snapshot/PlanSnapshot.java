@@ -6,11 +6,14 @@ import io.berth.framework.selector.NodeTaint;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +93,38 @@ public final class PlanSnapshot {
         (reached, given) -> reached.stream().filter(given::contains).collect(Collectors.toSet())));
     List<SnapshotPod> sorted = nodesByPod.keySet().stream().sorted(Comparator.comparing(pod -> pod.info().key())).toList();
     return new PlanSnapshot(nodes, sorted, List.of(), budgets, namespaceLabels, limits, gates);
+  }
+
+  /**
+   * Returns a copy in which some nodes are kept for pending pods that cannot use them yet. They are not removable, and no pod moves there.
+   *
+   * @param reasons by node, a phrase that follows its name
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public PlanSnapshot keeping(Map<String, String> reasons) {
+    if (reasons.isEmpty()) {
+      return this;
+    }
+    Function<Set<String>, Set<String>> open =
+        names -> names.stream().filter(name -> !reasons.containsKey(name)).collect(Collectors.toSet());
+    Set<String> allOpen = open.apply(nodesByName.keySet());
+    Map<String, Set<String>> limits = new HashMap<>(admittedNodes);
+    pods.stream().filter(pod -> !pod.isPending() && pod.pin() == null)
+        .forEach(pod -> limits.compute(pod.uid(), (uid, admitted) -> admitted == null ? allOpen : open.apply(admitted)));
+    List<SnapshotNode> marked =
+        nodes.stream().map(node -> Optional.ofNullable(reasons.get(node.name())).map(node::awaited).orElse(node)).toList();
+    return new PlanSnapshot(marked, pending, gangs, budgets, namespaceLabels, limits, gates);
+  }
+
+  /**
+   * Returns the ready pods of each workload whose ready pods are all movable. A plan that moves or evicts all pods of such a set causes an
+   * outage. Computed anew for each call.
+   */
+  public List<List<SnapshotPod>> outageSets() {
+    return pods.stream().filter(pod -> pod.readyPods() > 0)
+        .collect(Collectors.groupingBy(pod -> Pods.rootWorkload(pod.info()), LinkedHashMap::new, Collectors.toUnmodifiableList()))
+        .values().stream().filter(ready -> ready.size() == ready.get(0).readyPods()).toList();
   }
 
   /** Returns the number of evictions that each disruption budget allows, by {@code namespace/name}. */

@@ -182,4 +182,19 @@ public final class Pods {
     Map<String, String> annotations = metadata == null ? null : metadata.getAnnotations();
     return annotations == null ? "" : Objects.requireNonNullElse(annotations.get(key), "");
   }
+
+  /**
+   * Returns the pod's {@link #workload}, or its key if it has none. The pods of a Deployment count together, since a rollout spreads them
+   * over several ReplicaSets.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public static String rootWorkload(PodInfo pod) {
+    String owner = Objects.requireNonNullElse(workload(pod), pod.key());
+    String suffix = "-" + pod.labels().get("pod-template-hash");
+    return owner.startsWith("ReplicaSet/") && owner.endsWith(suffix)
+        ? "Deployment" + owner.substring("ReplicaSet".length(), owner.length() - suffix.length())
+        : owner;
+  }
 }

@@ -18,6 +18,7 @@ public final class SnapshotNode {
   private final @Nullable String unusable;
   private final boolean undisrupted;
   private final List<String> localVolumes;
+  private @Nullable String awaitedBecause;
 
   SnapshotNode(NodeInfo info, Resources allocatable, List<SnapshotPod> pods, Map<Integer, Integer> devices,
       List<Map<Integer, Integer>> counters, boolean undisrupted, List<String> localVolumes) {
@@ -29,6 +30,23 @@ public final class SnapshotNode {
     this.pods = List.copyOf(pods);
     this.devices = Collections.unmodifiableMap(devices);
     this.unusable = info.unschedulable() ? "is cordoned" : isReady(info) ? null : "is not ready";
+  }
+
+  /** Returns a copy that is kept for pending pods, for this reason. */
+  SnapshotNode awaited(String reason) {
+    var copy = new SnapshotNode(info, allocatable, pods, devices, counters, undisrupted, localVolumes);
+    copy.awaitedBecause = reason;
+    return copy;
+  }
+
+  /**
+   * Returns whether the node is {@linkplain PlanSnapshot#keeping kept} for pending pods.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public boolean isAwaited() {
+    return awaitedBecause != null;
   }
 
   /** A node without the condition, as people write it in manifests, counts as ready. */
@@ -91,7 +109,7 @@ public final class SnapshotNode {
     if (Pods.annotation(info.node().getMetadata(), AnnotationKeys.SCALE_DOWN_DISABLED).equals("true")) {
       return "has the annotation scale-down-disabled=true";
     }
-    return undisrupted ? "has the annotation do-not-disrupt or safe-to-disrupt=false" : null;
+    return undisrupted ? "has the annotation do-not-disrupt or safe-to-disrupt=false" : awaitedBecause;
   }
 
   @Override

@@ -20,6 +20,7 @@ public final class SnapshotPod {
   private final @Nullable Pin pin;
   private final @Nullable String budget;
   private final int moveCost;
+  private final int readyPods;
   private final PodDevices devices;
   private final boolean uncheckedVolumes;
   private @Nullable PodGroupInfo gang;
@@ -28,7 +29,7 @@ public final class SnapshotPod {
 
   /** Creates a pod that is pending, or pinned for the given reason. */
   SnapshotPod(PodInfo info, @Nullable Pin pin, PodDevices devices) {
-    this(info, info, pin, null, 0, OrderedSets.NONE, false, devices, false);
+    this(info, info, pin, null, 0, 0, OrderedSets.NONE, false, devices, false);
   }
 
   /** Returns a pending member of a gang. */
@@ -38,8 +39,8 @@ public final class SnapshotPod {
     return pod;
   }
 
-  SnapshotPod(PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int ordinal,
-      boolean nonPreemptible, PodDevices devices, boolean uncheckedVolumes) {
+  SnapshotPod(PodInfo info, PodInfo replacement, @Nullable Pin pin, @Nullable String budget, int moveCost, int readyPods,
+      int ordinal, boolean nonPreemptible, PodDevices devices, boolean uncheckedVolumes) {
     this.uncheckedVolumes = uncheckedVolumes;
     this.nonPreemptible = nonPreemptible;
     this.info = info;
@@ -48,12 +49,13 @@ public final class SnapshotPod {
     this.pin = pin;
     this.budget = budget;
     this.moveCost = moveCost;
+    this.readyPods = readyPods;
     this.devices = devices;
   }
 
   /** Returns a copy of a movable pod that is charged to this budget. */
   SnapshotPod chargedTo(String other) {
-    return new SnapshotPod(info, replacement, pin, other, moveCost, ordinal, nonPreemptible, devices, uncheckedVolumes);
+    return new SnapshotPod(info, replacement, pin, other, moveCost, readyPods, ordinal, nonPreemptible, devices, uncheckedVolumes);
   }
 
   /** Adds the pod's disks. To be called before the pod is part of a snapshot. */
@@ -154,6 +156,11 @@ public final class SnapshotPod {
    */
   public int moveCost() {
     return moveCost;
+  }
+
+  /** Returns the number of ready pods of its workload, pinned ones included; 0 unless the pod is movable and ready. */
+  int readyPods() {
+    return readyPods;
   }
 
   /** Returns the devices that the pod holds and needs. */

@@ -297,8 +297,8 @@ public final class SnapshotReader {
           allowed.put(job, retriesLeft);
         }
       }
-      return new SnapshotPod(pod, next.replacement(), null, budget, moveCosts.of(pod), orderedSets.position(pod),
-          system || pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
+      return new SnapshotPod(pod, next.replacement(), null, budget, moveCosts.of(pod), moveCosts.readyPodsLike(pod),
+          orderedSets.position(pod), system || pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
     }
 

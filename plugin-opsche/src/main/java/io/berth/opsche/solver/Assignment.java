@@ -40,9 +40,13 @@ final class Assignment {
   private final int[][] movable;
   private final long[][] free;
   private final int[] budgetLeft;
+  /** The pods of each outage set that are still on their nodes. */
+  private final int[] readyLeft;
   private final DevicePacking[] devices;
   private @Nullable MoveSequence sequence;
   private int disruptions;
+  private long weight;
+  private int outages;
   private long cost;
 
   Assignment(Model model, WorkBudget work) {
@@ -52,6 +56,7 @@ final class Assignment {
     lastChange = new int[position.length];
     Arrays.fill(lastChange, -1);
     budgetLeft = model.problem.snapshot().budgets().values().stream().mapToInt(Integer::intValue).toArray();
+    readyLeft = model.outageSets.stream().mapToInt(List::size).toArray();
     free = Arrays.stream(model.capacity).map(long[]::clone).toArray(long[][]::new);
     movable = new int[free.length][];
     devices = new DevicePacking[free.length];
@@ -100,9 +105,25 @@ final class Assignment {
     return node == Model.NOWHERE ? EVICTION_LOSS : MOVE_LOSS;
   }
 
-  /** Returns the least cost after the pod has left its present node. */
-  long costWithout(int pod) {
-    return cost + (position[pod] == model.home[pod] ? MOVE_LOSS * model.disruptionCost(pod) : 0);
+  Disturbance disturbance() {
+    return new Disturbance(weight, outages, cost);
+  }
+
+  /** Returns the least disturbance after the pod has left its present node. */
+  Disturbance disturbanceWithout(int pod) {
+    return position[pod] != model.home[pod] ? disturbance()
+        : new Disturbance(weight + MOVE_LOSS * model.weightOfTier(pod), outages + (isLastReady(pod) ? 1 : 0),
+            cost + MOVE_LOSS * model.disruptionCost(pod));
+  }
+
+  /** Returns whether emptying the pod's node would cause an outage of the pod's workload, as far as that is known in constant time. */
+  boolean risksOutage(int pod) {
+    return position[pod] == model.home[pod] && model.outageSet[pod] != Model.NO_OUTAGE
+        && (isLastReady(pod) || model.setsOnOneNode.get(model.outageSet[pod]));
+  }
+
+  private boolean isLastReady(int pod) {
+    return model.outageSet[pod] != Model.NO_OUTAGE && readyLeft[model.outageSet[pod]] == 1;
   }
 
   /** Returns whether the pod's budget and the limit on moves allow it to leave its present node. */
@@ -389,10 +410,20 @@ final class Assignment {
     }
     if (loss(pod) > 0) {
       cost += model.disruptionCost(pod) * loss(pod) * sign;
+      weight += model.weightOfTier(pod) * loss(pod) * sign;
       disruptions += sign;
+      countOutage(model.outageSet[pod], sign);
       if (model.budget[pod] != Model.NO_BUDGET) {
         budgetLeft[model.budget[pod]] -= sign;
       }
+    }
+  }
+
+  private void countOutage(int set, int leaving) {
+    if (set != Model.NO_OUTAGE) {
+      outages -= readyLeft[set] == 0 ? 1 : 0;
+      readyLeft[set] -= leaving;
+      outages += readyLeft[set] == 0 ? 1 : 0;
     }
   }
 
@@ -418,15 +449,16 @@ final class Assignment {
     outcome.forEach(change -> set(change.pod(), change.to()));
   }
 
-  /** Returns the paper's objective: from the highest tier down, pods gained and then disturbance. Move costs break ties. */
+  /** Returns the paper's objective: from the highest tier down, pods gained and then disturbance. Outages and then move costs break ties. */
   long[] score() {
-    long[] score = new long[2 * model.tiers + 1];
+    long[] score = new long[2 * model.tiers + 2];
     for (Change change : outcome()) {
       int pod = change.pod();
       int index = 2 * (model.tiers - 1 - model.tier[pod]);
       score[index] += (change.to() == Model.NOWHERE ? 0 : 1) - (model.home[pod] == Model.NOWHERE ? 0 : 1);
       score[index + 1] -= loss(pod);
     }
+    score[score.length - 2] = -outages;
     score[score.length - 1] = -cost;
     return score;
   }

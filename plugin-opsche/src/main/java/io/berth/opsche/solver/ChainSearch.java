@@ -43,7 +43,7 @@ final class ChainSearch {
   private final OpenNodes nodes;
   private Reach reach = Reach.DIRECT;
   private List<Change> best = List.of();
-  private long bestCost;
+  private Disturbance least = Disturbance.MOST;
   private long deadline;
   private int start;
   private Model.Protection protection = new Model.Protection(false);
@@ -64,7 +64,7 @@ final class ChainSearch {
     reach = allowed;
     protection = model.protectedFrom(pod);
     best = List.of();
-    bestCost = Long.MAX_VALUE;
+    least = Disturbance.MOST;
     deadline = allowed.isDirect() ? Long.MAX_VALUE : work.used() + steps;
     start = state.mark();
     state.set(pod, Assignment.IN_TRANSIT);
@@ -75,14 +75,14 @@ final class ChainSearch {
   }
 
   private boolean isPruned() {
-    return state.cost() >= bestCost || work.used() > deadline || (!reach.isDirect() && work.isStopped());
+    return !state.disturbance().isBelow(least) || work.used() > deadline || (!reach.isDirect() && work.isStopped());
   }
 
   private void extend(@Nullable Displaced displaced, int depth) {
     if (displaced == null) {
-      if (state.cost() < bestCost && state.isValidSince(start)) {
+      if (state.disturbance().isBelow(least) && state.isValidSince(start)) {
         best = List.copyOf(state.changesSince(start));
-        bestCost = state.cost();
+        least = state.disturbance();
         deadline = reach.evicts() ? deadline : Math.min(deadline, work.used() + STEPS_TO_IMPROVE);
       }
       return;
@@ -164,7 +164,8 @@ final class ChainSearch {
   }
 
   private boolean mayDisturb(int pod, int highestTier) {
-    return state.costWithout(pod) < bestCost && model.tier[pod] <= highestTier && !state.hasChangedSince(start, pod) && state.mayLeave(pod);
+    return state.disturbanceWithout(pod).isBelow(least) && model.tier[pod] <= highestTier && !state.hasChangedSince(start, pod)
+        && state.mayLeave(pod);
   }
 
   /** The last pod that a chain displaces needs free room. Checking that first saves most changes of the assignment. */

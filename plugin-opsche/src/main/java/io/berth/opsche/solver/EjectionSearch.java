@@ -20,6 +20,8 @@ final class EjectionSearch {
   private static final int NODES_PER_STEP = 2;
   /** The weight of disturbing a pod that has not moved yet, relative to the mean size of a pod. */
   private static final double FIRST_MOVE = 0.5;
+  /** More than two move costs can differ by, as a part of a move. */
+  private static final double PART_FOR_OUTAGE = 0.1;
   private static final double NOISE = 0.2;
   private static final int ITERATIONS_TO_SAVE = 6;
 
@@ -135,7 +137,8 @@ final class EjectionSearch {
     if (state.position(pod) < 0 || state.position(pod) != model.home[pod]) {
       return weight;
     }
-    return weight + FIRST_MOVE * (1 + model.pods.get(pod).moveCost() / 1e4 + 2 * state.budgetShare(pod));
+    double outage = state.risksOutage(pod) ? PART_FOR_OUTAGE : 0;
+    return weight + FIRST_MOVE * (1 + model.pods.get(pod).moveCost() / 1e4 + outage + 2 * state.budgetShare(pod));
   }
 
   /** Tries the pod's own node, then the best fit. */

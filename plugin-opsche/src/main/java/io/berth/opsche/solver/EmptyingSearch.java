@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 final class EmptyingSearch {
   private static final int FAILURES_PER_ROUND = 3;
   private static final int MOST_REOPENED = 3;
+  /** The weight of an outage in the order of nodes, as a part of a move. It is more than move costs differ by. */
+  private static final double PART_FOR_OUTAGE = 0.01;
   /** The weights of a node's pods, capacity and budgets in the orders of the greedy passes. */
   private static final double[][] FIRST_ORDERS = {{1, 0.001, 0}, {0.001, 1, 0}, {0.1, 1, 1}};
 
@@ -37,11 +39,15 @@ final class EmptyingSearch {
   private Rounds rounds;
   private Outcome best;
 
-  /** A state of the search. Its score is the placed pods, the saving, and the negative cost of the moves. */
-  private record Outcome(List<Assignment.Change> changes, BitSet closed, List<Long> score, double closedCapacity) {
-    static final Comparator<Outcome> BY_GAIN =
-        Comparator.<Outcome>comparingLong(each -> each.score.get(0)).thenComparingLong(each -> each.score.get(1));
-    static final Comparator<Outcome> BY_SCORE = BY_GAIN.thenComparingLong(each -> each.score.get(2));
+  /** A state of the search. It is judged by the placed pods, then by the saving, and then by the disturbance. */
+  private record Outcome(List<Assignment.Change> changes, BitSet closed, long placed, long saving, Disturbance disturbance,
+      double closedCapacity) {
+    static final Comparator<Outcome> BY_GAIN = Comparator.comparingLong(Outcome::placed).thenComparingLong(Outcome::saving);
+
+    boolean isBetterThan(Outcome other) {
+      int gain = BY_GAIN.compare(this, other);
+      return gain > 0 || (gain == 0 && disturbance.isBelow(other.disturbance));
+    }
   }
 
   EmptyingSearch(Model model, WorkBudget work, long effort) {
@@ -111,7 +117,7 @@ final class EmptyingSearch {
       ejections.saveMoves(pod -> true);
       Outcome found = outcome();
       keepIfBest(found);
-      if (Outcome.BY_SCORE.compare(found, current) >= 0 || found.closedCapacity <= current.closedCapacity) {
+      if (!current.isBetterThan(found) || found.closedCapacity <= current.closedCapacity) {
         return found;
       }
     }
@@ -123,7 +129,7 @@ final class EmptyingSearch {
     if (Outcome.BY_GAIN.compare(found, best) > 0) {
       rounds.noteGain();
     }
-    best = Outcome.BY_SCORE.compare(found, best) > 0 ? found : best;
+    best = found.isBetterThan(best) ? found : best;
   }
 
   /** Nodes that are empty without being closed count too, or the search would move pods to get what it already has. */
@@ -132,7 +138,7 @@ final class EmptyingSearch {
     var closed = new BitSet();
     candidates.stream().filter(node -> state.movableOn(node).length == 0 && (!nodes.isOpen(node) || isIdle(node))).forEach(closed::set);
     long placed = pending.stream().filter(pod -> state.position(pod) >= 0).count();
-    return new Outcome(state.outcome(), closed, List.of(placed, closed.stream().mapToLong(this::saving).sum(), -state.cost()),
+    return new Outcome(state.outcome(), closed, placed, closed.stream().mapToLong(this::saving).sum(), state.disturbance(),
         closed.stream().mapToDouble(this::capacity).sum());
   }
 
@@ -172,7 +178,8 @@ final class EmptyingSearch {
   }
 
   private double moves(int node) {
-    return Arrays.stream(state.movableOn(node)).mapToDouble(pod -> 1 + model.pods.get(pod).moveCost() / 1e6).sum();
+    return Arrays.stream(state.movableOn(node))
+        .mapToDouble(pod -> 1 + (state.risksOutage(pod) ? PART_FOR_OUTAGE : 0) + model.pods.get(pod).moveCost() / 1e6).sum();
   }
 
   private boolean mayEmpty(int node) {

@@ -34,6 +34,7 @@ final class Model {
   static final int NOWHERE = -1;
 
   static final int NO_BUDGET = -1;
+  static final int NO_OUTAGE = -1;
 
   private static final int DEVICE_COLUMN = 0;
   private static final int PODS_COLUMN = 1;
@@ -51,6 +52,11 @@ final class Model {
   final int[] tier;
   final int tiers;
   final int[] budget;
+  /** The index of each pod's {@linkplain io.berth.opsche.snapshot.PlanSnapshot#outageSets outage set}. */
+  final int[] outageSet;
+  final List<List<SnapshotPod>> outageSets;
+  /** The outage sets whose pods are all on one node. */
+  final BitSet setsOnOneNode = new BitSet();
   final long[][] requests;
   final long[][] holds;
   final long[][] capacity;
@@ -110,7 +116,9 @@ final class Model {
     tier = pods.stream().mapToInt(pod -> tierIndex.getOrDefault(pod.info().priority(), 0)).toArray();
     tiers = tierIndex.size();
     disruptionCosts = new long[pods.size()];
-    Arrays.setAll(disruptionCosts, pod -> (long) pods.get(pod).moveCost() << (tier[pod] * 32 / Math.max(8, tiers)));
+    Arrays.setAll(disruptionCosts, pod -> pods.get(pod).moveCost() * weightOfTier(pod));
+    outageSets = problem.snapshot().outageSets();
+    outageSet = indexOutageSets();
     List<ResourceName> resources = requestedResources(pods);
     columns = resources.size() + 1;
     requests = pods.stream().map(pod -> row(resources, pod.requests(), leastShares(pod))).toArray(long[][]::new);
@@ -129,6 +137,18 @@ final class Model {
     if (!problem.refusals().isEmpty()) {
       indexRefusals();
     }
+  }
+
+  private int[] indexOutageSets() {
+    Map<SnapshotPod, Integer> setOfPod = new HashMap<>();
+    for (int set = 0; set < outageSets.size(); set++) {
+      List<SnapshotPod> ready = outageSets.get(set);
+      setsOnOneNode.set(set, ready.stream().allMatch(pod -> pod.node().equals(ready.get(0).node())));
+      for (SnapshotPod pod : ready) {
+        setOfPod.put(pod, set);
+      }
+    }
+    return pods.stream().mapToInt(pod -> setOfPod.getOrDefault(pod, NO_OUTAGE)).toArray();
   }
 
   private void indexRefusals() {
@@ -262,6 +282,11 @@ final class Model {
   /** Returns the pod's move cost, scaled so that a higher priority outweighs several pods of lower ones. */
   long disruptionCost(int pod) {
     return disruptionCosts[pod];
+  }
+
+  /** Returns the factor by which the pod's priority scales its move cost. */
+  long weightOfTier(int pod) {
+    return 1L << (tier[pod] * 32 / Math.max(8, tiers));
   }
 
   private static List<ResourceName> requestedResources(List<SnapshotPod> pods) {

@@ -21,6 +21,7 @@ final class PendingSearch {
   private static final int MIN_STEPS = 10_000;
   /** Once all pods are placed, another order can only save moves, and is tried only if the first took at most this many steps. */
   private static final int CHEAP_ATTEMPT = 100_000;
+  private static final long EFFORT_AGAINST_OUTAGES = 200_000;
 
   private final Model model;
   private final WorkBudget work;
@@ -45,7 +46,7 @@ final class PendingSearch {
     nodes = new OpenNodes(model, state, work);
     chains = new ChainSearch(model, state, work, nodes);
     handover = repackingSteps > 0 && Repacking.seesAllOf(model) ? repackingSteps / 8 : Long.MAX_VALUE;
-    bestScore = new long[2 * model.tiers + 1];
+    bestScore = state.score();
   }
 
   Plan run() {
@@ -82,9 +83,28 @@ final class PendingSearch {
         makeRoom();
         best = Arrays.compare(state.gains(0), gains) > 0 ? best : inSequence;
       }
+      avoidOutages();
     }
     boolean perfect = !best.isEmpty() && best.victims().isEmpty() && best.placements().size() == model.problem.snapshot().pending().size();
     return perfect ? best.asProvenOptimal() : best;
+  }
+
+  /** Repacking counts only moves, so the pods are placed once more in search of an equally short plan with fewer outages. */
+  private void avoidOutages() {
+    if (best.victims().size() <= ChainSearch.MAX_DEPTH && best.placements().size() <= 1) {
+      return; // one chain, which is the least harmful that was found
+    }
+    state.undoTo(0);
+    state.requireSequence(thorough);
+    boolean restored = state.tryAll(model.positions(best));
+    for (int tier = model.tiers - 1; restored && tier >= 0 && state.disturbance().outages() > 0 && work.remaining() > 0; tier--) {
+      int own = tier;
+      List<Integer> placed = model.pending().filter(pod -> model.tier[pod] == own && state.position(pod) >= 0).toList();
+      if (!placed.isEmpty()) {
+        new RoomSearch(model, state, work, nodes, tier, placed, Math.min(repackingSteps, EFFORT_AGAINST_OUTAGES)).run();
+        keepIfBetter();
+      }
+    }
   }
 
   private void makeRoom() {

@@ -48,6 +48,7 @@ final class ProblemJson {
     json.array("deviceDemands", json.demands.keySet(), json::demand);
     json.array("rules", json.constraints.rules(), json::rule);
     json.root.putPOJO("budgets", json.snapshot.budgets());
+    json.root.putPOJO("outageSets", json.snapshot.outageSets().stream().map(set -> set.stream().map(SnapshotPod::uid).toList()).toList());
     json.array("cuts", problem.cuts(),
         (cut, out) -> out.put("pod", cut.pod()).put("node", cut.node()).putPOJO("unlessGone", cut.unlessGone()));
     json.array("refusals", problem.refusals(), (refusal, out) -> out.putPOJO("pods", refusal.pods())

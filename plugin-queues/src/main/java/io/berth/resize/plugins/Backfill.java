@@ -8,6 +8,8 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
@@ -27,7 +29,7 @@ import java.util.concurrent.CompletionStage;
  * <p>It works with and without {@link QueueCapacity} and {@link FairShare}. Give it the same arguments in every profile; its holds apply to
  * the pods of all profiles.
  */
-public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin, FailureSigner {
+public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin, FailureSigner, RejectionSource {
   /** The plugin's name in a profile. */
   public static final String NAME = "Backfill";
 
@@ -55,6 +57,11 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.PRECEDENCE;
   }
 
   /** Does nothing: a turn begins outside of cycles, and the engine publishes it. */

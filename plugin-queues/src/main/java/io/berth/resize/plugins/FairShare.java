@@ -35,6 +35,8 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -87,7 +89,8 @@ public final class FairShare
       PreemptionExtensions,
       EnqueueExtensions,
       RelevancePlugin,
-      FailureSigner {
+      FailureSigner,
+      RejectionSource {
   /** The plugin's name in a profile. */
   public static final String NAME = "FairShare";
 
@@ -143,6 +146,11 @@ public final class FairShare
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.PRECEDENCE;
   }
 
   @Override
@@ -210,7 +218,7 @@ public final class FairShare
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     PodWait wait = handle.planning().isInTrial() ? handle.podWait(pod.uid()) : null; // a gang's cycle is a trial too
-    if (!handle.planning().isInTrial() || (wait != null && wait.stage() == PodWait.Stage.SCHEDULING && !queues.isSuspended())) {
+    if (!handle.planning().isInTrial() || (wait != null && wait.stage() == PodWait.Stage.SCHEDULING && !queues.ignoresBounds())) {
       shared.backlog.tried(pod);
     }
     return PreFilterDecision.SKIP;
@@ -273,7 +281,7 @@ public final class FairShare
 
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
-    if (!shared.args.reclaim() || !mayAsk(preemptor) || shared.isInRound()) {
+    if (!shared.args.reclaim() || !mayAsk(preemptor)) {
       return PreemptionEligibility.ELIGIBLE;
     }
     shared.backlog.triesToPreempt(preemptor);

@@ -21,8 +21,10 @@ import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.GroupObjects;
+import io.berth.resize.plugins.internal.formats.GrouperWaits;
 import io.berth.resize.plugins.internal.formats.IgnoredSettings;
 import io.berth.resize.plugins.internal.formats.JobSets;
+import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -31,6 +33,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -62,14 +65,26 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   private final Set<String> ownersWithTopology = new TreeSet<>();
   private final JobSets jobSets;
   private final GroupWarnings warnings;
+  private final GrouperWaits grouperWaits;
   private final String gracePeriod;
   private final boolean waitForPodGrouper;
+
+  /** The part that KAI's pod-grouper plays for a pod that names no PodGroup. */
+  private enum Grouping {
+    /** The pod opts out, has a group of another format, or has only owners of built-in kinds. */
+    NONE,
+    /** An owner is of a custom kind, which a Karta definition or a later pod-grouper may make a gang. */
+    POSSIBLE,
+    /** An owner is one of the {@link #OPERATORS}. */
+    NEEDED
+  }
 
   private KaiPodGroups(Handle handle, String gracePeriod, boolean waitForPodGrouper) {
     this.gracePeriod = gracePeriod;
     this.waitForPodGrouper = waitForPodGrouper;
     jobSets = new JobSets(handle, job -> handle.podGroups().changed(NAME, OWNER_LINK + job));
     warnings = new GroupWarnings(handle);
+    grouperWaits = new GrouperWaits(handle, link -> handle.podGroups().changed(NAME, link));
     queues = SchedulerQueues.requiredBy(NAME, handle);
     queues.accounting().placeGangsWhole();
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
@@ -95,7 +110,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
    * Returns the plugin's factory. The argument {@code stalenessGracePeriod} is the time after which the running members of a gang or
    * subgroup below its minimum are evicted, never if it is negative. A gang's own period comes first, and that of the plugin
    * {@code StaleGangEviction} last. With {@code waitForPodGrouper}, the pods of operators such as Kubeflow's and KubeRay wait until KAI's
-   * pod-grouper gives them a PodGroup.
+   * pod-grouper gives them a PodGroup. The pods of other custom kinds wait for a minute at most.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
@@ -159,7 +174,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
       return groups.ref(groupKeyOf(pod));
     }
     PodJob job = queues.job(pod);
-    OwnerRef owner = waitForPodGrouper && needsPodGrouper(pod, job) ? job.topOwner() : job.gangOwner();
+    OwnerRef owner = awaitsPodGrouper(pod, job) ? job.topOwner() : job.gangOwner();
     return owner == null ? null : ref(owner);
   }
 
@@ -175,17 +190,37 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   @Override
   public Status preEnqueue(PodInfo pod) {
     KaiPodGroup group = namesGroup(pod) ? groups.get(groupKeyOf(pod)) : null;
-    PodJob job = namesGroup(pod) ? null : queues.job(pod);
+    PodJob job = queues.job(pod);
+    NodePools pools = NodePools.of(queues.accounting());
     if (group != null) {
-      IgnoredSettings.ofKai(group).forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
-    } else if (job != null && queues.knowsOwners(job) && !(waitForPodGrouper && needsPodGrouper(pod, job))) {
-      Stream<String> ungrouped = Stream.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
-          + "argument waitForPodGrouper of " + NAME).filter(unused -> job.gangOwner() == null && needsPodGrouper(pod, job));
+      IgnoredSettings.ofKai(group, pod, job, pools).forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
+    } else if (!namesGroup(pod) && queues.knowsOwners(job) && !awaitsPodGrouper(pod, job)) {
       OwnerRef owner = job.topOwner();
-      Stream.concat(ungrouped, IgnoredSettings.ofKai(pod, job))
+      Stream.concat(lackOfGroup(pod, job).stream(), IgnoredSettings.ofKai(pod, job, pools))
           .forEach(problem -> warnings.warn(owner == null ? GroupWarnings.subjectOf(pod) : ref(owner), problem));
     }
     return Status.SUCCESS;
+  }
+
+  /** Returns the warning for a pod that goes on without the PodGroup that KAI would have given it. */
+  private Optional<String> lackOfGroup(PodInfo pod, PodJob job) {
+    return switch (groupingOf(pod, job)) {
+      case NONE -> Optional.empty();
+      case POSSIBLE -> Optional
+          .of("its pods got no PodGroup within a minute, and are placed without one; check that KAI's pod-grouper runs "
+              + "for the scheduler " + pod.schedulerName() + ", or add the annotation " + AnnotationKeys.SKIP_POD_GROUPER + ": \"true\"")
+          .filter(unused -> waitForPodGrouper && pod.nodeName().isEmpty());
+      case NEEDED -> Optional.of("its pods are placed one by one until they name a PodGroup; run KAI's pod-grouper, and set the "
+          + "argument waitForPodGrouper of " + NAME).filter(unused -> job.gangOwner() == null);
+    };
+  }
+
+  private boolean awaitsPodGrouper(PodInfo pod, PodJob job) {
+    return waitForPodGrouper && switch (groupingOf(pod, job)) {
+      case NONE -> false;
+      case POSSIBLE -> grouperWaits.waits(pod, requireNonNull(groupKeyOf(pod)));
+      case NEEDED -> true;
+    };
   }
 
   private static boolean namesOtherGroup(PodInfo pod) {
@@ -193,14 +228,21 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
         || pod.labels().containsKey(SchedulerPluginsPodGroups.LABEL);
   }
 
-  /** Returns whether the pod belongs to an operator's workload, and neither opts out of the pod-grouper nor has a group of another format. */
-  private static boolean needsPodGrouper(PodInfo pod, PodJob job) {
+  private static Grouping groupingOf(PodInfo pod, PodJob job) {
+    if (GroupObjects.annotation(pod, AnnotationKeys.SKIP_POD_GROUPER).equals("true")
+        || "true".equals(job.topOwnerAnnotations().get(AnnotationKeys.SKIP_POD_GROUPER)) || namesOtherGroup(pod)) {
+      return Grouping.NONE;
+    }
     Stream<String> versions = Stream.concat(Stream.ofNullable(job.topOwner()).map(OwnerRef::apiVersion),
         Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream).map(OwnerReference::getApiVersion));
-    return versions.anyMatch(version -> version != null && OPERATORS.contains(version.substring(0, Math.max(0, version.indexOf('/')))))
-        && !GroupObjects.annotation(pod, AnnotationKeys.SKIP_POD_GROUPER).equals("true")
-        && !"true".equals(job.topOwnerAnnotations().get(AnnotationKeys.SKIP_POD_GROUPER))
-        && !namesOtherGroup(pod);
+    List<String> apiGroups =
+        versions.filter(Objects::nonNull).map(version -> version.substring(0, Math.max(0, version.indexOf('/')))).toList();
+    if (apiGroups.stream().anyMatch(OPERATORS::contains)) {
+      return Grouping.NEEDED;
+    }
+    // The API group of a custom resource must have a dot, and those of built-in workloads have none.
+    boolean custom = apiGroups.stream().anyMatch(apiGroup -> apiGroup.contains("."));
+    return custom && pod.pod().getSpec().getSchedulingGroup() == null ? Grouping.POSSIBLE : Grouping.NONE;
   }
 
   /** Returns the period of the member's PodGroup, or else of its owner's or its own annotation, or else the plugin's. */
@@ -217,9 +259,10 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
 
   private Resolution ofOwner(PodInfo pod) {
     PodJob job = queues.job(pod);
-    if (waitForPodGrouper && needsPodGrouper(pod, job)) {
+    if (awaitsPodGrouper(pod, job)) {
+      String bound = groupingOf(pod, job) == Grouping.POSSIBLE ? ", for a minute at most" : "";
       return new Resolution.Blocked(
-          "waiting for KAI's pod-grouper to add the annotation " + KaiPodGroup.ANNOTATION + " for " + job.topOwner()
+          "waiting for KAI's pod-grouper to add the annotation " + KaiPodGroup.ANNOTATION + " for " + job.topOwner() + bound
               + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
     }
     OwnerRef owner = job.gangOwner();

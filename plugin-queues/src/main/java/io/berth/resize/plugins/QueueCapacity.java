@@ -2,6 +2,7 @@ package io.berth.resize.plugins;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
@@ -36,6 +37,8 @@ import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -104,7 +107,8 @@ public final class QueueCapacity
       PreemptionExtensions,
       LifecycleExtensions,
       ActivatingGate,
-      FailureSigner {
+      FailureSigner,
+      RejectionSource {
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
 
@@ -228,6 +232,16 @@ public final class QueueCapacity
   }
 
   @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.QUEUE;
+  }
+
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return rejection.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
+  }
+
+  @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(KaiPodGroup.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES,
         ResourceKind.DEVICE_CLASSES);
@@ -315,7 +329,7 @@ public final class QueueCapacity
       state.write(NODE_CHECKS, checks);
       otherwise = PreFilterDecision.ALL_NODES;
     }
-    if (pending == null || queues.isSuspended()) {
+    if (pending == null || queues.ignoresBounds()) {
       return otherwise;
     }
     Hold own = capacity.hold(pending);
@@ -335,7 +349,7 @@ public final class QueueCapacity
   /** A pod that is resized stays on its node, in any pool. */
   private NodeChecks nodeChecks(PodInfo pod, @Nullable QueuePod pending) {
     return new NodeChecks(pod.resizeDeferred() ? null : queues.nodePoolOf(pod),
-        sharedGpus.concerns(pod) || (pending != null && !queues.isSuspended() && accounting.demandDependsOnNode(pending)));
+        sharedGpus.concerns(pod) || (pending != null && !queues.ignoresBounds() && accounting.demandDependsOnNode(pending)));
   }
 
   private boolean isNominated(PodInfo pod) {
@@ -360,7 +374,7 @@ public final class QueueCapacity
       return Status.SUCCESS;
     }
     QueuePod pending = pending(pod);
-    Hold hold = pending == null || queues.isSuspended() ? null : capacity.hold(pending, node.name());
+    Hold hold = pending == null || queues.ignoresBounds() ? null : capacity.hold(pending, node.name());
     if (hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node)) {
       return SharedGpus.wholeGpus(node.allocatable()) == 0 ? NO_GPU : NO_GPU_LEFT;
     }

@@ -18,6 +18,8 @@
  *  |      room unused for 30 s
  *  '--round: refused--&gt; may preempt within its queue, and stays in the backlog
  * </pre>
+ *
+ * <p>Artifact: {@code io.berth:berth-plugin-queues}
  */
 @NullMarked
 package io.berth.resize.plugins;

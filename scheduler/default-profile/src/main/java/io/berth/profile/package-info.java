@@ -1,4 +1,8 @@
-/** The complete default profile: the default plugins, preemption and devices. */
+/**
+ * The complete default profile: the default plugins, preemption and devices.
+ *
+ * <p>Artifact: {@code io.berth:berth-default-profile}
+ */
 @NullMarked
 package io.berth.profile;
 

@@ -22,6 +22,8 @@ import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
@@ -83,6 +85,7 @@ final class Engine {
   private final Map<String, ProfileRunner> profiles = new LinkedHashMap<>();
   private final Map<String, RequiredKinds> requiredKinds = new LinkedHashMap<>();
   private final SchedulingQueue queue;
+  private final RemedyOrder remedies;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
   private final @Nullable PodGroupCycle groupCycle;
@@ -117,6 +120,9 @@ final class Engine {
       queue.orderByAge(ages); // or the room that no hold covers would go to the pods that fail fastest
     }
     connect(Followers.of(handles.get(0)));
+    queue.alsoWake(parts.room().awaitedEvents());
+    queue.checkWith(parts.room().held().shortcutCheck());
+    remedies = RemedyOrder.of(handles.get(0));
     NeedlessCycles.of(handles.get(0)).rule().ifPresent(queue::judgeDeparturesBy);
     PeriodicRetries.of(handles.get(0)).connect(queue.view()::wasFlushed);
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
@@ -137,10 +143,12 @@ final class Engine {
         new SchedulingCycle(
             cycleContext(), profiles, snapshots, parts.random(), options.percentageOfNodesToScore());
     nodeHandler.onDeleted(cycle.bindings()::nodeDeleted);
+    nodeHandler.onChanged(parts.room()::nodeChanged);
     planning =
         new PlanningService(
             new PlanningService.Parts(
-                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.quietServices()),
+                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.room().held(), RejectionKinds.of(handles.get(0)),
+                parts.quietServices()),
             () -> watches.isSettled() && !parts.lifecycle().isClosed(),
             this::isRunning,
             parts.lifecycle()::isClosed,
@@ -166,6 +174,7 @@ final class Engine {
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
     plugins.addTo(CustomLimits.of(parts.roomHandles().get(name)), name);
+    plugins.addTo(RejectionKinds.of(parts.roomHandles().get(name)), name);
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), ActivatingGate.plainGatesFirst(plugins.preEnqueue())));
     return handles.values();
@@ -361,6 +370,7 @@ final class Engine {
   private void openWatches() {
     if (parts.timers() instanceof RealTime) {
       watchdog.start();
+      parts.work().warnTo(LoggerFactory.getLogger(Scheduler.class)::warn);
     }
     watches.open(parts.stores(), kindHandlers, nodeHandler, podHandler);
   }
@@ -371,11 +381,13 @@ final class Engine {
     if (!mayBegin()) {
       return false;
     }
+    remedies.cycleBegins();
     QueuedPod pod = queue.pop();
     if (pod == null) {
       return false;
     }
     try {
+      parts.room().held().shortcutCheck().audit();
       runCycle(pod);
     } finally {
       queue.cycleEnded();

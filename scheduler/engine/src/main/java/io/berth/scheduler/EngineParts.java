@@ -51,7 +51,7 @@ record EngineParts(
     SchedulingObserver observer,
     Timers timers,
     SchedulingThread thread,
-    Executor workExecutor,
+    WorkPool work,
     RandomGenerator random,
     SchedulerCache cache,
     PodStore pods,
@@ -92,6 +92,9 @@ record EngineParts(
     Map<String, Handle> roomHandles = new LinkedHashMap<>();
     var room = new RoomTracker(
         name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
+    if (builder.stateStorage != null) {
+      room.storedState().keepIn(builder.stateStorage.apply(Objects.requireNonNull(builder.cluster)));
+    }
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
     var lifecycle = new Lifecycle(thread);
@@ -102,6 +105,17 @@ record EngineParts(
         : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
     var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
     var refusals = new Refusals(pods::needsRoom, podGroups);
+    nodeChanges.addListener(new NodeChanges.Listener() {
+      @Override
+      public void changed(String node) {
+        room.nodeChanged(node);
+      }
+
+      @Override
+      public void allChanged() {
+        room.allNodesChanged();
+      }
+    });
     pods.afterChange(pod -> {
       room.podChanged(pod);
       refusals.podChanged(pod);
@@ -114,7 +128,7 @@ record EngineParts(
         observer,
         timers,
         thread,
-        work,
+        new WorkPool(work, timers, metrics),
         builder.random == null ? OwnThreads.random() : builder.random,
         cache,
         pods,
@@ -148,6 +162,7 @@ record EngineParts(
   }
 
   void releaseResources() {
+    work.close();
     metrics.schedulerClosed();
     if (ownThreads != null) {
       ownThreads.close();

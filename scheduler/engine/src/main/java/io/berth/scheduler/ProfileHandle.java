@@ -23,6 +23,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
@@ -64,6 +65,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   private final PodNominator nominator;
   private final PluginCallbacks callbacks;
   private final Timers timers;
+  private final LikelyMistakes mistakes;
   private final List<WatchScope<?>> asked = new ArrayList<>();
   private Set<WatchScope<?>> watched = Set.of();
   private @Nullable ProfileRunner runner;
@@ -84,6 +86,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     this.nominator = guard.guard(parts.nominator());
     this.callbacks = new PluginCallbacks(pluginName, parts.thread());
     this.timers = callbacks.guard(parts.guards().timers(parts.timers()));
+    this.mistakes = LikelyMistakes.of(this);
   }
 
   void complete(ProfileRunner profileRunner, SchedulingQueue schedulingQueue, PlanningService planningService, PodWaits podWaits) {
@@ -248,13 +251,14 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
   @Override
   public List<WaitingPod> waitingPods() {
     guard.checkThread("Handle.waitingPods");
-    return parts.waitingPods().list();
+    return parts.waitingPods().list().stream().map(pod -> mistakes.check(pluginName, pod)).toList();
   }
 
   @Override
   public @Nullable WaitingPod waitingPod(String uid) {
     guard.checkThread("Handle.waitingPod");
-    return parts.waitingPods().get(uid);
+    WaitingPod pod = parts.waitingPods().get(uid);
+    return pod == null ? null : mistakes.check(pluginName, pod);
   }
 
   @Override
@@ -280,7 +284,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
     } else if (!watched.contains(scope)) {
       guard.lateLister(scope.kind());
     }
-    return guard.guard(callbacks.guard(parts.stores().informer(scope)));
+    return guard.guard(mistakes.check("plugin " + pluginName, scope.kind(), callbacks.guard(parts.stores().informer(scope))));
   }
 
   void watchWith(Watches open) {
@@ -334,7 +338,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Executor workExecutor() {
-    return callbacks.guard(parts.guards().workExecutor(parts.workExecutor()));
+    return callbacks.guard(parts.guards().workExecutor(parts.work().of(pluginName)));
   }
 
   @Override

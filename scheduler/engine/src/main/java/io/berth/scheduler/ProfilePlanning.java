@@ -2,6 +2,7 @@ package io.berth.scheduler;
 
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.model.PodInfo;
@@ -44,7 +45,12 @@ record ProfilePlanning(PlanningService service, String profile, HandleGuard guar
 
   @Override
   public <T> T trial(Function<Trial, T> steps) {
-    return checked("Planning.trial").trial(steps);
+    return trial(TrialView.REAL, steps);
+  }
+
+  @Override
+  public <T> T trial(TrialView view, Function<Trial, T> steps) {
+    return checked("Planning.trial").trial(view, steps);
   }
 
   @Override

@@ -9,11 +9,14 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.scheduler.internal.explain.Explainer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Places the pods of a cluster on its nodes.
@@ -30,8 +33,7 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>Everything that a scheduler does happens in tasks of one executor, its own thread: events of the cluster, cycles, what follows from
- * timers and from writes. Nothing blocks it. Methods are for that thread unless said otherwise; {@link #schedulingExecutor()} is the way
- * there.
+ * timers and from writes. Nothing blocks it. Methods are for that thread unless said otherwise; {@link #call} is the way there.
  *
  * <p>For a real cluster, pass a {@code Fabric8Cluster} and leave out {@code singleThreaded}; the scheduler then has threads of its own.
  * {@link SchedulerBuilder} has all settings, and {@code SchedulerConfiguration} reads them from a file. Use {@link #healthy} for a
@@ -42,10 +44,12 @@ import java.util.stream.Stream;
 public final class Scheduler implements AutoCloseable {
   private final Engine engine;
   private final QueueView queue;
+  private final ProgramCalls calls;
 
   Scheduler(Engine engine) {
     this.engine = engine;
     this.queue = new QueueView(engine.queue().view(), engine.waits(), engine.guard());
+    this.calls = new ProgramCalls(engine.parts().thread());
   }
 
   /** Starts to build one. */
@@ -79,13 +83,15 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Returns why the scheduler's view of the cluster is incomplete or out of date: the kinds that are not listed yet, a kind that is missing
-   * or forbidden, an unreachable API server. It also names a PostFilter plugin that has kept all cycles waiting for 30 seconds. Meant for
+   * or forbidden, an unreachable API server. It also names a PostFilter plugin that has kept all cycles waiting for 30 seconds, and the
+   * plugins that occupy all workers while a {@linkplain io.berth.framework.Handle#blocking blocking call} has waited for ten. Meant for
    * a readiness probe; unlike a {@link #problem()}, it ends without a restart. A closed scheduler is never ready. Any thread.
    */
   public Optional<String> notReadyReason() {
     return engine.parts().lifecycle().isClosed()
         ? Optional.of("the scheduler is closed")
-        : engine.watches().notReadyReason().or(() -> Optional.ofNullable(engine.parts().health().stall()));
+        : engine.watches().notReadyReason().or(() -> Optional.ofNullable(engine.parts().health().stall()))
+            .or(engine.parts().work()::whyFull);
   }
 
   /** Returns the failures of the watches that are interrupted now, including those of optional kinds and of pods' owners. Any thread. */
@@ -197,27 +203,48 @@ public final class Scheduler implements AutoCloseable {
     return engine.rank(podKey);
   }
 
-  /** Runs tasks on the scheduler's own thread, between others. Any thread. */
+  /**
+   * Runs a call on the scheduler's thread, between other tasks, for example {@code scheduler.call(scheduler.queue()::waits)} for a status
+   * page. The call must not block. It also runs before the start. Any thread.
+   *
+   * @return a stage with what the call returns or throws. It fails with an {@link IllegalStateException} if the scheduler is closed before
+   *     the call begins. Dependent actions may run on the scheduler's thread, so give slow ones an executor. Never wait for the stage
+   *     on that thread
+   */
+  public <T extends @Nullable Object> CompletionStage<T> call(Callable<T> call) {
+    return calls.call(Objects.requireNonNull(call, "call"));
+  }
+
+  /**
+   * Runs tasks on the scheduler's own thread, between others. After {@link #close()} tasks may be dropped, so use {@link #call} if you wait
+   * for a result. Any thread.
+   */
   public Executor schedulingExecutor() {
     return engine.parts().thread();
   }
 
   /**
-   * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent; writes in flight may still take effect
-   * until {@link #closed()} completes. Calls that still block a thread of the scheduler are interrupted.
-   * The cluster and its client stay open. Idempotent. Any thread.
+   * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent, except that of the stored state.
+   * Writes in flight may still take effect until {@link #closed()} completes. Calls that still block a thread of the scheduler are
+   * interrupted. The cluster and its client stay open. Idempotent. Any thread.
    */
   @Override
   public void close() {
-    engine.close();
+    try {
+      engine.close();
+    } finally {
+      calls.close();
+    }
   }
 
   /**
-   * Returns a stage that completes after {@link #close()}, when the watches and plugins are closed and the writes in flight have ended. Do
-   * not wait for it on the scheduler's thread. Any thread.
+   * Returns a stage that completes after {@link #close()}, when the watches and plugins are closed and the writes in flight have ended,
+   * including the last one of the {@linkplain SchedulerBuilder#storedState stored state}. Do not wait for it on the scheduler's thread.
+   * Any thread.
    */
   public CompletionStage<Void> closed() {
-    return engine.parts().lifecycle().ended();
+    return engine.parts().lifecycle().ended()
+        .thenCompose(nothing -> engine.parts().room().storedState().writesEnded().handle((outcome, failure) -> null));
   }
 
   Engine engine() {

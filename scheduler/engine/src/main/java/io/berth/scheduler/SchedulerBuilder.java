@@ -5,6 +5,9 @@ import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.ClusterWrites;
+import io.berth.framework.internal.state.ConfigMapStorage;
+import io.berth.framework.internal.state.StateStorage;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,7 @@ public final class SchedulerBuilder {
   SchedulerOptions options = SchedulerOptions.defaults();
   Duration preBindTimeout = Duration.ZERO;
   boolean strict;
+  @Nullable Function<ClusterWrites, StateStorage> stateStorage;
 
   SchedulerBuilder() {}
 
@@ -62,6 +67,29 @@ public final class SchedulerBuilder {
     if (profiles.putIfAbsent(value.schedulerName(), value) != null) {
       throw new IllegalArgumentException("there are two profiles named " + value.schedulerName());
     }
+    return this;
+  }
+
+  /**
+   * Names the ConfigMap that keeps, across restarts, what no other object of the cluster shows: the protection of reclaimed jobs, the
+   * brakes on evictions, and past usage. Only a scheduler with queues or plans reads and writes it. Without this call such a scheduler
+   * forgets all that at each restart, and logs a warning unless its time is {@linkplain Timers#isVirtual virtual}.
+   *
+   * <p>The scheduler reads the ConfigMap once after {@link Scheduler#start}, and writes it after changes and when it is closed. So wait for
+   * {@link Scheduler#closed} before you close the client. It needs the rights {@code get} and {@code update}, and {@code create} if the
+   * ConfigMap is missing. If it cannot read or write, it logs a warning and goes on scheduling.
+   *
+   * <p>Replicas of one scheduler share the ConfigMap; different schedulers must not. {@code berth run} uses the namespace of its Lease, and
+   * the Lease's name with {@code -state}.
+   *
+   * @throws IllegalArgumentException if the namespace or the name is blank
+   */
+  public SchedulerBuilder storedState(String namespace, String name) {
+    if (namespace.isBlank() || name.isBlank()) {
+      throw new IllegalArgumentException(
+          "storedState needs the namespace and the name of a ConfigMap, not \"" + namespace + "/" + name + "\"");
+    }
+    stateStorage = writes -> new ConfigMapStorage(writes, namespace, name);
     return this;
   }
 

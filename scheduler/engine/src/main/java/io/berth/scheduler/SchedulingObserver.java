@@ -46,8 +46,8 @@ public interface SchedulingObserver {
   default void reasonChanged(PodInfo pod, String message) {}
 
   /**
-   * Called when a plugin, or a task that it has posted, throws an exception or fails a stage with one. The scheduler goes on. A status
-   * that a plugin returns is no exception, even if it is an error.
+   * Called when a plugin, or a task that it has posted, throws an exception, fails a stage with one, or answers {@code null}. The
+   * scheduler goes on. A status that a plugin returns is no exception, even if it is an error.
    *
    * @param plugin the plugin's name, or empty if the exception's stack does not show it
    */

@@ -2,6 +2,8 @@
  * The engine: a queue of pods, a picture of the cluster, and the cycles that place one after the other.
  *
  * <p>Start at {@link io.berth.scheduler.Scheduler#builder()}.
+ *
+ * <p>Artifact: {@code io.berth:berth-scheduler}
  */
 @NullMarked
 package io.berth.scheduler;

@@ -116,6 +116,33 @@ class OwnThreadsTest {
   }
 
   @Test
+  void aCallRunsOnTheSchedulersThreadAndPassesOnItsException() {
+    try (Scheduler scheduler = withPod(profile("default-scheduler")).build()) {
+      assertThat(scheduler.call(() -> Thread.currentThread().getName())).succeedsWithin(Duration.ofSeconds(30))
+          .isEqualTo("berth-scheduling-1");
+      assertThat(scheduler.call(() -> Integer.parseInt("x"))).failsWithin(Duration.ofSeconds(30))
+          .withThrowableThat().withCauseInstanceOf(NumberFormatException.class);
+      assertThat(scheduler.healthy()).isTrue();
+    }
+  }
+
+  @Test
+  void closeFailsTheCallsThatWaitBehindAStuckTaskAndAllLaterOnes() {
+    var entered = new CompletableFuture<Thread>();
+    Scheduler scheduler = withPod(profile("default-scheduler")).build();
+    var stuck = scheduler.call(hanging(entered));
+    var behind = scheduler.call(scheduler.queue()::size);
+    assertThat(entered).succeedsWithin(Duration.ofSeconds(30));
+
+    scheduler.close();
+
+    assertThat(behind).failsWithin(Duration.ZERO).withThrowableThat().withMessageContaining("the scheduler is closed");
+    assertThat(stuck).failsWithin(Duration.ofSeconds(30)).withThrowableThat().withCauseInstanceOf(InterruptedException.class);
+    assertThat(scheduler.closed()).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(scheduler.call(() -> 1)).isCompletedExceptionally();
+  }
+
+  @Test
   void closeInterruptsAStuckPluginAndABlockingCall() throws InterruptedException {
     var own = new CompletableFuture<Thread>();
     var worker = new CompletableFuture<Thread>();

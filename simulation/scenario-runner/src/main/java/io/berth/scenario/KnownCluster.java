@@ -3,6 +3,7 @@ package io.berth.scenario;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.BorrowedObjects;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -231,6 +232,16 @@ public final class KnownCluster {
       @Override
       public void synced() {
         sink.synced();
+      }
+
+      @Override
+      public void interrupted(WatchFailure failure) {
+        sink.interrupted(failure);
+      }
+
+      @Override
+      public void resumed() {
+        sink.resumed();
       }
 
       @Override

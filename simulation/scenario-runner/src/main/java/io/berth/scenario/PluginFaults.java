@@ -1,8 +1,11 @@
 package io.berth.scenario;
 
 import io.berth.framework.disruption.internal.SignatureCheck;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.scheduler.Scheduler;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Namespaced;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -26,8 +29,19 @@ final class PluginFaults {
   }
 
   void schedulerBuilt(World world, Scheduler scheduler) {
+    LikelyMistakes.of(world.handle()).reportTo(this::warnOnce);
     if (strict) {
       SignatureCheck.enable(scheduler.room(), message -> world.violated("victim signature", message));
+    }
+  }
+
+  /** The cluster drops the namespace of such an object, so a plugin that looks for it there finds nothing. */
+  void checkNamespace(HasMetadata object) {
+    Class<?> type = object.getClass();
+    String namespace = object.getMetadata() == null ? null : object.getMetadata().getNamespace();
+    if (namespace != null && !namespace.isEmpty() && !(object instanceof Namespaced) && !type.getName().startsWith("io.fabric8.")) {
+      warnOnce("a " + type.getSimpleName() + " has a namespace, which is dropped because the kind is cluster-scoped; "
+          + "let the class implement Namespaced, or leave the namespace out");
     }
   }
 

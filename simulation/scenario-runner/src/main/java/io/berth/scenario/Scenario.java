@@ -8,6 +8,7 @@ import io.berth.framework.Profile;
 import io.berth.scenario.internal.ManifestCluster;
 import io.berth.scenario.internal.ManifestSupport;
 import io.berth.scheduler.SchedulerOptions;
+import io.berth.scheduler.SchedulerSettings;
 import io.berth.simulator.KubeletOptions;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
@@ -20,10 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -69,12 +72,14 @@ public final class Scenario {
   private final List<Pod> running = new ArrayList<>();
   private final List<Consumer<Stage>> steps = new ArrayList<>();
   private final Set<PluginFactory> givenFactories = new HashSet<>();
+  private final Map<Feature, Boolean> givenGates = new LinkedHashMap<>();
   private final PluginFaults faults = new PluginFaults();
   private WorldSettings settings = WorldSettings.defaults().withSeed(Long.getLong(SeededCases.SEED_PROPERTY, 1));
   private boolean shuffled = true;
   private List<Path> manifests = List.of();
   private List<Profile> furtherProfiles = List.of();
   private boolean played;
+  private boolean storesState;
 
   private Scenario() {
     ScenarioExtension.built(this);
@@ -176,13 +181,47 @@ public final class Scenario {
    * @param plugins for each name, a function from the plugin's {@code args} in the file to its factory
    */
   public Scenario withConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins) {
-    SchedulerOptions.Builder options = settings.options().toBuilder();
-    List<Profile> profiles = ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), options, PluginFaults::warn);
+    return withConfiguration(ManifestSupport.load().readConfiguration(file, new TreeMap<>(plugins), PluginFaults::warn));
+  }
+
+  /**
+   * As {@link #withConfiguration(Path)}, for a configuration that is loaded already, such as
+   * {@code SchedulerConfiguration.load(file, plugins)} with the {@code PluginRegistry} of your program. Its feature gates apply too,
+   * except those that the scenario sets with {@link #gate}.
+   */
+  public Scenario withConfiguration(SchedulerSettings configuration) {
+    List<Profile> profiles = List.copyOf(configuration.profiles());
+    if (profiles.isEmpty()) {
+      throw new IllegalArgumentException("the configuration has no profile");
+    }
     settings.profile().plugins().stream().filter(plugin -> givenFactories.contains(plugin.factory()))
         .forEach(plugin -> PluginFaults.warn("withConfiguration drops plugin " + plugin.name() + " as it was given before. "
-            + "Give it after that call, or in the second argument."));
-    settings = settings.withProfile(profiles.get(0)).withOptions(options.build());
+            + "Give it after that call, or register it with the configuration's plugins."));
+    settings = settings.withProfile(profiles.get(0)).withOptions(withEarlierTestOptions(configuration.options()));
     furtherProfiles = profiles.subList(1, profiles.size());
+    settings = settings.withGates(configuration.gates());
+    givenGates.forEach((feature, enabled) -> settings = settings.withGates(settings.gates().with(feature, enabled)));
+    return this;
+  }
+
+  /** A file has no field for these two options, so its defaults must not replace what the test has set. */
+  private SchedulerOptions withEarlierTestOptions(SchedulerOptions configured) {
+    SchedulerOptions.Builder options = configured.toBuilder().manualCycles(configured.manualCycles() || settings.options().manualCycles());
+    if (configured.podMaxInUnschedulablePodsDuration().equals(SchedulerOptions.defaults().podMaxInUnschedulablePodsDuration())) {
+      options.podMaxInUnschedulablePodsDuration(settings.options().podMaxInUnschedulablePodsDuration());
+    }
+    return options.build();
+  }
+
+  /**
+   * Gives the scenario's schedulers the {@linkplain io.berth.scheduler.SchedulerBuilder#storedState stored state} of {@code berth run}, in
+   * the ConfigMap {@code kube-system/berth-state}. Without this call a restarted scheduler knows only the cluster's other objects.
+   *
+   * <p>After {@link Stage#crashScheduler} and {@link Stage#startScheduler}, the changes since the last write are lost.
+   * {@link World#replaceScheduler} is an orderly restart, which loses none.
+   */
+  public Scenario withStoredState() {
+    storesState = true;
     return this;
   }
 
@@ -202,6 +241,7 @@ public final class Scenario {
 
   /** Switches a feature of the scheduler on or off. */
   public Scenario gate(Feature feature, boolean enabled) {
+    givenGates.put(feature, enabled);
     settings = settings.withGates(settings.gates().with(feature, enabled));
     return this;
   }
@@ -216,9 +256,9 @@ public final class Scenario {
   }
 
   /**
-   * Makes the scenario fail if a plugin throws an exception, or has a wrong {@code victimSignature}. Without this call an exception is only
-   * printed, and a Filter that throws leaves its pod pending, as a rejection does. With the {@link ScenarioExtension}, a strict scenario
-   * also fails if it has steps and is never run.
+   * Makes the scenario fail if a plugin throws an exception, answers {@code null}, or has a wrong {@code victimSignature}. Without this
+   * call an exception is only printed, and a Filter that throws leaves its pod pending, as a rejection does. With the
+   * {@link ScenarioExtension}, a strict scenario also fails if it has steps and is never run.
    */
   public Scenario strict() {
     faults.beStrict();
@@ -287,9 +327,7 @@ public final class Scenario {
 
   /** The story from its start to its end, in each order. */
   public void run() {
-    for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
-      play(order, stage -> {});
-    }
+    playInEachOrder((order, stage) -> {});
   }
 
   /** The pod comes, and everything happens that follows at once; then the story ends. */
@@ -297,13 +335,11 @@ public final class Scenario {
     Pod object = Stage.defaulted(pod);
     String key = KnownCluster.key(object);
     List<Sight> sights = new ArrayList<>();
-    for (Order order : Order.all(shuffled ? SHUFFLES : 0)) {
-      play(order, stage -> {
-        stage.create(object);
-        stage.world().advance(Duration.ZERO);
-        sights.add(Sight.of(stage.world(), order, key));
-      });
-    }
+    playInEachOrder((order, stage) -> {
+      stage.create(object);
+      stage.world().advance(Duration.ZERO);
+      sights.add(Sight.of(stage.world(), order, key));
+    });
     return new Outcome(key, sights);
   }
 
@@ -317,12 +353,34 @@ public final class Scenario {
     }
   }
 
-  private void play(Order order, Consumer<Stage> end) {
+  private void playInEachOrder(BiConsumer<Order, Stage> end) {
+    List<Order> orders = Order.all(shuffled ? SHUFFLES : 0);
+    play(orders.get(0), end);
+    for (int i = 1; i < orders.size(); i++) {
+      try {
+        play(orders.get(i), end);
+      } catch (AssertionError | RuntimeException failure) {
+        String note = "This is run " + (i + 1) + " of " + orders.size() + ", with nodes and running pods in " + orders.get(i)
+            + "; the first run has passed. If a plugin or a fake keeps state from run to run, create it in a factory or reset it in the "
+            + "first step. If the order may matter, call inThisOrderOnly().";
+        if (faults.isStrict() && failure instanceof AssertionError && !(failure instanceof InvariantViolation)) {
+          throw new AssertionError(failure.getMessage() + "\n" + note, failure);
+        }
+        failure.addSuppressed(new AssertionError(note)); // callers may depend on the type and the message
+        throw failure;
+      }
+    }
+  }
+
+  private void play(Order order, BiConsumer<Order, Stage> end) {
     played = true;
     ManifestCluster input = manifests.isEmpty() ? null : ManifestSupport.load().read(manifests, settings, furtherProfiles);
     try (World world = input == null ? new World(settings) : World.forManifests(settings, input)) {
       ScenarioExtension.opened(world, order.toString());
       world.reportTo(faults);
+      if (storesState) {
+        world.storeState();
+      }
       furtherProfiles.forEach(world::addProfile);
       if (input == null) {
         createObjects(order, world);
@@ -333,12 +391,12 @@ public final class Scenario {
       }
       Stage stage = new Stage(world, order);
       steps.forEach(step -> step.accept(stage));
-      end.accept(stage);
+      end.accept(order, stage);
     }
   }
 
   private void createObjects(Order order, World world) {
-    objects.forEach(world.cluster()::create);
+    objects.forEach(world::create);
     order.of(nodes, settings.seed()).forEach(world.cluster()::create);
     List<Pod> withDevices = new RunningClaims(world.cluster(), settings, faults).allocate(running);
     order.of(withDevices, settings.seed()).forEach(world.cluster()::create);

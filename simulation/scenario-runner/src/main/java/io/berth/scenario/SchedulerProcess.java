@@ -95,6 +95,11 @@ final class SchedulerProcess implements Executor, Timers {
   }
 
   @Override
+  public boolean isVirtual() {
+    return true;
+  }
+
+  @Override
   public Timer schedule(Duration delay, Runnable task) {
     return time.schedule(delay, () -> ifAlive(task));
   }

@@ -73,7 +73,7 @@ public final class Stage {
 
   /** An object is new. */
   public Stage create(HasMetadata object) {
-    cluster().create(object);
+    world.create(object);
     return this;
   }
 

@@ -5,6 +5,7 @@ import io.berth.framework.PodNominator;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.noderesources.NodeResourcesFit;
@@ -21,6 +22,7 @@ import io.berth.simulator.WatchInterceptor.WatchedChange;
 import io.berth.simulator.faults.Faults;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.testkit.BorrowedObjects;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -73,6 +75,7 @@ public final class World implements AutoCloseable {
   private @Nullable SchedulerProcess process;
   private int starts;
   private boolean replacing;
+  private boolean storesState;
 
   /** A world without a scheduler yet; the kubelets work. */
   public World(WorldSettings settings) {
@@ -169,7 +172,19 @@ public final class World implements AutoCloseable {
     pluginFaults = reported;
   }
 
-  Scheduler buildScheduler(List<Profile> witnessed, Consumer<SchedulerBuilder> wiring) {
+  void create(HasMetadata object) {
+    if (pluginFaults != null) {
+      pluginFaults.checkNamespace(object);
+    }
+    cluster.create(object);
+  }
+
+  void storeState() {
+    storesState = true;
+  }
+
+  Scheduler buildScheduler(List<Profile> witnessed, Consumer<SchedulerBuilder> ports) {
+    Consumer<SchedulerBuilder> wiring = storesState ? ports.andThen(builder -> builder.storedState("kube-system", "berth-state")) : ports;
     if (manifests != null) {
       return manifests.buildScheduler(witnessed, wiring);
     }
@@ -239,6 +254,7 @@ public final class World implements AutoCloseable {
     process = new SchedulerProcess(this, settings, chance.apply(settings.seed() + 31L * starts++));
     unwritten.clear();
     Scheduler scheduler = process.scheduler;
+    ShortcutCheck.reportTo(scheduler.room(), message -> violated("shortcut", message));
     if (pluginFaults != null) {
       pluginFaults.schedulerBuilt(this, scheduler);
     }
@@ -255,14 +271,20 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** The scheduler is told to end, and another one is started at once. */
+  /** The scheduler is told to end, and another one is started at once; with a stored state, as soon as the first has written it. */
   public void replaceScheduler() {
-    if (process != null) {
+    Scheduler old = scheduler();
+    if (old != null) {
       story.tell("scheduler is closed");
-      process.scheduler.close();
+      old.close();
       process = null;
     }
-    startScheduler();
+    Scheduler next = createScheduler();
+    if (old != null && storesState) {
+      old.closed().thenRun(next::start);
+    } else {
+      next.start();
+    }
   }
 
   /** A plugin of the scheduler wants the pod tried at once. */

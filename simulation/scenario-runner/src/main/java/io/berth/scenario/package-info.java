@@ -1,6 +1,8 @@
 /**
  * Scenarios: a cluster in memory, its kubelets and a complete scheduler on one clock, with faults on demand and invariants that are
  * looked at after each event.
+ *
+ * <p>Artifact: {@code io.berth:berth-testkit-scenario}
  */
 @NullMarked
 package io.berth.scenario;

@@ -226,9 +226,9 @@ public final class InMemoryCluster implements Cluster {
 
   // Faults at will.
 
-  /** All watches of the kind lose their connection and find it again after the time. */
+  /** All watches of the kind lose their connection and find it again after the time. Meanwhile a scheduler is not ready. */
   public void disconnectWatches(ResourceKind<?> kind, Duration reconnectAfter) {
-    core.run(() -> core.table(kind).streams().forEach(stream -> stream.disconnect(false, reconnectAfter)));
+    core.run(() -> core.table(kind).streams().forEach(stream -> stream.disconnect(false, reconnectAfter, true)));
   }
 
   /** Forgets what has happened to objects of the kind: whoever is disconnected now has to list anew. */

@@ -3,6 +3,7 @@ package io.berth.simulator;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.ArrayList;
@@ -106,6 +107,16 @@ final class MetadataWatch implements ClusterEvents.Watch {
     @Override
     public void synced() {
       deliver(MetadataWatch.this::listed);
+    }
+
+    @Override
+    public void interrupted(WatchFailure failure) {
+      deliver(() -> sink.interrupted(new WatchFailure(kind, failure.reason(), failure.detail())));
+    }
+
+    @Override
+    public void resumed() {
+      deliver(sink::resumed);
     }
 
     @Override

@@ -35,7 +35,7 @@ public interface WatchInterceptor {
     record Delay(Duration by) implements WatchDecision {}
 
     /**
-     * The connection is lost, or says nothing until it is given up; this change does not arrive. The watch goes on where it stopped
+     * The connection is lost, and the sink is {@code interrupted}; this change does not arrive. The watch goes on where it stopped
      * if the cluster remembers what has happened since, and lists anew otherwise.
      */
     record Disconnect(Duration reconnectAfter) implements WatchDecision {}

@@ -2,9 +2,11 @@ package io.berth.simulator;
 
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.simulator.WatchInterceptor.WatchDecision;
 import io.berth.simulator.WatchInterceptor.WatchedChange;
 import io.berth.simulator.internal.ObjectKey;
+import io.berth.simulator.internal.SilentLosses;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,6 +40,8 @@ final class WatchStream<T extends HasMetadata> implements ClusterEvents.Watch {
   private boolean connected = true;
   private @Nullable Object hold;
   private boolean closed;
+  /** Whether the sink has been called with {@code interrupted}, and not yet with {@code resumed}. */
+  private boolean interrupted;
   private long toldVersion = -1;
 
   // used by one delivery at a time
@@ -51,6 +55,12 @@ final class WatchStream<T extends HasMetadata> implements ClusterEvents.Watch {
 
     /** All objects at a version. */
     record Listed<T>(List<T> objects, long version) implements Item<T> {}
+
+    /** The connection is lost, and the first attempt to connect again has failed. */
+    record Interrupted<T>() implements Item<T> {}
+
+    /** The watch has caught up after a lost connection. */
+    record Resumed<T>() implements Item<T> {}
 
     /** The end. */
     record Stopped<T>(@Nullable Throwable cause) implements Item<T> {}
@@ -81,14 +91,17 @@ final class WatchStream<T extends HasMetadata> implements ClusterEvents.Watch {
     }
   }
 
-  /** Under the lock: the connection is lost. */
-  void disconnect(boolean forget, Duration reconnectAfter) {
+  /** Under the lock: the connection is lost. As with a real cluster, the sink is not notified if it is back at once. */
+  void disconnect(boolean forget, Duration reconnectAfter, boolean noticed) {
     if (closed || !connected) {
       return;
     }
     connected = false;
     hold = null;
     queue.clear();
+    if (noticed && !interrupted && reconnectAfter.compareTo(Duration.ZERO) > 0) {
+      enqueue(new Item.Interrupted<>());
+    }
     core.timers().schedule(reconnectAfter, () -> core.run(() -> reconnect(forget)));
   }
 
@@ -118,6 +131,9 @@ final class WatchStream<T extends HasMetadata> implements ClusterEvents.Watch {
     } else {
       missed.forEach(change -> enqueue(new Item.Changed<>(change, false)));
     }
+    if (interrupted || queue.peek() instanceof Item.Interrupted) {
+      enqueue(new Item.Resumed<>());
+    }
   }
 
   private void enqueue(Item<T> item) {
@@ -146,15 +162,27 @@ final class WatchStream<T extends HasMetadata> implements ClusterEvents.Watch {
   }
 
   private void deliverOne() {
-    Item<T> item = core.call(() -> hold != null ? null : queue.poll());
+    Item<T> item = core.call(this::takeNext);
     if (item instanceof Item.Listed<T> listed) {
       told(listed.version());
       tellDifference(listed.objects());
     } else if (item instanceof Item.Changed<T> changed) {
       deliver(changed);
+    } else if (item instanceof Item.Interrupted) {
+      sink.interrupted(new WatchFailure(table.kind(), WatchFailure.Reason.UNREACHABLE, "lost the watch of " + table.kind()));
+    } else if (item instanceof Item.Resumed) {
+      sink.resumed();
     } else if (item instanceof Item.Stopped<T> stopped) {
       sink.stopped(stopped.cause());
     }
+  }
+
+  private @Nullable Item<T> takeNext() {
+    Item<T> item = hold != null ? null : queue.poll();
+    if (item instanceof Item.Interrupted || item instanceof Item.Resumed) {
+      interrupted = item instanceof Item.Interrupted;
+    }
+    return item;
   }
 
   private void deliver(Item.Changed<T> changed) {
@@ -174,9 +202,9 @@ final class WatchStream<T extends HasMetadata> implements ClusterEvents.Watch {
     } else if (decision instanceof WatchDecision.Delay delay) {
       core.run(() -> hold(change, delay.by()));
     } else if (decision instanceof WatchDecision.Disconnect disconnect) {
-      core.run(() -> disconnect(false, disconnect.reconnectAfter()));
+      core.run(() -> disconnect(false, disconnect.reconnectAfter(), !SilentLosses.includes(disconnect)));
     } else if (decision instanceof WatchDecision.Expire expire) {
-      core.run(() -> disconnect(true, expire.reconnectAfter()));
+      core.run(() -> disconnect(true, expire.reconnectAfter(), true));
     } else if (decision instanceof WatchDecision.Break broken) {
       core.run(() -> stop(new IOException(broken.message())));
     }

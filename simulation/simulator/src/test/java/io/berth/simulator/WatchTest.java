@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.cluster.ClusterEvents.Watch;
+import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
 import io.berth.simulator.WatchInterceptor.WatchDecision;
 import io.berth.testkit.RecordingSink;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class WatchTest {
@@ -289,5 +294,47 @@ class WatchTest {
     public void added(Pod object) {
       throw new IllegalStateException("once");
     }
+  }
+
+  @Test
+  void aWatchOfMetadataIsInterruptedOnceUntilItHasCaughtUp() {
+    var metadata = ResourceKind.metadataOf("v1", "Pod");
+    List<String> calls = new ArrayList<>();
+    cluster.create(pod("a").obj());
+    cluster.watch(metadata, new EventSink<>() {
+      @Override
+      public void added(PartialObjectMetadata object) {
+        calls.add(object.getMetadata().getName());
+      }
+
+      @Override
+      public void updated(PartialObjectMetadata oldObject, PartialObjectMetadata newObject) {}
+
+      @Override
+      public void deleted(PartialObjectMetadata last, boolean finalStateUnknown) {}
+
+      @Override
+      public void synced() {}
+
+      @Override
+      public void interrupted(WatchFailure failure) {
+        calls.add(failure.kind().equals(metadata) ? "interrupted" : "another kind");
+      }
+
+      @Override
+      public void resumed() {
+        calls.add("resumed");
+      }
+
+      @Override
+      public void stopped(@Nullable Throwable cause) {}
+    });
+    time.run();
+    cluster.disconnectWatches(ResourceKind.PODS, SECOND);
+    cluster.create(pod("b").obj());
+    decisions.add(new WatchDecision.Disconnect(SECOND));
+    time.advance(SECOND.multipliedBy(3));
+
+    assertThat(calls).containsExactly("a", "interrupted", "b", "resumed");
   }
 }

@@ -175,6 +175,37 @@ class JobLogRunTest {
         "jobs.csv:3: run_time: is less than a second", "jobs.csv:4: gpus: 9 GPUs cannot be divided evenly among 2 nodes; the job gets 10");
   }
 
+  private WhatIf exported(String... resources) throws IOException {
+    var text = new StringBuilder("JobID|Account|State|Submit|Elapsed|AllocTRES\n");
+    for (int i = 0; i < resources.length; i++) {
+      String state = resources[i].isEmpty() ? "CANCELLED by 0|2026-03-02T07:00:00|00:00:00" : "COMPLETED|2026-03-02T07:00:00|01:00:00";
+      text.append(i).append("|owner|").append(state).append('|').append(resources[i]).append('\n');
+    }
+    return on(CLUSTER).withJobLog(Files.writeString(folder.resolve("sacct.txt"), text));
+  }
+
+  @Test
+  void anExportWithoutGpusNamesSlurmsSetting() {
+    assertThatThrownBy(() -> exported("cpu=8,node=1", "").run()).isInstanceOf(InvalidInputException.class)
+        .hasMessageContaining("has no job with gres/gpu in AllocTRES").hasMessageContaining("AccountingStorageTRES")
+        .hasMessageNotContaining("is 0, or missing");
+  }
+
+  @Test
+  void cpuJobsAndJobsThatNeverStartedAreNamedButAreNoGuess() throws IOException {
+    SimulationResult result = exported("cpu=8,gres/gpu=1,node=1", "cpu=8,node=1", "").run();
+
+    assertThat(result.guesses()).isEmpty();
+    assertThat(result.toString()).contains("line 3: no GPUs in the log, so it is a CPU job", "line 4: no run time in the log, since");
+  }
+
+  @Test
+  void jobsThatShareAGpuAreAGuess() throws IOException {
+    SimulationResult result = exported("cpu=8,gres/gpu=1", "cpu=1,gres/shard:a100=2,gres/shard=2", "cpu=1,gres/mps=50").run();
+
+    assertThat(result.guesses()).singleElement().asString().contains("sacct.txt:3", "gres/shard", "2 times");
+  }
+
   @Test
   void aTeamWithoutAQueueIsRefusedAtItsFirstRow() {
     assertThatThrownBy(() -> playing("0,owner,1,1h\n0,Vision,1,1h\n0,Vision,1,1h\n").run()).isInstanceOf(InvalidInputException.class)

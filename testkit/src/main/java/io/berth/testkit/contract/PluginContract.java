@@ -46,7 +46,8 @@ public abstract class PluginContract<P extends Plugin> {
 
   /**
    * Returns whether the strict checks run too. Override it to return true; the default is false so that existing tests keep passing.
-   * The informers then have the random nodes and pods in every check, and the kits for Filter and nominations look for more mistakes.
+   * The informers then have the random nodes and pods in every check, and the kits for Filter, nominations and victims look for more
+   * mistakes.
    */
   protected boolean usesStrictChecks() {
     return false;

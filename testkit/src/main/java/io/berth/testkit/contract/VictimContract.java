@@ -8,6 +8,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.Fixtures;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The contract of a plugin with {@link VictimExtensions}, whose resource is released some time after its pod. The plugin reports the resource
  * until then, also after a restart, and no longer. The victim is named {@code victim}, and runs on the node {@code n0}.
+ * With {@linkplain #usesStrictChecks strict checks}, the plugin must not report the resource of a later pod, even one of the same name.
  *
  * @param <P> the plugin's class
  */
@@ -93,17 +96,45 @@ public abstract class VictimContract<P extends VictimExtensions> extends PluginC
     });
   }
 
+  @Test
+  void theResourceOfAnotherPodIsNotReportedForAVictim() {
+    onEachStrictCase(bench -> assertThat(unreleasedOnceFollowedBy(bench, "successor"))
+        .as("unreleased must name only the victim's own resources, or a winner waits for as long as another pod runs").isEmpty());
+  }
+
+  @Test
+  void theResourceOfALaterPodOfTheSameNameIsNotReportedForAVictim() {
+    onEachStrictCase(bench -> assertThat(unreleasedOnceFollowedBy(bench, "victim"))
+        .as("unreleased must go by the victim's UID, because a StatefulSet gives the replacement the same name").isEmpty());
+  }
+
+  /** The next pod gets its resource only after the victim's is released, since a node may have only one. */
+  private List<String> unreleasedOnceFollowedBy(Bench<P> bench, String name) {
+    Attempt victim = startVictim(bench);
+    bench.plugin().assumeVictim(victim.assumed);
+    victim.delete();
+    release(bench.handle(), victim.assumed);
+    bench.handle().time().run();
+    Pod next = new PodBuilder(bench.objects().pod(name).obj()).editMetadata().withUid(victim.assumed.uid() + "-next").endMetadata().build();
+    start(bench, PodInfo.of(next, bench.handle().effectiveRequests()));
+    return bench.plugin().unreleased(victim.assumed);
+  }
+
   private static PodInfo victim(Bench<?> bench) {
     return bench.objects().pod("victim").info(bench.handle().effectiveRequests());
   }
 
   private Attempt startVictim(Bench<P> bench) {
-    var victim = new Attempt(bench, victim(bench));
-    Wakeups.addIfAbsent(bench.handle().objects(ResourceKind.PODS), victim.pending.pod());
-    victim.showBound();
-    allocate(bench.handle(), victim.assumed);
+    return start(bench, victim(bench));
+  }
+
+  private Attempt start(Bench<P> bench, PodInfo pod) {
+    var running = new Attempt(bench, pod);
+    Wakeups.addIfAbsent(bench.handle().objects(ResourceKind.PODS), pod.pod());
+    running.showBound();
+    allocate(bench.handle(), running.assumed);
     bench.handle().time().run();
-    return victim;
+    return running;
   }
 
   private List<String> departed(Bench<P> bench, String node) {

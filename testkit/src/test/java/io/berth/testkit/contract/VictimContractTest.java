@@ -28,10 +28,10 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
 
   private Function<Handle, Leases> plugin = Leases::new;
 
-  /** A pod's lease is a ConfigMap of its name. */
+  /** A pod's lease is a ConfigMap of its name, which has its UID. */
   static class Leases implements VictimExtensions {
     private final Handle handle;
-    private final Lister<ConfigMap> leases;
+    final Lister<ConfigMap> leases;
 
     Leases(Handle handle) {
       this.handle = handle;
@@ -45,7 +45,8 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
 
     @Override
     public List<String> unreleased(PodInfo victim) {
-      return leases.get(victim.namespace(), victim.name()) == null ? List.of() : List.of("lease");
+      ConfigMap lease = leases.get(victim.namespace(), victim.name());
+      return lease != null && victim.uid().equals(lease.getData().get("uid")) ? List.of("lease") : List.of();
     }
 
     @Override
@@ -62,7 +63,12 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
 
   private static ConfigMap leaseOf(PodInfo pod) {
     return new ConfigMapBuilder().withNewMetadata().withNamespace(pod.namespace()).withName(pod.name()).endMetadata()
-        .addToData("node", pod.nodeName()).build();
+        .addToData("node", pod.nodeName()).addToData("uid", pod.uid()).build();
+  }
+
+  @Override
+  protected boolean usesStrictChecks() {
+    return true;
   }
 
   @Override
@@ -103,5 +109,29 @@ final class VictimContractTest extends VictimContract<VictimContractTest.Leases>
     };
 
     assertThatThrownBy(this::aVictimOfAnEarlierSchedulerIsFoundOnItsNode).hasStackTraceContaining("departedPods must find");
+  }
+
+  @Test
+  void findsAPluginThatReportsTheResourcesOfOtherPods() {
+    plugin = handle -> new Leases(handle) {
+      @Override
+      public List<String> unreleased(PodInfo victim) {
+        return Collections.nCopies(leases.list().size(), "lease");
+      }
+    };
+
+    assertThatThrownBy(this::theResourceOfAnotherPodIsNotReportedForAVictim).hasStackTraceContaining("only the victim's own resources");
+  }
+
+  @Test
+  void findsAPluginThatGoesByName() {
+    plugin = handle -> new Leases(handle) {
+      @Override
+      public List<String> unreleased(PodInfo victim) {
+        return leases.get(victim.namespace(), victim.name()) == null ? List.of() : List.of("lease");
+      }
+    };
+
+    assertThatThrownBy(this::theResourceOfALaterPodOfTheSameNameIsNotReportedForAVictim).hasStackTraceContaining("by the victim's UID");
   }
 }

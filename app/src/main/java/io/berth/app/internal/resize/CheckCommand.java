@@ -18,6 +18,7 @@ import io.berth.app.webhook.ResizePolicyOptions;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.whatif.internal.engine.PageOutput;
+import io.berth.whatif.internal.report.Guesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +101,8 @@ final class CheckCommand implements Callable<Integer> {
     if (review == null) {
       return ExitCodes.UNUSABLE;
     }
-    output.print(review::text, () -> review.tree(problems.warnings()), console);
+    var guesses = new Guesses(problems.guesses());
+    output.print(() -> review.text() + guesses.text(), () -> guesses.addTo(review.tree(problems.warnings())), Output.beside(html, console));
     Verdict verdict = review.verdict();
     if (html != null) {
       writePage(html, review.queues(), verdict);
@@ -115,11 +117,13 @@ final class CheckCommand implements Callable<Integer> {
 
   private void writePage(Path file, QueueReport queues, @Nullable Verdict verdict) {
     List<Note> notes = new ArrayList<>(Stream.ofNullable(verdict).map(Verdict::note).toList());
-    problems.warnings().forEach(warning -> notes.add(Note.of("", "warning", warning).tone(Note.Tone.HOLD)));
+    List<String> guesses = problems.guesses();
+    problems.warnings().stream().skip(guesses.size()).forEach(warning -> notes.add(Note.of("", "warning", warning).tone(Note.Tone.HOLD)));
     notes.addAll(queues.notes());
     Stream<String> options = Stream.concat(proposalOptions.files(), Stream.ofNullable(config).map(Path::toString));
     if (PageOutput.canBeWritten(file, Stream.concat(inputs.stream(), options).toList(), problems)) {
-      PageOutput.write(file, HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes), problems);
+      String page = HtmlPage.ofNotes("Queues of " + String.join(", ", inputs), notes, new Guesses(guesses).html());
+      PageOutput.write(file, page, console.out(), problems);
     }
   }
 }

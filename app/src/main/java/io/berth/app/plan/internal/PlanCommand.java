@@ -17,7 +17,7 @@ import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.engine.PageOutput;
 import io.berth.whatif.internal.plan.PlanAnswer;
 import io.berth.whatif.internal.plan.PlanPage;
-import io.berth.whatif.internal.plan.PlanReport;
+import io.berth.whatif.internal.report.Guesses;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,9 +117,10 @@ public final class PlanCommand implements Callable<Integer> {
       failure.ifPresent(reason -> Output.error(reason, console));
       return failure.isPresent() ? ExitCodes.FAILED : status;
     }
-    writePage(answer.report(), problems);
+    writePage(answer, problems);
     Output output = Output.of(script ? "table" : format.name());
-    Runnable print = () -> output.print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, console);
+    Console reports = Output.beside(html, console);
+    Runnable print = () -> output.print(script ? () -> answer.toKubectl(target) : answer::toString, answer::toMap, reports);
     int status = Output.printWithProblems(print, format == Format.TABLE, problems, console);
     return status == ExitCodes.OK ? failOn.status(answer, console) : status;
   }
@@ -137,9 +138,10 @@ public final class PlanCommand implements Callable<Integer> {
     }
   }
 
-  private void writePage(PlanReport report, Problems problems) {
+  private void writePage(PlanAnswer answer, Problems problems) {
     if (html != null) {
-      PageOutput.write(html, PlanPage.of(String.join(", ", cluster.and(inputs)), report), problems);
+      String page = PlanPage.of(String.join(", ", cluster.and(inputs)), answer.report(), new Guesses(answer.guesses()));
+      PageOutput.write(html, page, console.out(), problems);
     }
   }
 }

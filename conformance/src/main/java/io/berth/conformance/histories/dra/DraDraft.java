@@ -25,6 +25,7 @@ final class DraDraft implements ThemeDraft {
   private final boolean standsForGpus;
   private boolean contended;
   private boolean everyForm;
+  private boolean constrained;
 
   DraDraft(RandomGenerator random, boolean alpha) {
     this.random = random;
@@ -37,6 +38,7 @@ final class DraDraft implements ThemeDraft {
   @Override
   public void meet(List<Theme> others) {
     contended = others.stream().anyMatch(Theme::isContended);
+    constrained = others.stream().anyMatch(Theme::isConstrained);
     network &= !contended || chance(25);
   }
 
@@ -77,7 +79,7 @@ final class DraDraft implements ThemeDraft {
     }
     if (contended) {
       actions.addAll(ScarceDevices.opening(there.nodes(), random));
-      everyForm = chance(35);
+      everyForm = constrained || chance(35);
       actions.addAll(ScarceDevices.gpus(everyForm));
     }
     if (network) {
@@ -109,6 +111,9 @@ final class DraDraft implements ThemeDraft {
 
   @Override
   public PodSpec pod(PodSpec pod) {
+    if (contended && constrained && chance(60)) {
+      return pod.plus(ScarceDevices.unplainGpuWish(random));
+    }
     if (contended && chance(85)) {
       return chance(40) ? pod.plus(chance(75) ? ScarceDevices.gpuWish(random, everyForm) : ScarceDevices.wish(random)) : pod;
     }

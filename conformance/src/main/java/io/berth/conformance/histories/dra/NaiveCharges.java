@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;
@@ -33,6 +34,7 @@ public final class NaiveCharges {
   private final List<Published> devices = new ArrayList<>();
   private final Map<String, DeviceClass> classes = new HashMap<>();
   private final Collection<ResourceClaim> claims;
+  private final Collection<DeviceTaintRule> rules;
 
   /** The least that is rightly charged, and whether nothing else is right. */
   public record Charge(long least, boolean exact) {
@@ -64,6 +66,7 @@ public final class NaiveCharges {
 
   public NaiveCharges(Seen seen) {
     claims = seen.all(ResourceKind.RESOURCE_CLAIMS);
+    rules = seen.all(ResourceKind.DEVICE_TAINT_RULES);
     seen.all(ResourceKind.DEVICE_CLASSES).forEach(each -> classes.put(each.getMetadata().getName(), each));
     seen.all(ResourceKind.RESOURCE_SLICES).stream().map(ResourceSlice::getSpec)
         .collect(Collectors.groupingBy(slice -> slice.getPool().getName())).forEach(this::addPool);
@@ -85,6 +88,28 @@ public final class NaiveCharges {
   public long publishedOn(String node) {
     List<Published> own = devices.stream().filter(device -> device.pool.equals(node)).toList();
     return ONE * (own.stream().filter(device -> device.units == 0).count() + (own.stream().anyMatch(device -> device.units > 0) ? 1 : 0));
+  }
+
+  /** Returns those of a node's GPUs of which taints close each device to new pods. */
+  public long taintedOn(String node) {
+    List<Published> closed = devices.stream().filter(device -> device.pool.equals(node) && isOnTaintedGpu(device)).toList();
+    return ONE
+        * (closed.stream().filter(device -> device.units == 0).count() + (closed.stream().anyMatch(device -> device.units > 0) ? 1 : 0));
+  }
+
+  private boolean isOnTaintedGpu(Published device) {
+    return devices.stream().filter(other -> other.equals(device) || (other.pool.equals(device.pool) && other.units > 0 && device.units > 0))
+        .allMatch(other -> NaivePool.taints(PoolSpec.driver(other.pool) + "/" + other.pool, other.bean, rules).stream()
+            .anyMatch(taint -> List.of("NoSchedule", "NoExecute").contains(taint.getEffect())));
+  }
+
+  /** Returns the part of a claim's charge that is on such GPUs. */
+  public long taintedPartOf(ResourceClaim claim) {
+    return !Devices.isAllocated(claim) ? 0 : Devices.of(claim).stream().filter(result -> !Boolean.TRUE.equals(result.getAdminAccess()))
+        .filter(result -> devices.stream()
+            .anyMatch(device -> device.pool.equals(result.getPool()) && device.bean.getName().equals(result.getDevice())
+                && isOnTaintedGpu(device)))
+        .mapToLong(result -> of(result).least).sum();
   }
 
   /** Returns the charge of a claim. Before its allocation, that is the cheapest devices that it can get. */

@@ -116,7 +116,7 @@ record NaivePool(String id, boolean whole, List<NaiveDevice> usable, List<NaiveD
         : Reach.means(slice.getNodeName(), slice.getAllNodes(), slice.getNodeSelector(), node);
   }
 
-  private static List<DeviceTaint> taints(String pool, Device device, Collection<DeviceTaintRule> rules) {
+  static List<DeviceTaint> taints(String pool, Device device, Collection<DeviceTaintRule> rules) {
     List<DeviceTaint> taints = new ArrayList<>(device.getTaints());
     for (DeviceTaintRule rule : rules) {
       DeviceTaintSelector selector = rule.getSpec().getDeviceSelector();

@@ -73,6 +73,12 @@ public final class ScarceDevices {
     return new UsesClaims(List.of(names.get(random.nextInt(everyForm ? names.size() : 4))));
   }
 
+  /** Returns the use of a claim with alternatives, of a shared claim, or of both. */
+  static PodTrait unplainGpuWish(RandomGenerator random) {
+    int draw = random.nextInt(100);
+    return new UsesClaims(draw < 55 ? List.of("t-first") : draw < 90 ? List.of("c-named") : List.of("c-named", "t-first"));
+  }
+
   private static String kind(RandomGenerator random) {
     int draw = random.nextInt(100);
     return draw < 60 ? "d" : draw < 75 ? "r" : draw < 88 ? "l" : "x";

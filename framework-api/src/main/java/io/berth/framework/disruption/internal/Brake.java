@@ -11,6 +11,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
@@ -44,6 +45,7 @@ final class Brake implements RoomListener {
       PreemptionEligibility.notEligible("workloads were evicted repeatedly without a lasting gain");
 
   private final RoomTracker room;
+  private final BrakeGauge gauge;
   private final Map<String, Workload> workloads = RoomTracker.boundedMap(REMEMBERED);
   private final Map<String, Attempt> byWinner = RoomTracker.boundedMap(REMEMBERED);
   private final Map<Reservation, Attempt> open = new HashMap<>();
@@ -90,6 +92,7 @@ final class Brake implements RoomListener {
 
   Brake(RoomTracker room) {
     this.room = room;
+    this.gauge = new BrakeGauge(room::handle, EvictionGauges::brakedWorkloads, braked::keySet, RoomService::workloadOf);
     room.storedState().add("victimBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
@@ -196,9 +199,11 @@ final class Brake implements RoomListener {
 
   private void spare(String name, Instant until) {
     braked.put(name, until);
+    gauge.update();
     room.notify(listener -> listener.brakeApplied(name, until));
     new Alarm(room.handle(), () -> {
       braked.remove(name);
+      gauge.update();
       room.notify(listener -> listener.brakeReleased(name));
     }).ringBy(until);
   }
@@ -216,6 +221,9 @@ final class Brake implements RoomListener {
   }
 
   private void restore(Stored stored) {
+    if (braked.containsKey(stored.workload)) { // by this leader, before it could read the state
+      return;
+    }
     var workload = new Workload();
     workload.brakings = Math.max(0, stored.brakings);
     for (StoredAttempt each : stored.attempts) {

@@ -2,7 +2,6 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -26,21 +25,27 @@ public final class HeldDomains {
   /**
    * Finds the domains.
    *
-   * @param searching whether the pod is in the trial of a search for victims
    * @param ignored whether a trial has placed or removed the pod with this UID
    */
-  public HeldDomains(HeldRoom held, PodInfo pod, Snapshot snapshot, boolean searching, Predicate<String> ignored) {
+  public HeldDomains(HeldRoom held, PodInfo pod, Snapshot snapshot, Predicate<String> ignored) {
     this.room = held.room;
     this.pod = pod;
     this.snapshot = snapshot;
     List<JobRoom> jobs = held.jobsAgainst(pod);
     for (RoomHold hold : held.closingDomainsTo(pod)) {
-      if (hold instanceof OpenReservation.Slot slot && !ignored.test(slot.pod().uid()) && held.excludes(slot, pod, false)) {
-        closeForWinner(slot, searching);
+      if (hold instanceof OpenReservation.Slot slot && !ignored.test(slot.pod().uid()) && appliesTo(slot, pod)) {
+        closeForWinner(slot);
       } else if (jobs.contains(hold)) {
-        hold.arriving().forEach(member -> closeAround(member, hold, true));
+        hold.arriving().forEach(member -> closeAround(member, hold));
       }
     }
+  }
+
+  /** A preemptor's domains are held against the same priorities as its node. */
+  private boolean appliesTo(OpenReservation.Slot slot, PodInfo other) {
+    OpenReservation.Slot own = room.slotOf(other);
+    boolean isExempt = other.isSystemCritical() || (own != null && own.reservation.equals(slot.reservation));
+    return slot.reservation.isExclusive() ? room.held().excludes(slot, other, false) : !isExempt && room.isHeldAgainst(slot.current, other);
   }
 
   /** Returns the hold of a domain that the node is in, or {@code null}. */
@@ -60,28 +65,28 @@ public final class HeldDomains {
         || !pod.topologySpreadConstraints().isEmpty() || (hold.kind() == RoomHold.Kind.REQUEST && wantsToBeNear(pod, pod)));
   }
 
-  /** A winner yields only to earlier requests. */
-  private void closeForWinner(OpenReservation.Slot slot, boolean searching) {
+  /** A winner yields only to earlier requests. A search places the {@link SpreadWinners}, so that those close nothing to it. */
+  private void closeForWinner(OpenReservation.Slot slot) {
     OpenReservation.Slot own = room.slotOf(pod);
     PodInfo winner = slot.current;
     NodeInfo node = snapshot.node(slot.placement.node());
-    boolean isLater = own != null && own.reservation.isExclusive() && slot.reservation.number > own.reservation.number;
+    boolean isLater = own != null && slot.reservation.number > own.reservation.number
+        && (own.reservation.isExclusive() || appliesTo(own, winner));
     if (node == null || isLater || room.isPlaced(winner) || pod.resizeDeferred()) {
       return;
     }
-    // The members of a spread workload may make room at the same time, on different nodes.
-    boolean sibling = RoomService.workloadOf(winner).equals(RoomService.workloadOf(pod)) || hasSameSpread(winner, pod);
-    boolean together = sibling && (own == null ? searching : !own.placement.node().equals(node.name()));
-    closeAround(slot.arriving().get(0), slot, !together);
+    closeAround(slot.arriving().get(0), slot);
     if (wantsToBeNear(winner, winner) && wantsToBeNear(winner, pod) && isFirstOfItsKind(winner)) {
       closeOtherDomains(slot, node);
     }
   }
 
-  private void closeAround(RoomRequest.Placement arriving, RoomHold hold, boolean bySpread) {
+  private void closeAround(RoomRequest.Placement arriving, RoomHold hold) {
     NodeInfo node = snapshot.node(arriving.node());
     PodInfo holder = arriving.pod();
-    Stream.of(bySpread ? spreadKeys(holder, pod) : Stream.<String>empty(), antiAffinityKeys(holder, pod), antiAffinityKeys(pod, holder))
+    // The replicas of a workload preempt side by side, since their dry runs count each other.
+    boolean isReplica = hold.isOfSinglePreemptor() && holder.topologySpreadConstraints().equals(pod.topologySpreadConstraints());
+    Stream.of(isReplica ? Stream.<String>empty() : spreadKeys(holder, pod), antiAffinityKeys(holder, pod), antiAffinityKeys(pod, holder))
         .flatMap(keys -> keys).forEach(key -> close(key, node, hold));
   }
 
@@ -113,13 +118,8 @@ public final class HeldDomains {
         .noneMatch(other -> wantsToBeNear(winner, other) && !other.terminating() && !room.isVictim(other));
   }
 
-  private static boolean hasSameSpread(PodInfo a, PodInfo b) {
-    return Objects.equals(a.pod().getSpec().getTopologySpreadConstraints(), b.pod().getSpec().getTopologySpreadConstraints());
-  }
-
   private static Stream<String> spreadKeys(PodInfo owner, PodInfo other) {
-    return owner.topologySpreadConstraints().stream()
-        .filter(constraint -> constraint.whenUnsatisfiable().equals(SpreadConstraint.DO_NOT_SCHEDULE))
+    return SpreadWinners.hardConstraints(owner)
         .filter(constraint -> owner.namespace().equals(other.namespace()) && constraint.mergedSelector().matches(other.labels()))
         .map(SpreadConstraint::topologyKey);
   }

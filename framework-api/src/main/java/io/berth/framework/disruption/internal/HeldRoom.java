@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +25,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,15 +34,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one store of held room: for the winners of requests, for lost members, and for the jobs whose turn it is. Filter, devices, queues and
- * the solver read it. Except for a preemptor's, a hold also covers the topology domains in which another pod could keep its pods off their
- * nodes, by a hard spread constraint or a required anti-affinity.
+ * the solver read it. A hold also covers the topology domains in which another pod could keep its pods off their nodes, by a hard spread
+ * constraint or a required anti-affinity. That of a preemptor does so only with queues, backfill or plans.
  *
  * <p>As upstream, a pod always leaves the room of a nominated pod of equal or higher priority alone. Beyond that, {@link #excludes} is the
  * one order of precedence between a pod and held room. The first rule that applies decides:
  *
  * <ol>
  *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
- *   <li>A search for a reclaim or plan leaves all held room alone. A search {@link #byPriority} does so only with that of reclaims and plans.
+ *   <li>A search for a reclaim or plan leaves all held room alone. The search of a preemption does so only with that of reclaims and plans.
  *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
@@ -57,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeldRoom {
   final RoomTracker room;
-  private final Map<String, OpenReservation.Slot> byWinner = new HashMap<>();
+  private final Map<String, OpenReservation.Slot> byWinner = new LinkedHashMap<>();
   /** The lists are copied on write, because a query that reads a pod's gang may notice a lost member. */
   private final Map<String, List<RoomHold>> byNode = new HashMap<>();
   private final List<JobRoom> jobs = new CopyOnWriteArrayList<>();
@@ -65,17 +67,16 @@ public final class HeldRoom {
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   /** The slots of preemptors whose victims have higher priorities than they. */
   private final Set<OpenReservation.Slot> raised = new HashSet<>();
+  /** The slots that hold topology domains: the exclusive ones, and those of preemptors whose profile has queues, backfill or plans. */
+  private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable TurnGiver turns;
-  private boolean lastResortClosed;
-  private boolean turnsIgnored;
-  private boolean asIfEmpty;
-  private boolean byPriority;
-  private boolean reviewingTurns;
+  private TrialView view = TrialView.REAL;
+  private final ShortcutCheck shortcutCheck = new ShortcutCheck();
 
   /** The plugin that holds room for waiting jobs. */
   public interface TurnGiver {
@@ -180,8 +181,11 @@ public final class HeldRoom {
       } else if (slot.reservation.heldUpTo > slot.pod().priority()) {
         raised.add(slot);
       }
+      if (exclusive.contains(slot) || (!slot.isResize() && Refusals.of(room.handle()).isEnabledFor(slot.pod()))) {
+        holdingDomains.add(slot);
+      }
     }
-    if ((hold instanceof JobRoom || exclusive.contains(hold)) && HeldDomains.hasRules(hold)) {
+    if ((hold instanceof JobRoom || holdingDomains.contains(hold)) && HeldDomains.hasRules(hold)) {
       withRules.add(hold);
     }
     onChange.accept(hold, true);
@@ -196,6 +200,7 @@ public final class HeldRoom {
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.remove(slot.pod().uid(), slot);
       exclusive.remove(slot);
+      holdingDomains.remove(slot);
       raised.remove(slot);
     }
     onChange.accept(hold, false);
@@ -207,6 +212,11 @@ public final class HeldRoom {
 
   OpenReservation.@Nullable Slot slotOf(String uid) {
     return byWinner.get(uid);
+  }
+
+  /** Returns the slots of all requests, oldest first. */
+  Stream<OpenReservation.Slot> winners() {
+    return byWinner.values().stream();
   }
 
   <H extends RoomHold> List<H> allOn(String node, Class<H> type) {
@@ -227,53 +237,28 @@ public final class HeldRoom {
 
   /** Returns whether the pod may use a job's room in the present search. */
   public JobRoom.Access accessTo(JobRoom job, PodInfo pod) {
-    return asIfEmpty || (turnsIgnored && job.kind() == RoomHold.Kind.TURN) ? JobRoom.Access.OPEN : job.accessOf(pod);
+    boolean isIgnored = view.assumes(Assumption.EMPTY_CLUSTER) || (view.assumes(Assumption.NO_TURNS) && job.kind() == RoomHold.Kind.TURN);
+    return isIgnored ? JobRoom.Access.OPEN : job.accessOf(pod);
   }
 
-  /** Runs a trial about the empty cluster. No room is held in it, and all devices are free. */
-  public <T> T asIfEmpty(Supplier<T> trial) {
-    asIfEmpty = true;
-    try {
-      return trial.get();
-    } finally {
-      asIfEmpty = false;
-    }
+  /** Returns the view in which the holds are read just now. */
+  public TrialView view() {
+    return view;
   }
 
-  /** Returns whether {@link #asIfEmpty} is running. */
-  public boolean isAsIfEmpty() {
-    return asIfEmpty;
+  public ShortcutCheck shortcutCheck() {
+    return shortcutCheck;
   }
 
-  /** Runs a search about a time by which the present turns may have ended or moved. */
-  public <T> T withoutTurns(Supplier<T> search) {
-    turnsIgnored = true;
+  /** Runs the engine's trial or search for nodes in a view. Plugins call {@link TrialView#trial} instead. */
+  public <T> T under(TrialView inner, Supplier<T> search) {
+    TrialView outer = view;
+    view = inner.within(outer);
     try {
       return search.get();
     } finally {
-      turnsIgnored = false;
+      view = outer;
     }
-  }
-
-  /** Runs the search of a preemption. Its trials may take the room of lower preemptors, and the end of a hold in their way retries the pod. */
-  public <T> T byPriority(Supplier<T> search) {
-    boolean before = byPriority;
-    byPriority = true;
-    try {
-      return search.get();
-    } finally {
-      byPriority = before;
-    }
-  }
-
-  /** Returns whether {@link #byPriority} is running. */
-  public boolean isSearchingByPriority() {
-    return byPriority;
-  }
-
-  /** Returns whether the present search may give the pod the room of this winner. */
-  public boolean yieldsTo(PodInfo winner, PodInfo pod) {
-    return byPriority && !room.isHeldAgainst(winner, pod);
   }
 
   /** Has a pod retried when room is no longer held for a winner. */
@@ -291,24 +276,9 @@ public final class HeldRoom {
         .forEach(slot -> slot.retryLater(pod));
   }
 
-  /** Runs a review of the turns. Its trials are about a later time, so a plugin that blocks all pods for a moment lets them pass. */
-  public boolean reviewTurns(BooleanSupplier review) {
-    reviewingTurns = true;
-    try {
-      return review.getAsBoolean();
-    } finally {
-      reviewingTurns = false;
-    }
-  }
-
-  /** Returns whether {@link #reviewTurns} is running. */
-  public boolean isReviewingTurns() {
-    return reviewingTurns;
-  }
-
   private boolean isAgainst(JobRoom job, PodInfo pod) {
     JobRoom.Access access = accessTo(job, pod);
-    return access == JobRoom.Access.CLOSED || (access == JobRoom.Access.LAST_RESORT && lastResortClosed);
+    return access == JobRoom.Access.CLOSED || (access == JobRoom.Access.LAST_RESORT && view.assumes(Assumption.LAST_RESORT_CLOSED));
   }
 
   /** Returns whether the pod may use some room only as a last resort. Its cycle then searches {@link #withoutLastResort} first. */
@@ -316,13 +286,9 @@ public final class HeldRoom {
     return !jobs.isEmpty() && jobs.stream().anyMatch(job -> job.accessOf(pod) == JobRoom.Access.LAST_RESORT);
   }
 
+  /** Runs a cycle's search for nodes with that room closed. */
   public <T> T withoutLastResort(Supplier<T> search) {
-    lastResortClosed = true;
-    try {
-      return search.get();
-    } finally {
-      lastResortClosed = false;
-    }
+    return under(TrialView.REAL.assuming(Assumption.LAST_RESORT_CLOSED), search);
   }
 
   /** Returns whether a reclaim or plan holds room on the node. */
@@ -337,7 +303,7 @@ public final class HeldRoom {
 
   /** Returns whether any request holds more than its nominations do. */
   public boolean exceedsNominations() {
-    return !exclusive.isEmpty() || !raised.isEmpty();
+    return !exclusive.isEmpty() || !raised.isEmpty() || !withRules.isEmpty();
   }
 
   /**
@@ -350,7 +316,7 @@ public final class HeldRoom {
     if (pod.isSystemCritical() || slot.isResize() || (own != null && own.reservation.equals(slot.reservation))) {
       return false;
     }
-    if (searching && (!byPriority || slot.reservation.isExclusive())) {
+    if (searching && (!view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) || slot.reservation.isExclusive())) {
       return true;
     }
     if (own != null && goesFirst(own, slot) && own.placement.node().equals(slot.placement.node())) {
@@ -392,7 +358,7 @@ public final class HeldRoom {
    */
   public List<RoomHold> requestsOn(String node, PodInfo pod, boolean searching) {
     List<RoomHold> here = byNode.get(node);
-    if (here == null || asIfEmpty) {
+    if (here == null || view.assumes(Assumption.EMPTY_CLUSTER)) {
       return List.of();
     }
     List<RoomHold> applying = new ArrayList<>(here.size());
@@ -432,12 +398,12 @@ public final class HeldRoom {
 
   /** Returns whether any hold may close a topology domain to the pod. */
   public boolean mayCloseDomainsTo(PodInfo pod) {
-    return !withRules.isEmpty() || (pod.hasRequiredAntiAffinity() && !(exclusive.isEmpty() && jobs.isEmpty()));
+    return !withRules.isEmpty() || (pod.hasRequiredAntiAffinity() && !(holdingDomains.isEmpty() && jobs.isEmpty()));
   }
 
   /** Returns those holds in their order of precedence. */
   List<RoomHold> closingDomainsTo(PodInfo pod) {
-    Stream<RoomHold> holds = pod.hasRequiredAntiAffinity() ? Stream.concat(exclusive.stream(), jobs.stream()) : withRules.stream();
+    Stream<RoomHold> holds = pod.hasRequiredAntiAffinity() ? Stream.concat(holdingDomains.stream(), jobs.stream()) : withRules.stream();
     return holds.sorted(Comparator.comparing(RoomHold::kind)).toList();
   }
 
@@ -452,6 +418,7 @@ public final class HeldRoom {
   /** Returns a value that is equal for pending pods of one priority which the holds of all jobs admit alike, or {@code null}. */
   public @Nullable Object admissionOf(PodInfo pod) {
     Object key = turns == null ? "" : turns.admissionKey(pod);
-    return key == null ? null : List.of(key, OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet"));
+    return key == null || room.keptPlaces.stream().anyMatch(kept -> kept.isFor(pod)) ? null
+        : List.of(key, OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet"));
   }
 }

@@ -29,6 +29,7 @@ public final class JobRoom implements RoomHold {
   private final Function<PodInfo, Access> access;
   final Map<String, PodInfo> keptOut = new LinkedHashMap<>();
   InQueues inQueues;
+  boolean isKeptAfterLoss;
 
   /** Whether a pod may use the held room. */
   public enum Access {
@@ -65,7 +66,7 @@ public final class JobRoom implements RoomHold {
 
   @Override
   public Kind kind() {
-    return arriving().get(0).standIn() ? Kind.LOST_MEMBERS : Kind.TURN;
+    return isKeptAfterLoss || arriving().get(0).standIn() ? Kind.LOST_MEMBERS : Kind.TURN;
   }
 
   @Override

@@ -1,17 +1,22 @@
 package io.berth.framework.disruption.internal;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.internal.Alarm;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -32,9 +37,14 @@ public final class LeavingPods {
   /** How long a victim is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
   public static final Duration OVERRUN = OpenReservation.PATIENCE;
 
+  /** How far this process's clock may be ahead of the API server's, for a deletion that it has not asked for. */
+  private static final Duration SKEW = Duration.ofMinutes(2);
+
   private final Supplier<Handle> handle;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   Consumer<PodInfo> onChange = pod -> {};
+  private final List<Consumer<PodInfo>> onHanging = new ArrayList<>();
+  private @Nullable Alarm nextOverdue;
 
   private enum State {
     CHOSEN,
@@ -45,11 +55,15 @@ public final class LeavingPods {
 
   private static final class Entry {
     final Set<OpenReservation> reservations = new LinkedHashSet<>();
+    final boolean wasSeenRunning;
     PodInfo pod;
     State state = State.CHOSEN;
+    Instant hangsAt = Instant.MAX;
+    boolean isKnownToHang;
     Timers.@Nullable Timer unconfirmed;
 
     Entry(PodInfo pod) {
+      this.wasSeenRunning = !pod.terminating();
       this.pod = pod;
     }
   }
@@ -58,7 +72,7 @@ public final class LeavingPods {
     this.handle = handle;
   }
 
-  /** Returns when a pod that overruns its grace period begins to count as staying. */
+  /** Returns when a terminating pod is overdue by the API server's clock. Decisions use {@link RoomTracker#hangsAt} instead. */
   public static Instant overdueAt(PodInfo pod) {
     try {
       return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(OVERRUN) : Instant.MAX;
@@ -71,6 +85,46 @@ public final class LeavingPods {
   public static Instant dueAt(PodInfo pod, Instant now) {
     long grace = Math.min(requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), Integer.MAX_VALUE);
     return pod.terminating() ? overdueAt(pod) : now.plusSeconds(grace).plus(OVERRUN);
+  }
+
+  /** Returns when a pod begins to count as staying, by this process's clock. */
+  Instant hangsAt(PodInfo pod) {
+    Entry entry = pod.terminating() ? byUid.get(pod.uid()) : null;
+    return entry != null && entry.state == State.TERMINATING ? entry.hangsAt : hangsAtIfSeenNow(pod, entry);
+  }
+
+  /**
+   * The grace period of a victim runs from the moment at which this scheduler sees it terminate. Any other pod may have been deleted long
+   * before, so its timestamp can shorten that. But the victim of an earlier leader is always watched for {@link #OVERRUN}: after an outage,
+   * its kubelet may not have been able to report its end.
+   */
+  private Instant hangsAtIfSeenNow(PodInfo pod, @Nullable Entry entry) {
+    Instant byServer = overdueAt(pod);
+    Long grace = pod.pod().getMetadata().getDeletionGracePeriodSeconds();
+    if (byServer.equals(Instant.MAX) || grace == null) {
+      return byServer;
+    }
+    Instant earliest = handle.get().timers().now().plus(OVERRUN);
+    Instant afterWholeGrace = earliest.plusSeconds(Math.min(grace, Integer.MAX_VALUE));
+    if (entry != null && entry.wasSeenRunning) {
+      return afterWholeGrace;
+    }
+    Instant due = Collections.min(List.of(afterWholeGrace, byServer.plus(SKEW)));
+    return Evictor.isEvicted(pod) && due.isBefore(earliest) ? earliest : due;
+  }
+
+  /** Must be called when a standby becomes the leader. What it has watched before may have been an outage. */
+  void watchAnew() {
+    Instant earliest = handle.get().timers().now().plus(OVERRUN);
+    for (Entry entry : List.copyOf(byUid.values())) {
+      if (entry.state == State.TERMINATING && Evictor.isEvicted(entry.pod) && entry.hangsAt.isBefore(earliest)
+          && entry.pod.pod().getMetadata().getDeletionGracePeriodSeconds() != null) {
+        entry.hangsAt = earliest;
+        entry.isKnownToHang = false;
+        onChange.accept(entry.pod);
+        Optional.ofNullable(nextOverdue).ifPresent(alarm -> alarm.ringBy(earliest));
+      }
+    }
   }
 
   Stream<PodInfo> onNodes() {
@@ -159,14 +213,38 @@ public final class LeavingPods {
     if (entry.unconfirmed != null) {
       entry.unconfirmed.cancel();
     }
+    entry.hangsAt = Collections.min(List.of(entry.hangsAt, hangsAtIfSeenNow(pod, entry))); // a second deletion may shorten the period
     entry.pod = pod.withNodeName(entry.pod.nodeName());
     entry.state = RoomTracker.latest(handle.get(), pod) == null ? State.GONE : State.TERMINATING;
     if (entry.state == State.TERMINATING) {
       entry.reservations.forEach(OpenReservation::reviewLater);
+      if (nextOverdue != null && !entry.isKnownToHang) {
+        nextOverdue.ringBy(entry.hangsAt);
+      }
     } else if (entry.reservations.isEmpty()) {
       byUid.remove(pod.uid());
     } else {
       handle.get().schedulingExecutor().execute(() -> drop(pod));
+    }
+  }
+
+  /** Adds a callback for a pod that begins to hang. Call it while plugins are created. */
+  void onHanging(Handle plugin, Consumer<PodInfo> callback) {
+    onHanging.add(callback);
+    nextOverdue = nextOverdue == null ? new Alarm(plugin, this::reportHanging) : nextOverdue;
+  }
+
+  private void reportHanging() {
+    Instant now = handle.get().timers().now();
+    for (Entry entry : List.copyOf(byUid.values())) {
+      if (entry.state == State.TERMINATING && !entry.isKnownToHang) {
+        entry.isKnownToHang = !entry.hangsAt.isAfter(now);
+        if (entry.isKnownToHang) {
+          onHanging.forEach(callback -> callback.accept(entry.pod));
+        } else {
+          requireNonNull(nextOverdue).ringBy(entry.hangsAt);
+        }
+      }
     }
   }
 

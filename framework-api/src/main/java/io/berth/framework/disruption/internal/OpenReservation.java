@@ -1,13 +1,18 @@
 package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
@@ -15,6 +20,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +38,9 @@ final class OpenReservation implements Reservation {
   /** How long after losing their room the winners of an all-or-nothing request search again. */
   private static final Duration GANG_RETRY = Duration.ofSeconds(5);
 
+  /** The preemption of the default profile, and the service itself, which resumes it after a restart. */
+  private static final Set<String> PLUGINS_OF_UPSTREAMS_PREEMPTORS = Set.of("DefaultPreemption", Takeover.NAME);
+
   private final RoomTracker room;
   private final RoomRequest request;
   private final RoomListener listener;
@@ -47,6 +56,7 @@ final class OpenReservation implements Reservation {
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
   final Owner owner;
+  final AwayNodes awayNodes;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
   /** The position in the order of opening. */
@@ -56,6 +66,10 @@ final class OpenReservation implements Reservation {
   private boolean reviewPosted;
   private boolean hasEvicted;
   private boolean reportedInVain;
+  private boolean isExcused;
+
+  /** The UIDs of the pods that were on the winners' nodes at the beginning. */
+  private final Set<String> neighbours = new HashSet<>();
   private final Alarm alarm;
   private final WinnerWait wait;
 
@@ -133,6 +147,7 @@ final class OpenReservation implements Reservation {
     this.listener = listener;
     this.handle = handle;
     this.alarm = new Alarm(handle, this::review);
+    this.awayNodes = new AwayNodes(room, this, handle);
     this.wait = new WinnerWait(room, this, handle, alarm);
     this.number = number;
     this.since = handle.timers().now();
@@ -143,7 +158,7 @@ final class OpenReservation implements Reservation {
     run = new EvictionRun(this, handle, new Groups(handle, handle.runner().preemptionExtensions()).units(running));
   }
 
-  /** Returns whether the room is held against all priorities, on the node and in its topology domains, as for a reclaim or plan. */
+  /** Returns whether the room is held against all priorities, as for a reclaim or plan. */
   boolean isExclusive() {
     return !request.cause().isPreemption();
   }
@@ -232,6 +247,92 @@ final class OpenReservation implements Reservation {
     reportedInVain = true;
   }
 
+  /** Keeps the end of the request from counting for the brake. */
+  void excuse() {
+    isExcused = true;
+  }
+
+  /**
+   * Tells the brake that the request ends unbound, whatever the reason. Only a higher priority, a lost node or the end of the winner
+   * excuses that. A plan has its own pauses, and a pod that preempts exactly as in kube-scheduler has none.
+   */
+  void reportUnlessExcused(String cause) {
+    if (hasEvicted() && !reportedInVain && !isExcused && hasBrake() && !handle.planning().isClosed()) {
+      isExcused = awayNodes.first().isPresent() || slots.values().stream().anyMatch(this::isExcusedOnNode);
+      if (!isExcused) {
+        reportInVain(cause);
+      }
+    }
+  }
+
+  private boolean hasBrake() {
+    return owner != Owner.PLUGIN && !isUpstreamsPreemptor();
+  }
+
+  /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
+  private boolean isUpstreamsPreemptor() {
+    return owner == Owner.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
+        && !room.avoidsHangingPods(request.placements().get(0).pod());
+  }
+
+  boolean awaitsAwayNodes() {
+    return hasBrake() && !followsUpstream();
+  }
+
+  void noteNeighbours(Snapshot snapshot) {
+    if (hasBrake()) {
+      request.placements().stream().map(RoomRequest.Placement::node).distinct().flatMap(node -> Stream.ofNullable(snapshot.node(node)))
+          .forEach(node -> node.pods().forEach(pod -> neighbours.add(pod.uid())));
+    }
+  }
+
+  /** Returns whether the node is gone, or a pod that outranks the winner has come to it or has won room there. */
+  private boolean isExcusedOnNode(Slot slot) {
+    NodeInfo node = handle.snapshot().node(slot.placement.node());
+    if (node == null || RoomTracker.isGoing(handle, slot.pod())) {
+      return true;
+    }
+    VictimRules ranks = room.victimRules(EvictionCause.PREEMPTION, slot.current);
+    Stream<PodInfo> laterWinners =
+        room.slotsOn(node.name()).stream().filter(other -> other.reservation.number > number).map(other -> other.current);
+    return Stream.concat(node.pods().stream().filter(pod -> !neighbours.contains(pod.uid())), laterWinners).anyMatch(
+        pod -> pod.priority() > slot.current.priority() || ranks.rankOf(pod).priority() > ranks.rankOf(slot.current).priority());
+  }
+
+  void nodeChanged(Slot slot) {
+    if (awaitsAwayNodes()) {
+      awayNodes.nodeChanged(slot);
+      reviewLater();
+    }
+  }
+
+  /** A preemptor chooses again in its next cycle. A gang that has evicted keeps its other places meanwhile. */
+  void loseNode(AwayNodes.Absence absence) {
+    String why = "node " + absence.slot().placement.node() + " cannot take the pod any more: " + absence.cause();
+    if (owner == Owner.POD) {
+      if (!isExcused) {
+        excuse();
+        handle.activator().activate(waitingWinners());
+      }
+    } else if (request.isAllOrNothing()) {
+      List<PodInfo> others = slots.values().stream().filter(slot -> isWaiting(slot) && !awayNodes.contains(slot))
+          .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
+      List<PodInfo> gone = room.leavingFor(this);
+      abandon(why);
+      if (hasEvicted()) {
+        room.keepPlaces(handle, this, others, gone);
+      }
+    } else {
+      release(absence.slot().pod(), why);
+      reviewLater();
+    }
+  }
+
+  @Override
+  public boolean isReplaceable() {
+    return Reservation.super.isReplaceable() && !awayNodes.mayReturn();
+  }
+
   /** Returns whether a victim is found to hang for the first time. */
   boolean reportHangingVictim() {
     Optional<PodInfo> hanging = reportedInVain || !room.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
@@ -290,7 +391,7 @@ final class OpenReservation implements Reservation {
   Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-        .filter(pod -> room.isVictim(pod) && (owner == Owner.PLUGIN || LeavingPods.overdueAt(pod).isAfter(now)));
+        .filter(pod -> room.isVictim(pod) && (owner == Owner.PLUGIN || room.hangsAt(pod).isAfter(now)));
   }
 
   @Override
@@ -379,6 +480,7 @@ final class OpenReservation implements Reservation {
   private void remove(Slot slot, String boundTo) {
     if (boundTo.isEmpty()) {
       reportFailedBindings(slot);
+      reportUnlessExcused(reason);
     } else if (slot.isResize()) {
       room.winnerBrake.started(slot.current);
     }
@@ -421,6 +523,7 @@ final class OpenReservation implements Reservation {
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
     Slot own = room.slotOf(pod);
     if (own != null && own.reservation.expires()) {
+      own.reservation.excuse();
       own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
     }
     if (!(outcome instanceof Eviction.AlreadyGone)) {

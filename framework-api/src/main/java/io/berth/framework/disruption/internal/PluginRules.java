@@ -46,11 +46,13 @@ final class PluginRules implements VictimRules {
   private final Groups probedGroups;
   private final Groups groups;
   private final SignatureCheck signatures;
+  private final ShortcutCheck check;
   private final Set<String> refusedBy = new TreeSet<>();
+  private boolean hasCallerRefused;
 
   private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
 
-  /** The caller is the plugin that asks, if it has rules of its own. A pod does not wait for that plugin's events. */
+  /** The caller is the plugin that asks, if it has rules of its own. It is not among those that {@link #refusedBy} names. */
   PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor,
       Instant horizon) {
     this.room = room;
@@ -62,6 +64,7 @@ final class PluginRules implements VictimRules {
     this.probedGroups = new Groups(room.handle(), probed);
     this.groups = new Groups(room.handle(), plugins);
     this.signatures = SignatureCheck.of(room.handle());
+    this.check = room.held().shortcutCheck();
     for (PreemptionExtensions plugin : plugins) {
       VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin, horizon),
           failure -> (pod, victim, node) -> failed(failure));
@@ -91,8 +94,7 @@ final class PluginRules implements VictimRules {
       return stopped;
     }
     for (PreemptionExtensions plugin : plugins) {
-      PreemptionEligibility answer =
-          PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.mayPreempt(preemptor, cause), this::failed);
+      PreemptionEligibility answer = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> askForPreemptor(plugin), this::failed);
       if (answer instanceof PreemptionEligibility.NotEligible not) {
         return noted(plugin, not);
       }
@@ -109,6 +111,14 @@ final class PluginRules implements VictimRules {
       return NEIGHBOUR_EVICTS;
     }
     return PreemptionEligibility.ELIGIBLE;
+  }
+
+  private PreemptionEligibility askForPreemptor(PreemptionExtensions plugin) {
+    PreemptionEligibility answer = plugin.mayPreempt(preemptor, cause);
+    if (check.isOn()) {
+      check.expectSame("mayPreempt of " + plugin.name() + " for pod " + preemptor.key(), answer, () -> plugin.mayPreempt(preemptor, cause));
+    }
+    return answer;
   }
 
   /**
@@ -147,6 +157,10 @@ final class PluginRules implements VictimRules {
   private PreemptionEligibility ask(Rule rule, PodInfo victim, NodeInfo node) {
     try {
       PreemptionEligibility answer = requireNonNull(rule.victims.eligibleAsVictim(preemptor, victim, node), "it returned null");
+      if (check.isOn()) {
+        check.expectSame("eligibleAsVictim of " + rule.plugin.name() + " for pod " + victim.key(), answer,
+            () -> rule.victims.eligibleAsVictim(preemptor, victim, node));
+      }
       if (cause == EvictionCause.PREEMPTION) {
         signatures.answered(rule.plugin.name(), rule.victims, preemptor, victim, node, answer);
       }
@@ -178,10 +192,20 @@ final class PluginRules implements VictimRules {
   }
 
   private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {
-    if (!plugin.name().equals(caller)) {
+    if (plugin.name().equals(caller)) {
+      hasCallerRefused = true;
+    } else {
       refusedBy.add(requireNonNullElse(refusal.plugin(), plugin.name()));
     }
     return refusal;
+  }
+
+  String caller() {
+    return caller;
+  }
+
+  boolean hasCallerRefused() {
+    return hasCallerRefused;
   }
 
   @Override

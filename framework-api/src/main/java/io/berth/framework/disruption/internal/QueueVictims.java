@@ -1,6 +1,7 @@
 package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
+import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
@@ -20,6 +21,9 @@ public final class QueueVictims {
     /** Searches inside the cycle of a pod or a resize, where no trial may run. */
     Optional<Found> forPod(PodInfo pod, List<PodInfo> possible, DryRuns dryRuns, DisruptionBudgets budgets);
 
+    /** Has a pod retried at the events of the filters that have rejected nodes in its dry run. */
+    default void refusedWithoutVictims(PodInfo pod, List<Status> rejections) {}
+
     /** Searches for the gang's missing core among these members, or for one further pod or subgroup. */
     Optional<Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible, DisruptionBudgets budgets);
   }
@@ -33,6 +37,9 @@ public final class QueueVictims {
 
     /** Returns whether the pod fits the node without the victims and the leaving pods. */
     boolean fits(String node, List<PodInfo> victims);
+
+    /** Returns whether a plugin rejects the node even without its leaving pods. An error or a time-out is no rejection. */
+    boolean needsVictimsOn(String node);
   }
 
   /**

@@ -22,6 +22,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PluginExceptions;
@@ -44,7 +45,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,16 +61,20 @@ public final class RoomTracker implements RoomService {
   private final Predicate<String> placedUids;
   private final Set<OpenReservation> open = new LinkedHashSet<>();
   private final List<RoomListener> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<PodInfo>> podListeners = new ArrayList<>();
   private final LimitCheck limits = new LimitCheck(this);
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
+  private final AwaitedEvents awaitedEvents = new AwaitedEvents();
   final LeavingPods victims = new LeavingPods(this::handle);
   private final StoredState storedState = new StoredState(this::handle);
   final Brake brake = new Brake(this);
   final WinnerBrake winnerBrake = new WinnerBrake(this);
+  final List<KeptPlaces> keptPlaces = new ArrayList<>();
+  private boolean followsRefusals;
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
-  private @Nullable Consumer<RoomRequest> rehearsed;
+  private final List<RoomRequest> rehearsed = new ArrayList<>();
   private long nextNumber;
 
   /**
@@ -121,6 +125,15 @@ public final class RoomTracker implements RoomService {
     victims.onChange = victims.onChange.andThen(callback);
   }
 
+  /**
+   * Adds a callback for each change of a pod that the watch shows, and for a pod that becomes or ceases to be a victim, or begins to hang.
+   */
+  public void onPodChange(Handle plugin, Consumer<PodInfo> callback) {
+    onVictimChange(callback);
+    victims.onHanging(plugin, callback);
+    podListeners.add(callback);
+  }
+
   /** Returns the preemptors that wait for their evictions. */
   public Preemptors preemptors() {
     return preemptors;
@@ -134,6 +147,18 @@ public final class RoomTracker implements RoomService {
   /** Returns the store of held room. */
   public HeldRoom held() {
     return held;
+  }
+
+  /** Returns the pods that wait for the events of the plugins which have refused their searches. */
+  public AwaitedEvents awaitedEvents() {
+    return awaitedEvents;
+  }
+
+  /** Has the pods retried at the events of the plugin that has asked for these rules, if its own rules have refused. */
+  public void awaitOwnRules(VictimRules rules, List<PodInfo> pods) {
+    if (rules instanceof PluginRules asked && asked.hasCallerRefused() && !handle().planning().isInTrial()) {
+      pods.forEach(pod -> awaitedEvents.add(pod, List.of(asked.caller())));
+    }
   }
 
   /** Returns the record of the pods that are gone and still have resources. */
@@ -245,13 +270,14 @@ public final class RoomTracker implements RoomService {
     if (refused != null) {
       return refused;
     }
-    if (rehearsed != null) {
-      rehearsed.accept(request);
+    if (isRehearsing()) {
+      rehearsed.add(request);
       return new Opening.Refused(ONLY_REHEARSED, null);
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
     var reservation = new OpenReservation(this, request, listener, handle, owner, nextNumber++);
     Snapshot snapshot = handle.planning().currentSnapshot();
+    reservation.noteNeighbours(snapshot);
     if (owner == Owner.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(this::isLeaving).forEach(reservation::alsoAwait);
@@ -288,9 +314,16 @@ public final class RoomTracker implements RoomService {
     if (isManaged(pod)) {
       return Status.unschedulable("room is already held for the pod");
     }
-    if (rehearsed != null) {
-      rehearsed.accept(request);
+    if (isRehearsing()) {
+      rehearsed.add(request);
       return ONLY_REHEARSED;
+    }
+    OpenReservation.Slot earlier = slotOf(pod);
+    if (earlier != null && !pods.isEmpty()) {
+      earlier.reservation.reportUnlessExcused("it had to evict again");
+    }
+    if (!pods.isEmpty() && winnerBrake.mayPreempt(pod) instanceof PreemptionEligibility.NotEligible stopped) {
+      return Status.unschedulable(stopped.reason());
     }
     if (pod.resizeDeferred()) { // it stays on its node, and is not nominated
       handle.metrics().resizePreemptionVictims(pods.size());
@@ -302,11 +335,11 @@ public final class RoomTracker implements RoomService {
       }
       handle.metrics().preemptionVictims(pods.size());
     }
-    OpenReservation.Slot earlier = slotOf(pod);
     supersede(pod);
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
     long number = earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
     var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Owner.POD, number);
+    reservation.noteNeighbours(handle.snapshot());
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -317,6 +350,10 @@ public final class RoomTracker implements RoomService {
 
   private void start(Handle handle, OpenReservation reservation, Runnable beforeEvictions) {
     open.add(reservation);
+    if (reservation.request().isResumed()) {
+      reservation.slots().forEach(reservation::nodeChanged);
+    }
+    reservation.placements().forEach(placement -> tellKeptPlaces(placement.pod(), false));
     for (PodInfo pod : reservation.leaving()) {
       victims.add(pod, reservation);
       if (pod.terminating()) {
@@ -352,14 +389,16 @@ public final class RoomTracker implements RoomService {
     }
   }
 
-  /** Runs a search whose valid requests are passed to the consumer and then refused, so that it holds and evicts nothing. */
-  public <T> T rehearse(Consumer<RoomRequest> requests, Supplier<T> search) {
-    rehearsed = requests;
-    try {
-      return search.get();
-    } finally {
-      rehearsed = null;
-    }
+  /** A search that runs in a trial must hold and evict nothing, so its valid requests are only noted, and then refused. */
+  private boolean isRehearsing() {
+    return held.view().assumes(Assumption.HOSTS_SEARCHES);
+  }
+
+  /** Returns and forgets the requests of the searches that have run in a trial. */
+  public List<RoomRequest> takeRehearsed() {
+    List<RoomRequest> requests = List.copyOf(rehearsed);
+    rehearsed.clear();
+    return requests;
   }
 
   /** Counts a pod that a rehearsal has removed as a victim, so that its group does not rely on it. */
@@ -401,6 +440,7 @@ public final class RoomTracker implements RoomService {
   void supersede(PodInfo pod) {
     OpenReservation.Slot earlier = held.slotOf(pod.uid());
     if (earlier != null) {
+      earlier.reservation.excuse(); // a preemptor that evicts again has been counted
       earlier.reservation.release(pod, "pod " + pod.key() + " has made another request");
     }
   }
@@ -484,7 +524,12 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public boolean isLeaving(PodInfo pod) {
-    return (pod.terminating() || isVictim(pod)) && LeavingPods.overdueAt(pod).isAfter(handle().timers().now());
+    return (pod.terminating() || isVictim(pod)) && hangsAt(pod).isAfter(handle().timers().now());
+  }
+
+  /** Returns when a pod that overruns its grace period begins to count as staying, or {@link Instant#MAX} if it is not terminating. */
+  public Instant hangsAt(PodInfo pod) {
+    return victims.hangsAt(pod);
   }
 
   /** Returns all pods that {@linkplain #isLeaving are leaving} their nodes, in the order in which they began to. */
@@ -501,6 +546,11 @@ public final class RoomTracker implements RoomService {
   /** Returns the pods that leave or have left any node for a request. */
   public List<PodInfo> leavingFor(Reservation reservation) {
     return reservation instanceof OpenReservation own ? own.leaving().stream().filter(pod -> !isBack(pod, own)).toList() : List.of();
+  }
+
+  /** Returns whether the request awaits no pod any more, so that {@link Reservation#awaited} lists only resources. */
+  public boolean hasOnlyDepartedVictims(Reservation reservation) {
+    return reservation instanceof OpenReservation own && own.present().findAny().isEmpty();
   }
 
   @Override
@@ -526,12 +576,73 @@ public final class RoomTracker implements RoomService {
     if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
       unreleased.add(pod, profileOf(pod.schedulerName()), isVictim(pod));
     }
+    if (!awaitedEvents.isEmpty() && (latest(handle(), pod) == null || (!pod.nodeName().isEmpty() && !pod.resizeDeferred()))) {
+      awaitedEvents.remove(pod.uid());
+    }
     victims.podChanged(pod);
+    podListeners.forEach(listener -> listener.accept(pod));
+    tellKeptPlaces(pod, false);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
       slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);
       slot.reservation.reviewLater();
     }
+  }
+
+  /** Lets a gang keep these places after it has lost the node of another. */
+  void keepPlaces(Handle profile, OpenReservation lost, List<PodInfo> places, List<PodInfo> leaving) {
+    if (!followsRefusals) {
+      followsRefusals = true;
+      Refusals.of(profile).addListener((pod, refusal) -> tellKeptPlaces(pod, refusal != null));
+    }
+    KeptPlaces.keep(this, profile, lost, places, leaving);
+  }
+
+  private void tellKeptPlaces(PodInfo pod, boolean isAnswer) {
+    for (KeptPlaces kept : keptPlaces) {
+      if (kept.isFor(pod)) {
+        kept.memberChanged(isAnswer);
+      }
+    }
+  }
+
+  /** Reports that a node, or what plugins know about it, has changed. */
+  public void nodeChanged(String node) {
+    if (!open.isEmpty() && !handle().planning().isInTrial()) {
+      slotsOn(node).forEach(slot -> slot.reservation.nodeChanged(slot));
+    }
+  }
+
+  /** Reports that this may be so for any node. */
+  public void allNodesChanged() {
+    if (!open.isEmpty() && !handle().planning().isInTrial()) {
+      held.winners().forEach(slot -> slot.reservation.nodeChanged(slot));
+    }
+  }
+
+  /** Brings {@link Reservation#isReplaceable} up to date with the nodes. It may run trials. */
+  public void judgeNodes(Reservation reservation) {
+    if (reservation instanceof OpenReservation own && own.awayNodes.judge()) {
+      own.reviewLater();
+    }
+  }
+
+  /** Returns whether a preemptor must wait for its nominated node, which has this status in its cycle, instead of evicting elsewhere. */
+  public boolean awaitsReturnOfNode(PodInfo pod, Status status) {
+    OpenReservation.Slot slot = slotOf(pod);
+    if (slot == null || !slot.reservation.awayNodes.isInDoubt(slot) || !AwayNodes.isAway(handle(), status)
+        || handle().planning().isInTrial()) {
+      return false;
+    }
+    slot.reservation.awayNodes.noteAbsence(slot, status, handle().snapshot());
+    slot.reservation.reviewLater();
+    return slot.reservation.awayNodes.mayReturn();
+  }
+
+  /** Ends a request whose room a pod of higher priority needs. That does not count for the brake. */
+  public void endFor(PodInfo higher, Reservation reservation) {
+    ((OpenReservation) reservation).excuse();
+    reservation.abandon("pod " + higher.key() + " has a higher priority, and needs the room in the queue");
   }
 
   /** Reports that the scheduler has bound a pod. */
@@ -569,6 +680,7 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that an attempt has left the pod without a node, or without room for its resize. */
   public void attemptFailed(PodInfo pod) {
+    tellKeptPlaces(pod, true);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
       slot.attempted = true;

@@ -3,18 +3,19 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one verdict on whether a job would start. Searches guess where a job can go, and ask here before they hold room or evict a pod.
@@ -33,9 +34,6 @@ public final class StartCheck {
 
     /** Frees the claims and volumes of a pod that has left the node which it names. */
     void release(PodInfo departed);
-
-    /** Runs a search whose own trials continue this one. */
-    <T> T host(Supplier<T> search);
   }
 
   private StartCheck() {}
@@ -44,11 +42,10 @@ public final class StartCheck {
    * Returns success, or the first obstacle.
    *
    * @param job the pods that start together, each with its node; or one pod with a deferred resize
-   * @param gone the pods that leave first, or have just left
+   * @param view has the pods that leave first, or have just left
    */
-  public static Status wouldStart(Handle handle, List<PodInfo> job, Collection<PodInfo> gone) {
-    return handle.planning().trial(trial -> {
-      vacate(handle, trial, gone);
+  public static Status wouldStart(Handle handle, List<PodInfo> job, TrialView view) {
+    return view.trial(handle, trial -> {
       PodInfo first = job.get(0);
       if (first.resizeDeferred()) {
         return trial.fits(first, first.nodeName());
@@ -60,29 +57,61 @@ public final class StartCheck {
       }
       PodGroupState gang = handle.podGroups().canBePlacedAlone(first) ? null : handle.podGroups().of(first);
       Status fit = gang != null ? gang.fits(trial, job) : all(job, pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
-      return awaitsOnlyRelease(handle, fit, gone) ? Status.SUCCESS : fit;
+      return awaitsOnlyRelease(handle, fit, view.gone()) ? Status.SUCCESS : fit;
     });
   }
 
   /**
-   * As {@link #wouldStart}, counting also on the pods that are leaving anyway: first on those of the job's nodes, and then on all.
+   * As {@link #wouldStart}, counting also on the pods that are leaving anyway: first on those of the job's nodes, and then on all. The
+   * {@link SpreadWinners} start before the job.
    *
    * @param await is called with each leaving pod if the job needs those of other nodes, as it does under a limit
    */
-  public static Status wouldStartAfterLeaving(Handle handle, List<PodInfo> job, List<PodInfo> victims, Consumer<PodInfo> await) {
+  public static Status wouldStartAfterLeaving(Handle handle, List<PodInfo> job, TrialView withoutVictims, Consumer<PodInfo> await) {
+    SpreadWinners earlier = SpreadWinners.before(handle, job);
+    earlier.victims().forEach(await);
+    TrialView view = earlier.startedIn(withoutVictims);
     Set<String> nodes = job.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     List<PodInfo> leaving = RoomTracker.of(handle).leavingPods();
     // A pod that leaves another node can raise a skew, or end an affinity.
     boolean countsOthers = job.stream().anyMatch(pod -> pod.hasAffinity() || !pod.topologySpreadConstraints().isEmpty());
     List<PodInfo> here = leaving.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
-    Status verdict = wouldStart(handle, job, Stream.concat(victims.stream(), here.stream()).toList());
+    Status verdict = wouldStart(handle, job, view.without(here));
     if ((verdict.isSuccess() && !countsOthers) || here.size() == leaving.size()) {
       return verdict;
     }
     if (!verdict.isSuccess()) {
       leaving.forEach(await);
     }
-    return wouldStart(handle, job, Stream.concat(victims.stream(), leaving.stream()).toList());
+    return wouldStart(handle, job, view.without(leaving));
+  }
+
+  /**
+   * Returns whether a waiting job would start on any nodes without victims: success, a rejection, or an {@linkplain UndecidedNodes
+   * undecided} status.
+   *
+   * @param gang the job's pod group, or {@code null} if its pods are placed one by one
+   * @param view has the pods that leave anyway
+   */
+  public static Status withoutVictims(Handle handle, List<PodInfo> job, @Nullable PodGroupState gang, TrialView view) {
+    return view.trial(handle, trial -> {
+      Status gate = admit(trial, job);
+      if (!gate.isSuccess()) {
+        return gate;
+      }
+      return gang != null ? gang.search(trial, job, node -> 0).status() : all(job, pod -> placeAnywhere(trial, pod));
+    });
+  }
+
+  private static Status placeAnywhere(Trial trial, PodInfo pod) {
+    Status failure = Status.unschedulable("no node fits");
+    for (Map.Entry<String, Status> node : trial.fits(pod, trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).entrySet()) {
+      if (node.getValue().isSuccess()) {
+        return trial.place(pod, node.getKey());
+      }
+      failure = UndecidedNodes.isUndecided(node.getValue()) ? node.getValue() : failure;
+    }
+    return failure;
   }
 
   /** Returns success if each pod of the job passes PreEnqueue in the trial, or else the first refusal. */

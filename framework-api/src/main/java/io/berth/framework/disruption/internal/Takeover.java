@@ -6,6 +6,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.PluginExceptions;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,7 +50,7 @@ import java.util.stream.Stream;
  * <p>A plan is not continued: its remaining victims stay, and no room is held for replacements that do not exist yet.
  */
 public final class Takeover {
-  private static final String NAME = "RoomService";
+  static final String NAME = "RoomService";
 
   private final RoomTracker room;
   private final Handle handle;
@@ -86,28 +88,52 @@ public final class Takeover {
 
   /** Opens a request for each nominated pod or gang among all pods of the cluster, the highest priority first. */
   public void resume(Collection<PodInfo> pods) {
+    room.victims.watchAnew();
     if (!handle.nominator().isEmpty()) {
       byGang(nominees(pods), Nominee::pod).forEach(this::resumeJob);
     }
   }
 
   /**
-   * Keeps the room of those winners of an ended plan that only wait for a release. Otherwise the next plan would move further pods for them.
-   * The plan itself cannot wait, because it closes nodes and keeps other plans from running.
+   * Ends a plan that has timed out, and keeps the room of those winners that only wait for a release, or for a node that is
+   * {@linkplain AwayNodes away}. Otherwise the next plan would move further pods for them. The plan itself cannot wait, because it closes
+   * nodes and keeps other plans from running.
    */
-  public void keepWaiting(List<RoomRequest.Placement> winners) {
-    List<PodInfo> gone = room.unreleased().includingOverdue();
+  public void keepWaiting(Reservation plan, Runnable endPlan) {
+    List<RoomRequest.Placement> winners = plan.placements();
+    List<PodInfo> victims = plan.request().victims().stream().map(RoomRequest.Victim::pod)
+        .filter(pod -> RoomTracker.latest(handle, pod) == null).toList();
+    endPlan.run();
     List<PodInfo> pending = winners.stream().filter(each -> !RoomTracker.isGoing(handle, each.pod()) && !room.isPlaced(each.pod()))
         .map(each -> each.pod().withNodeName(each.node())).toList();
     for (List<PodInfo> job : byGang(pending, pod -> pod)) {
-      if (!StartCheck.wouldStart(handle, job, List.of()).isSuccess() && StartCheck.wouldStart(handle, job, gone).isSuccess()) {
+      List<PodInfo> awaited = isOnAwayNode(job) ? onNodesOf(job, victims) : awaitedForRelease(job);
+      if (!awaited.isEmpty()) {
         RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(job.size() > 1);
         job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
-        List<PodInfo> near = gone.stream().filter(left -> job.stream().anyMatch(pod -> pod.nodeName().equals(left.nodeName()))).toList();
-        (StartCheck.wouldStart(handle, job, near).isSuccess() ? near : gone).forEach(request::await);
+        awaited.forEach(request::await);
         room.open(request.build(), RoomTracker.NO_LISTENER, Owner.SERVICE);
       }
     }
+  }
+
+  private boolean isOnAwayNode(List<PodInfo> job) {
+    return job.stream().anyMatch(pod -> AwayNodes.isAway(handle, AwayNodes.statusOf(handle, pod, List.of())));
+  }
+
+  /** Returns the ended pods whose release would let the job start, or none. */
+  private List<PodInfo> awaitedForRelease(List<PodInfo> job) {
+    List<PodInfo> gone = room.unreleased().includingOverdue();
+    Predicate<List<PodInfo>> startsWithout = pods -> StartCheck.wouldStart(handle, job, TrialView.REAL.without(pods)).isSuccess();
+    if (startsWithout.test(List.of()) || !startsWithout.test(gone)) {
+      return List.of();
+    }
+    List<PodInfo> near = onNodesOf(job, gone);
+    return startsWithout.test(near) ? near : gone;
+  }
+
+  private static List<PodInfo> onNodesOf(List<PodInfo> job, List<PodInfo> pods) {
+    return pods.stream().filter(other -> job.stream().anyMatch(pod -> pod.nodeName().equals(other.nodeName()))).toList();
   }
 
   private <T> Collection<List<T>> byGang(List<T> winners, Function<T, PodInfo> podOf) {
@@ -124,10 +150,11 @@ public final class Takeover {
     List<PodInfo> leaving = job.stream().flatMap(nominee -> nominee.leaving().stream()).distinct().toList();
     List<PodInfo> placed = job.stream().map(nominee -> nominee.pod.withNodeName(nominee.node.name())).toList();
     List<PodInfo> awaited = new ArrayList<>(leaving);
-    boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, leaving, awaited::add).isSuccess();
+    boolean fits = StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(leaving), awaited::add).isSuccess();
     if (!fits && job.size() > 1) { // a device of several nodes may be awaited from a pod that has left any of them
       List<PodInfo> gone = Stream.concat(leaving.stream(), room.unreleased().all().stream()).distinct().toList();
-      fits = gone.size() > leaving.size() && StartCheck.wouldStartAfterLeaving(handle, placed, gone, awaited::add).isSuccess();
+      fits = gone.size() > leaving.size()
+          && StartCheck.wouldStartAfterLeaving(handle, placed, TrialView.REAL.without(gone), awaited::add).isSuccess();
       awaited.addAll(gone);
     }
     List<PodInfo> preempted = job.stream().flatMap(this::preemptedFor).distinct().toList();
@@ -153,7 +180,7 @@ public final class Takeover {
 
   /** Preemption clears the nomination of a pod whose node is unresolvable, as every node is at a queue's limit. */
   private boolean wouldLoseNomination(List<PodInfo> placed) {
-    return StartCheck.wouldStart(handle, placed, List.of()).code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
+    return StartCheck.wouldStart(handle, placed, TrialView.REAL).code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   /** Returns the preempted pods on the nominee's node that it could have chosen. */

@@ -16,6 +16,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,8 +45,8 @@ import org.slf4j.LoggerFactory;
  * unless a binding has failed twice, because another choice may well succeed. So a workload evicts at most twice in an hour. For example, a
  * pod whose volume is refused evicts at minutes 0, 31 and 92, and one whose victims all hang at minutes 0, 2 and 63.
  *
- * <p>Only a known cause counts, so a winner that loses its room to a higher priority or with its node is not stopped. The record is dropped
- * when the winner or its successor is bound, and does not apply to pods that their owner has {@linkplain #shapeOf edited}.
+ * <p>Each request that ends unbound counts, unless the winner has lost its room to a higher priority or with its node. The record is
+ * dropped when the winner or its successor is bound, and does not apply to pods that their owner has {@linkplain #shapeOf edited}.
  */
 final class WinnerBrake {
   private static final Logger LOG = LoggerFactory.getLogger(Brake.class);
@@ -60,6 +62,7 @@ final class WinnerBrake {
   private static final Pattern JOB_OF_CRON_JOB = Pattern.compile("(Job/.+)-(2[89]|3\\d)\\d{6}");
 
   private final RoomTracker room;
+  private final BrakeGauge gauge;
   private final Map<String, Failures> byWorkload = RoomTracker.boundedMap(REMEMBERED);
 
   /** The record of one workload. */
@@ -81,6 +84,7 @@ final class WinnerBrake {
 
   WinnerBrake(RoomTracker room) {
     this.room = room;
+    this.gauge = new BrakeGauge(room::handle, EvictionGauges::stoppedWinners, this::stoppedWorkloads, this::workloadOf);
     room.storedState().add("winnerBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
@@ -173,7 +177,7 @@ final class WinnerBrake {
     failures.cause = cause;
     failures.until = now().plus(pause);
     room.storedState().changed();
-    measure();
+    gauge.update();
     new Alarm(room.handle(), () -> resume(workload)).ringBy(failures.until);
   }
 
@@ -201,7 +205,7 @@ final class WinnerBrake {
     if (handle.planning().isClosed()) {
       return;
     }
-    measure();
+    gauge.update();
     List<PodInfo> pods = handle.podWaits().stream().map(PodWait::pod)
         .filter(pod -> workloadOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
     for (PodInfo pod : pods) {
@@ -211,9 +215,9 @@ final class WinnerBrake {
     handle.activator().activate(pods);
   }
 
-  private void measure() {
-    EvictionGauges.stoppedWinners(room.handle().metrics())
-        .set((double) byWorkload.values().stream().filter(failures -> now().isBefore(failures.until)).count());
+  private Set<String> stoppedWorkloads() {
+    return byWorkload.entrySet().stream().filter(entry -> now().isBefore(entry.getValue().until)).map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   private String workloadOf(PodInfo pod) {
@@ -246,7 +250,12 @@ final class WinnerBrake {
     return entries;
   }
 
+  /** A state that is read late must not end a pause which this leader has begun. */
   private void restore(Stored stored) {
+    Failures own = byWorkload.get(stored.workload);
+    if (own != null && own.until.isAfter(stored.until)) {
+      return;
+    }
     var failures = new Failures();
     failures.shapes.addAll(stored.shapes);
     failures.pod = stored.pod;

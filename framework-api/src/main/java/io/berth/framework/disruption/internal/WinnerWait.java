@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  *
  * <p>For example, a gang evicts two pods while the claim controller is down. It keeps its nodes for hours, and a warning names the claims.
- * If one of the nodes is deleted meanwhile, the trial fails, and the gang may search again.
+ * If one of the nodes is deleted meanwhile, the gang may search again. In each step, the wait pauses for {@link AwayNodes}.
  */
 final class WinnerWait {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
@@ -55,10 +54,13 @@ final class WinnerWait {
 
   void review(Instant now) {
     alarm.cancel();
+    if (awaitsNode(now)) {
+      return;
+    }
     if (reservation.reportHangingVictim() && reservation.owner == Owner.POD) {
       handle.activator().activate(reservation.waitingWinners());
     }
-    Optional<Instant> overdue = reservation.present().map(LeavingPods::overdueAt).min(Comparator.naturalOrder());
+    Optional<Instant> overdue = reservation.present().map(room::hangsAt).min(Comparator.naturalOrder());
     if (overdue.isPresent()) {
       alarm.ringBy(overdue.get());
     } else if (reservation.expires() && neighbourHasVictims()) {
@@ -70,6 +72,21 @@ final class WinnerWait {
     } else if (reservation.expires()) {
       awaitBinding(now);
     }
+  }
+
+  /** While a node is away, no other time limit runs. */
+  private boolean awaitsNode(Instant now) {
+    if (reservation.awayNodes.judge()) {
+      freeAt = null;
+      handle.activator().activate(reservation.waitingWinners());
+    }
+    AwayNodes.Absence first = reservation.awayNodes.first().orElse(null);
+    if (first != null && now.isBefore(first.lostAt())) {
+      alarm.ringBy(first.lostAt());
+    } else if (first != null) {
+      reservation.loseNode(first);
+    }
+    return first != null;
   }
 
   /** The winners of other requests on the same nodes are counted there already, so their victims must leave too. */
@@ -101,8 +118,8 @@ final class WinnerWait {
         .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
     Stream<PodInfo> own = reservation.leaving().stream().filter(pod -> RoomTracker.latest(handle, pod) == null);
     List<PodInfo> gone = Stream.concat(own, room.unreleased().includingOverdue().stream()).toList();
-    Supplier<Status> check = () -> StartCheck.wouldStartAfterLeaving(handle, job, gone, pod -> {});
-    return reservation.isExclusive() ? check.get() : room.held().byPriority(check);
+    TrialView view = reservation.isExclusive() ? TrialView.REAL : TrialView.PREEMPTING;
+    return StartCheck.wouldStartAfterLeaving(handle, job, view.without(gone), pod -> {});
   }
 
   private void reportLateRelease() {
@@ -132,9 +149,6 @@ final class WinnerWait {
     if (now.isBefore(freeAt.plus(PATIENCE))) {
       alarm.ringBy(freeAt.plus(PATIENCE));
       return;
-    }
-    if (reservation.hasEvicted() && !reservation.hasFailedBinding() && wouldStartAfterRelease().isSuccess()) {
-      reservation.reportInVain("it did not take the room");
     }
     reservation.waitingWinners().forEach(pod -> reservation.release(pod, "pod " + pod.key() + " did not take its room"));
   }

@@ -117,6 +117,11 @@ public record GpuNames(Set<String> extra) {
     return MIG.matcher(name).matches();
   }
 
+  /** Returns whether a resource counts as GPUs, and has the vendor of a DRA driver. */
+  public boolean areOfOneVendor(ResourceName resource, String driver) {
+    return resource.isExtended() && isResource(resource) && vendorOf(resource.name()).equals(vendorOf(driver));
+  }
+
   /** Returns the last two parts of the domain of a resource or driver: {@code intel.com} for {@code gpu.intel.com/xe}. */
   static String vendorOf(String name) {
     String domain = name.contains("/") ? name.substring(0, name.indexOf('/')) : name;

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,17 +48,35 @@ public final class GpuPool {
   private static final String MEMORY = "memory";
 
   private final String driver;
+  private final String name;
   private final Map<String, Device> devices = new LinkedHashMap<>();
   private final Map<String, GpuPart> parts = new HashMap<>();
   private final Map<String, Integer> gpusByNode = new TreeMap<>();
+  private final List<Gpu> gpus = new ArrayList<>();
+  private final Map<String, String> gpuByDevice = new HashMap<>();
+
+  private record Gpu(String node, List<String> devices) {}
 
   /** Reads the slices of one pool, of which there must be at least one. Those of older generations offer nothing. */
   public GpuPool(Collection<ResourceSliceSpec> slices) {
     driver = slices.iterator().next().getDriver();
+    name = requireNonNullElse(slices.iterator().next().getPool().getName(), "");
     long newest = slices.stream().mapToLong(GpuPool::generation).max().orElseThrow();
     var reading = new Reading();
     slices.stream().filter(slice -> generation(slice) == newest).forEach(reading::add);
     reading.measure();
+    nameGpus();
+  }
+
+  /** If a device draws on several GPUs, its size says nothing about any one of them. */
+  private void nameGpus() {
+    for (Gpu gpu : gpus) {
+      String id = key(driver, name) + "/" + gpu.devices.get(0);
+      gpu.devices.forEach(device -> gpuByDevice.put(device, id));
+    }
+    if (gpuByDevice.size() < gpus.stream().mapToInt(gpu -> gpu.devices.size()).sum()) {
+      gpuByDevice.clear();
+    }
   }
 
   /** Returns the key of a pool in the cluster. */
@@ -71,6 +90,21 @@ public final class GpuPool {
 
   public String driver() {
     return driver;
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Returns a name for the physical GPU of a device that is unique in the cluster, or the empty string if there is no single one. */
+  public String gpuOf(String device) {
+    return gpuByDevice.getOrDefault(device, "");
+  }
+
+  /** Returns the {@linkplain #gpuOf names} of a node's GPUs whose devices all pass the test. */
+  public List<String> gpusWithOnly(Predicate<Device> test, String node) {
+    return gpus.stream().filter(gpu -> gpu.node.equals(node) && gpu.devices.stream().map(devices::get).allMatch(test))
+        .map(gpu -> gpuOf(gpu.devices.get(0))).toList();
   }
 
   /** Returns the devices, which are borrowed from the slices. */
@@ -176,7 +210,9 @@ public final class GpuPool {
 
     /** The GPU belongs to the first node that one of its devices names. */
     private void countGpu(Stream<String> itsDevices) {
-      String node = itsDevices.map(this::nodeOf).filter(name -> !name.equals(NO_NODE)).findFirst().orElse(NO_NODE);
+      List<String> names = itsDevices.toList();
+      String node = names.stream().map(this::nodeOf).filter(each -> !each.equals(NO_NODE)).findFirst().orElse(NO_NODE);
+      gpus.add(new Gpu(node, names));
       gpusByNode.merge(node, 1, Integer::sum);
     }
 

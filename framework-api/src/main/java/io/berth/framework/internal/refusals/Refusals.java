@@ -57,6 +57,11 @@ public final class Refusals {
       return answer;
     }
 
+    /** Returns a sentence about room that the pod lacks and that is kept in vain, or the empty string. It follows the deciding cause. */
+    default String wastedRoom(PodInfo pod) {
+      return "";
+    }
+
     /** Returns the refusal of a pod that its tenant queue blocks, or {@code null}. */
     default @Nullable Refusal ofAdmission(PodWait wait) {
       return null;
@@ -201,7 +206,7 @@ public final class Refusals {
     UnaryOperator<Refusal> correction = requireNonNullElse(answers.correction, survey::unchecked);
     Map<Remedy, Refusal> shown = new EnumMap<>(answers.last);
     shown.replaceAll((remedy, answer) -> correction.apply(answer));
-    return WaitReason.of(shown);
+    return WaitReason.of(shown).withRemark(survey.wastedRoom(pod));
   }
 
   /** Returns the reason of a blocked pod. Its cycles are past, so of its answers only those count that say whether and when it can start. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The refusals of one pod at one moment, and the message that they make.
@@ -64,6 +65,17 @@ public record WaitReason(List<Entry> entries) {
       case OWN_TURN -> first.until() != null && second.kind() == RefusalKind.FILTERED;
       default -> false;
     };
+  }
+
+  /** Returns the reason with a further sentence behind the deciding one, unless that is empty. */
+  WaitReason withRemark(String remark) {
+    if (remark.isEmpty() || entries.isEmpty()) {
+      return this;
+    }
+    Refusal first = entries.get(0).refusal;
+    var longer =
+        new Refusal(first.kind(), first.subject(), first.until(), first.sentence() + " " + remark, first.clause(), first.details());
+    return new WaitReason(Stream.concat(Stream.of(new Entry(entries.get(0).remedy, longer)), entries.stream().skip(1)).toList());
   }
 
   public Optional<Refusal> deciding() {

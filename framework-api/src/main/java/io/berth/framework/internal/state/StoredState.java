@@ -1,18 +1,16 @@
 package io.berth.framework.internal.state;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
-import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.metrics.Gauge;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -32,21 +30,19 @@ import org.slf4j.LoggerFactory;
  * {@linkplain #add adds} a part, which is a list of records. Nothing is read or written unless the program has {@linkplain #keepIn given a
  * storage} and a plugin has {@linkplain #enable asked} for it.
  *
- * <p>A new leader {@linkplain #read reads} the state once, and {@linkplain #restore restores} it before its first cycle. It writes all parts
- * after a {@linkplain #changed change}, five minutes after its last write, and when it closes, unless they are as it has written them. After
- * each write it pauses for a second, or for a second per 20 KiB. For example, a state of 100 KiB is about five seconds behind.
+ * <p>A new leader {@linkplain #read reads} the state, and {@linkplain #restore restores} it before its first cycle. If the read fails, it
+ * starts without the state, keeps reading, and writes nothing until it has read. A {@link StateWriter} then keeps the storage up to date.
  *
- * <p>The scheduler can always work without the state, so each failure is one warning. Owned by the scheduler's thread.
+ * <p>The scheduler can always work without the state, so each failure is one warning, and the gauge {@code berth_stored_state_up} is 0
+ * while it lasts. Owned by the scheduler's thread.
  */
 public final class StoredState {
   private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
-  private static final Duration PERIOD = Duration.ofMinutes(5);
   private static final Duration READ_PATIENCE = Duration.ofSeconds(10);
   private static final Duration READ_RETRY = Duration.ofSeconds(1);
-  private static final Duration WRITE_RETRY = Duration.ofSeconds(10);
-  private static final int BYTES_PER_SECOND = 20 * 1024;
-  /** The parts read all pods, which may take at most about 2 % of the thread's time. */
-  private static final int PAUSE_PER_WORK = 50;
+  private static final Duration LONGEST_READ_RETRY = Duration.ofSeconds(30);
+  /** After this time without the stored state, a leader would lose more of its own than it could restore. */
+  private static final Duration LATEST_RESTORE = Duration.ofMinutes(10);
 
   private final Supplier<Handle> handle;
   private final Consumer<String> warnings;
@@ -56,14 +52,14 @@ public final class StoredState {
   private boolean enabled;
   /** The task that waits for the read. */
   private @Nullable Runnable afterRead;
-  /** The content of the storage, as far as it is known. */
-  private byte[] stored = {};
-  /** Set while the scheduler leads. */
-  private @Nullable Alarm nextWrite;
-  private Instant pausedUntil = Instant.MIN;
-  private volatile CompletableFuture<WriteOutcome<byte[]>> lastWrite = completedFuture(new WriteOutcome.Done<>(stored));
+  /** The content of the storage; {@code null} until it has been read. */
+  private byte @Nullable [] content;
+  /** The time of {@link #restore}. Set while the scheduler leads. */
+  private @Nullable Instant leadsSince;
+  /** Set once a leader has read the storage. */
+  private volatile @Nullable StateWriter writer;
 
-  private enum Problem { ACCESS, CONTENT, SIZE }
+  enum Problem { ACCESS, CONTENT, EMPTIED, SIZE, STOP }
 
   private record Part<T>(String name, Class<T> type, Supplier<List<T>> save, Consumer<List<T>> restore) {
     Runnable parse(StateFormat state) {
@@ -104,8 +100,9 @@ public final class StoredState {
   /**
    * Adds a part before the scheduler starts. Parts are restored in this order. The name and the type are a {@link StateFormat}.
    *
-   * @param save returns the entries in a stable order; the first ones are left out if the state is too large
-   * @param restore is called only if there is a usable state. Its entries may be outdated, and a standby may have entries of its own
+   * @param save returns immutable entries in a stable order; the first ones are left out if the state is too large
+   * @param restore is called only if there is a usable state, and after a failed read while cycles run already. Its entries may be
+   *     outdated, and the scheduler may have entries of its own
    */
   public <T> void add(String name, Class<T> type, Supplier<List<T>> save, Consumer<List<T>> restore) {
     parts.add(new Part<>(name, type, save, restore));
@@ -118,48 +115,85 @@ public final class StoredState {
   /** Runs the task when the state has been read, or after ten seconds; at once if no state is kept. */
   public void read(Runnable then) {
     if (!isKept()) {
+      if (enabled && !handle.get().timers().isVirtual()) {
+        warnings.accept("this scheduler has queues or plans and no stored state, so a restart forgets protections, brakes and past usage, "
+            + "and can evict a job again; call storedState(namespace, name) on its SchedulerBuilder");
+      }
       then.run();
       return;
     }
     afterRead = then;
-    new Alarm(handle.get(), () -> endRead(new WriteOutcome.Failed<>("the API server has not answered", null)))
-        .ringBy(now().plus(READ_PATIENCE));
-    tryToRead(now().plus(READ_PATIENCE.dividedBy(2)));
+    new Alarm(handle.get(), () -> startUnread("the API server has not answered")).ringBy(now().plus(READ_PATIENCE));
+    tryToRead(now());
   }
 
-  private void tryToRead(Instant lastTry) {
+  /** The pauses grow with the time since the first try, so that a missing right costs few requests. */
+  private void tryToRead(Instant firstTry) {
     requireNonNull(storage).read().thenAcceptAsync(outcome -> {
-      if (outcome.isDone() || isForbidden(outcome) || !now().isBefore(lastTry)) {
-        endRead(outcome);
-      } else {
-        new Alarm(handle.get(), () -> tryToRead(lastTry)).ringBy(now().plus(READ_RETRY));
+      if (handle.get().planning().isClosed()) {
+        return;
       }
+      if (outcome instanceof WriteOutcome.Done<byte[]> done) {
+        wasRead(done.object());
+        return;
+      }
+      Duration waited = Duration.between(firstTry, now());
+      if (isForbidden(outcome) || waited.compareTo(READ_PATIENCE.dividedBy(2)) >= 0) {
+        startUnread(outcome.describe());
+      }
+      Duration pause = Collections.min(List.of(LONGEST_READ_RETRY, Collections.max(List.of(READ_RETRY, waited.dividedBy(10)))));
+      new Alarm(handle.get(), () -> tryToRead(firstTry)).ringBy(now().plus(pause));
     }, handle.get().schedulingExecutor());
   }
 
-  private void endRead(WriteOutcome<byte[]> outcome) {
-    Runnable then = afterRead;
-    afterRead = null;
-    if (then == null || handle.get().planning().isClosed()) {
+  private void startUnread(String cause) {
+    if (afterRead != null && !handle.get().planning().isClosed()) {
+      failed("cannot be read, so this leader starts without protections, brakes and past usage, and stores none until it can: " + cause);
+      endWait();
+    }
+  }
+
+  private void wasRead(byte[] bytes) {
+    content = bytes;
+    if (leadsSince == null) {
+      endWait();
       return;
     }
-    if (outcome instanceof WriteOutcome.Done<byte[]> done) {
-      stored = done.object();
+    if (bytes.length > 0 && now().isAfter(leadsSince.plus(LATEST_RESTORE))) {
+      warn(Problem.CONTENT,
+          "has been unreadable for more than " + LATEST_RESTORE.toMinutes() + " minutes, and is replaced by this leader's");
     } else {
-      warn(Problem.ACCESS, "cannot be read, so protections, brakes and past usage start anew: " + outcome.describe());
+      restoreParts(bytes);
     }
-    then.run();
+    beginToWrite(bytes);
+  }
+
+  private void endWait() {
+    Runnable then = afterRead;
+    afterRead = null;
+    if (then != null) {
+      then.run();
+    }
   }
 
   static boolean isForbidden(WriteOutcome<?> outcome) {
     return outcome.describe().contains("forbidden");
   }
 
-  /** Passes the state that was read to its parts, and begins to write. Call it after the first lists. */
+  /** Passes the state to its parts and begins to write, now or as soon as it has been read. Call it after the first lists. */
   public void restore() {
-    if (stored.length > 0) {
+    leadsSince = now();
+    byte[] bytes = content;
+    if (bytes != null) {
+      restoreParts(bytes);
+      beginToWrite(bytes);
+    }
+  }
+
+  private void restoreParts(byte[] bytes) {
+    if (bytes.length > 0) {
       try {
-        StateFormat state = StateFormat.read(stored);
+        StateFormat state = StateFormat.read(bytes);
         List<Runnable> parsed = parts.stream().map(part -> part.parse(state)).toList();
         parsed.forEach(Runnable::run);
         LOG.info("continuing with the state in {}", storage);
@@ -167,10 +201,18 @@ public final class StoredState {
         warn(Problem.CONTENT, "cannot be used and is replaced, so protections, brakes and past usage start anew: " + e.getMessage());
       }
     }
-    if (isKept()) {
-      nextWrite = new Alarm(handle.get(), this::writeWhenDue);
-      changed();
-    }
+  }
+
+  private void beginToWrite(byte[] stored) {
+    writer = new StateWriter(this, handle.get(), requireNonNull(storage), stored);
+    changed();
+  }
+
+  /** Returns the entries of all parts, for any thread. */
+  Map<String, List<?>> entries() {
+    Map<String, List<?>> entries = new HashMap<>();
+    parts.forEach(part -> entries.put(part.name, List.copyOf(part.save.get())));
+    return entries;
   }
 
   /** Returns a stored time, or at the latest so long from now. The clock of the last leader may have been ahead. */
@@ -180,73 +222,48 @@ public final class StoredState {
 
   /** Requests a write in a later task. */
   public void changed() {
-    if (nextWrite != null) {
-      nextWrite.ringBy(Collections.max(List.of(now(), pausedUntil)));
-    }
-  }
-
-  private void writeWhenDue() {
-    Alarm alarm = requireNonNull(nextWrite);
-    if (now().isBefore(pausedUntil) || !lastWrite.isDone()) {
-      alarm.ringBy(Collections.max(List.of(now().plusSeconds(1), pausedUntil)));
-    } else {
-      alarm.ringBy(now().plus(PERIOD));
-      write();
-    }
-  }
-
-  private void write() {
-    Instant start = now();
-    Map<String, List<?>> entries = new HashMap<>();
-    parts.forEach(part -> entries.put(part.name, part.save.get()));
-    byte[] bytes = StateFormat.write(entries, part -> warn(Problem.SIZE,
-        "would exceed " + StateFormat.MAX_BYTES / 1024 + " KiB, so a restart forgets the older entries of its part " + part));
-    pausedUntil = now().plusSeconds(Math.max(1, bytes.length / BYTES_PER_SECOND))
-        .plus(Duration.between(start, now()).multipliedBy(PAUSE_PER_WORK));
-    if (!Arrays.equals(bytes, stored)) {
-      stored = bytes;
-      CompletionStage<WriteOutcome<byte[]>> sent = lastWrite.thenCompose(earlier -> requireNonNull(storage).write(bytes));
-      lastWrite = sent.toCompletableFuture();
-      sent.thenAcceptAsync(this::written, handle.get().schedulingExecutor());
-    }
-  }
-
-  private void written(WriteOutcome<byte[]> outcome) {
-    if (nextWrite == null) {
-      return;
-    }
-    if (outcome.isDone()) {
-      if (warned.remove(Problem.ACCESS)) {
-        LOG.info("the state is stored in {} again", storage);
-      }
-    } else {
-      stored = new byte[0];
-      warn(Problem.ACCESS, "cannot be written, so a restart would forget protections, brakes and past usage: " + outcome.describe());
-      pausedUntil = now().plus(isForbidden(outcome) ? PERIOD : WRITE_RETRY);
-      changed();
+    StateWriter current = writer;
+    if (current != null) {
+      current.changed();
     }
   }
 
   /** Sends the last write of a leader. */
   public void close() {
-    if (nextWrite != null) {
-      nextWrite.cancel();
-      nextWrite = null;
-      PluginExceptions.run("", "the last write of the stored state", this::write);
-      lastWrite = lastWrite.whenComplete((outcome, never) -> { // the scheduler's thread runs no further task
-        if (!outcome.isDone()) {
-          warn(Problem.ACCESS, "lacks the latest changes: " + outcome.describe());
-        }
-      });
+    StateWriter current = writer;
+    if (current != null) {
+      current.close();
+    } else if (isKept() && leadsSince != null) {
+      warn(Problem.STOP, "has never been read, so it is left as it is and lacks all changes of this leader");
     }
+    leadsSince = null;
   }
 
   /** Returns a stage that completes when the writes so far have ended. Any thread. */
   public CompletionStage<?> writesEnded() {
-    return lastWrite.minimalCompletionStage();
+    StateWriter current = writer;
+    return current == null ? CompletableFuture.completedStage(null) : current.writesEnded();
   }
 
-  private void warn(Problem problem, String text) {
+  /** Reports that the storage has the latest write. */
+  void isStored() {
+    gauge().set(1);
+    if (warned.remove(Problem.ACCESS)) {
+      LOG.info("the state is stored in {} again", storage);
+    }
+  }
+
+  /** Reports that the storage cannot be used now. */
+  void failed(String text) {
+    gauge().set(0);
+    warn(Problem.ACCESS, text);
+  }
+
+  private Gauge gauge() {
+    return handle.get().metrics().gauge("berth_stored_state_up", "Whether the leader can read and write the state that a restart keeps.");
+  }
+
+  void warn(Problem problem, String text) {
     if (warned.add(problem)) {
       warnings.accept("the state in " + storage + " " + text);
     }

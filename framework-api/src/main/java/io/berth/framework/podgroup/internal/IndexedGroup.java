@@ -429,6 +429,11 @@ public final class IndexedGroup implements PodGroupState {
 
   @Override
   public Status fits(Trial trial, List<PodInfo> candidates) {
+    return placeAsNamed(trial, candidates).status();
+  }
+
+  /** As {@link #fits}, with the members in the order in which the trial has placed them. */
+  public PodGroupFit placeAsNamed(Trial trial, List<PodInfo> candidates) {
     return index.searcher().fits(this, trial, candidates);
   }
 

@@ -79,7 +79,7 @@ public final class PodGroupIndex implements PodGroups {
     PodGroupFit searchRanked(IndexedGroup group, Trial trial, List<PodInfo> members, Function<Set<String>, Comparator<String>> ranking);
 
     /** Checks members on the nodes that they name. */
-    Status fits(IndexedGroup group, Trial trial, List<PodInfo> members);
+    PodGroupFit fits(IndexedGroup group, Trial trial, List<PodInfo> members);
 
     /** Returns the placements of the group's root. */
     List<Placement> placements(IndexedGroup group, Trial trial);

@@ -1,4 +1,8 @@
-/** A small HTTP and HTTPS server with bounded size, time and concurrency, for admission reviews, probes and metrics. */
+/**
+ * A small HTTP and HTTPS server with bounded size, time and concurrency, for admission reviews, probes and metrics.
+ *
+ * <p>Artifact: {@code io.berth:berth-admission-webhook}
+ */
 @NullMarked
 package io.berth.webhook.http;
 

@@ -1,8 +1,11 @@
 package io.berth.app.config;
 
 import io.berth.dynamicresources.GpuPacking;
+import io.berth.framework.Handle;
+import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.internal.FactoryWithRules;
 import io.berth.opsche.Opsche;
@@ -18,11 +21,26 @@ import io.berth.resize.plugins.VolcanoPodGroups;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
  * The plugins that a configuration file can name, in their default order. Each has a weight, and is either enabled in every profile by
- * default or only where a file enables it. Immutable. Programs register their plugins through {@code Berth.command()}.
+ * default or only where a file enables it. Immutable.
+ *
+ * <p>Register each of your plugins once. The same registry and file then serve the command, an embedded scheduler, a fit check and a test:
+ *
+ * <pre>{@code
+ * static final PluginRegistry PLUGINS = PluginRegistry.builtIn()
+ *     .plugin("GpuReserve", handle -> new GpuReserve())
+ *     .plugin("TeamQuota", TeamQuota::new)
+ *     .plugin("Approval", Approval.Args.class, Approval::new);
+ * }</pre>
+ *
+ * <p>Pass it to {@code Berth.command(plugins)}, or to {@link SchedulerConfiguration#load(java.nio.file.Path, PluginRegistry)}, whose result
+ * builds schedulers and fit checks, and goes into {@code Scenario.withConfiguration}. Without a file, use
+ * {@link SchedulerConfiguration#ofDefaults(List, PluginRegistry)}.
  *
  * <p>Source: pkg/scheduler/framework/runtime/registry.go, v1.38.0-rc.0.
  */
@@ -63,6 +81,37 @@ public final class PluginRegistry {
       throw new IllegalArgumentException("a plugin's name is empty; register it under the name that its name() returns");
     }
     return put(name, new Registration(factory, plugins.containsKey(name) ? weight(name) : 1, true));
+  }
+
+  /**
+   * Returns a copy with a plugin that has no arguments; a file that gives it any is refused. Otherwise as {@link #with}.
+   *
+   * @param name the name that the plugin's {@code name()} returns
+   * @param factory called once for each profile
+   */
+  public PluginRegistry plugin(String name, PluginFactory factory) {
+    Objects.requireNonNull(factory, () -> "factory of plugin " + name);
+    return with(name, args -> {
+      ArgsReader.of(name + "Args", args).finish();
+      return new NamedFactory(name, factory);
+    });
+  }
+
+  /**
+   * Returns a copy with a plugin whose {@code args} in {@code pluginConfig} are read into a record or bean. Otherwise as {@link #with}.
+   *
+   * <p>Fields may be text, numbers, booleans, enums, {@code URI}, {@code Duration} ({@code 1m30s}), {@code Quantity} ({@code 500m}),
+   * {@code Optional}, lists, maps and nested classes; Jackson's annotations apply. Absent record components are {@code null}, zero, false
+   * or an empty {@code Optional}. The constructor can set defaults, and reject values by throwing. Unknown fields, wrong types and the
+   * constructor's message are reported with their path when the configuration is read.
+   */
+  public <A> PluginRegistry plugin(String name, Class<A> argsType, BiFunction<Handle, A, ? extends Plugin> factory) {
+    Objects.requireNonNull(argsType, () -> "argument class of plugin " + name);
+    Objects.requireNonNull(factory, () -> "factory of plugin " + name);
+    return with(name, tree -> {
+      A args = TypedArgs.read(name + "Args", tree, argsType);
+      return new NamedFactory(name, handle -> factory.apply(handle, args));
+    });
   }
 
   /** Returns a copy in which a registered plugin has another default weight. */

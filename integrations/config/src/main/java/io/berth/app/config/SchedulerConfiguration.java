@@ -13,6 +13,7 @@ import io.berth.framework.resource.RequestRule;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulerOptions;
+import io.berth.scheduler.SchedulerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * SchedulerConfiguration configuration = SchedulerConfiguration.load(Path.of("custom-scheduler/licences.yaml"), plugins);
  * }</pre>
  *
- * <p>Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}. A file has no feature gates; set them with {@link #withGates}.
- * A scheduler that is built this way elects no leader.
+ * <p>Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}, or pass it to {@code Scenario.withConfiguration}. A file has no
+ * feature gates; set them with {@link #withGates}. A scheduler that is built this way elects no leader.
  *
  * <p>Source: kube-scheduler/config/v1/types.go, v0.38.0-rc.0.
  *
@@ -53,7 +54,7 @@ public record SchedulerConfiguration(
     int percentageOfNodesToScore,
     Duration podInitialBackoff,
     Duration podMaxBackoff,
-    FeatureGates gates) {
+    FeatureGates gates) implements SchedulerSettings {
 
   static final String KIND = "KubeSchedulerConfiguration";
 
@@ -230,10 +231,15 @@ public record SchedulerConfiguration(
     return requestRule().requests(gates);
   }
 
+  @Override
+  public SchedulerOptions options() {
+    return SchedulerOptions.builder()
+        .percentageOfNodesToScore(percentageOfNodesToScore).podInitialBackoff(podInitialBackoff).podMaxBackoff(podMaxBackoff).build();
+  }
+
   /** Returns a builder with these profiles, gates and options. Only the cluster is missing. */
   public SchedulerBuilder schedulerBuilder() {
-    SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(SchedulerOptions.builder()
-        .percentageOfNodesToScore(percentageOfNodesToScore).podInitialBackoff(podInitialBackoff).podMaxBackoff(podMaxBackoff).build());
+    SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(options());
     profiles.forEach(builder::profile);
     return builder;
   }

@@ -1,4 +1,8 @@
-/** Configuration files of the scheduler. */
+/**
+ * Configuration files of the scheduler.
+ *
+ * <p>Artifact: {@code io.berth:berth-config}
+ */
 @NullMarked
 package io.berth.app.config;
 

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -53,19 +54,18 @@ final class FolderFiles {
     return Packing.of(content) != Packing.NONE || showsObjects(content);
   }
 
-  /** Returns whether the first bytes of a file are those of a page or a recording. */
-  static boolean isPageOrRecording(byte[] head) {
-    String text = new String(gunzip(head), StandardCharsets.ISO_8859_1).stripLeading();
-    return text.startsWith("<") || text.startsWith("{\"berthRecording\"");
-  }
-
-  /** Returns the first bytes of the content, or the argument if it is damaged or too short to show them. */
-  private static byte[] gunzip(byte[] head) {
+  /** Returns the first bytes of the content, as far as they can be read; the argument if it is not compressed, or shows none. */
+  static byte[] gunzip(byte[] head) {
+    byte[] content = new byte[HEAD];
+    int length = 0;
     try (var in = new GZIPInputStream(new ByteArrayInputStream(head))) {
-      return in.readNBytes(HEAD);
-    } catch (IOException e) {
-      return head;
+      for (int count = in.read(content); count > 0; count = in.read(content, length, HEAD - length)) {
+        length += count;
+      }
+    } catch (IOException cut) {
+      // the head of a file ends anywhere
     }
+    return length == 0 ? head : Arrays.copyOf(content, length);
   }
 
   void passOver(String name) {

@@ -1,8 +1,8 @@
 package io.berth.app.manifest;
 
+import io.berth.app.manifest.internal.OutputFile;
 import io.berth.framework.internal.IoErrors;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -33,7 +33,7 @@ public final class IoReason {
     if (cause instanceof AccessDeniedException) {
       return "no permission";
     } else if (cause instanceof NoSuchFileException) {
-      return "there is no folder " + file.toAbsolutePath().getParent();
+      return "there is no folder " + OutputFile.targetOf(file).getParent();
     } else if (cause instanceof FileSystemException other) {
       return orElse(other.getReason(), "input or output error");
     }
@@ -46,6 +46,9 @@ public final class IoReason {
    * @param read names of what is read, which is not to be lost
    */
   public static @Nullable String againstWriting(Path file, List<String> read) {
+    if (OutputFile.isStandardOutput(file)) {
+      return null;
+    }
     String reason = againstWriting(file);
     return reason == null && read.stream().anyMatch(name -> isFile(name, file)) ? "it is read as well" : reason;
   }
@@ -54,7 +57,7 @@ public final class IoReason {
     if (Files.isDirectory(file)) {
       return "Is a directory";
     }
-    Path folder = file.toAbsolutePath().getParent();
+    Path folder = OutputFile.targetOf(file).getParent();
     if (folder == null || !Files.exists(folder)) {
       return "there is no folder " + folder;
     }
@@ -64,24 +67,20 @@ public final class IoReason {
     return Files.isWritable(Files.exists(file) ? file : folder) ? null : "no permission";
   }
 
-  /** As {@link #againstWriting(Path, List)} for a page or a recording, which also must not replace an input that this run does not name. */
+  /** As {@link #againstWriting(Path, List)} for a recording, which also must not replace an input that this run does not name. */
   public static @Nullable String againstReplacingInput(Path file, List<String> read) {
     String reason = againstWriting(file, read);
-    return reason == null && looksLikeInput(file) ? "it looks like a manifest or another input, which would be lost" : reason;
+    return reason == null && kindOf(file) == ExistingFile.INPUT ? "it looks like a manifest or another input, which would be lost" : reason;
   }
 
-  private static boolean looksLikeInput(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return false;
-    }
-    try (InputStream in = Files.newInputStream(file)) {
-      String name = String.valueOf(file.toRealPath().getFileName());
-      byte[] head = in.readNBytes(FolderFiles.HEAD);
-      boolean isOutput = head.length == 0 || name.endsWith(".berth") || FolderFiles.isPageOrRecording(head);
-      return !isOutput && (FolderFiles.isManifest(name) || name.endsWith(".csv") || FolderFiles.mayHoldObjects(head));
-    } catch (IOException e) {
-      return false; // then it cannot be an input either
-    }
+  /** As {@link #againstReplacingInput} for a page, which must not replace a recording either. */
+  public static @Nullable String againstWritingPage(Path file, List<String> read) {
+    String reason = againstReplacingInput(file, read);
+    return reason == null && kindOf(file) == ExistingFile.RECORDING ? "it is a recording, which would be lost" : reason;
+  }
+
+  private static ExistingFile kindOf(Path file) {
+    return OutputFile.isStandardOutput(file) ? ExistingFile.OTHER : ExistingFile.of(file);
   }
 
   /** Whether the name, as a user gave it, stands for this file. */

@@ -1,5 +1,6 @@
 package io.berth.app.manifest;
 
+import io.berth.app.manifest.internal.HelmHooks;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -251,9 +252,9 @@ final class ObjectReading {
       if (ignored.isWorkload(kind)) {
         reader.sink().unknownWorkload(ignored.subject(kind, reader.defaultNamespace()));
       }
-    } else if (bean != null && usable && HelmHooks.isNeverInstalled(bean)) {
-      String what = "is left out, since helm install does not create the hooks for tests, rollbacks and deletions";
-      reader.problems().warning("helm hook", new Problem(origin, subject, "", what, ""));
+    } else if (bean != null && usable && HelmHooks.whyLeftOut(bean).isPresent()) {
+      String what = "is left out, since " + HelmHooks.whyLeftOut(bean).orElseThrow();
+      reader.problems().warning(what, new Problem(origin, subject, "", what, ""));
     } else if (bean != null && usable) {
       reader.sink().accept(new Manifest(bean, origin));
     } else if (bean != null && bean.getMetadata() != null && bean.getMetadata().getName() != null) {

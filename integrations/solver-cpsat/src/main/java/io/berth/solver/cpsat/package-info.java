@@ -1,4 +1,8 @@
-/** The solver of the OPSche paper, on OR-Tools CP-SAT. Start at {@link io.berth.solver.cpsat.CpSatSolver}. */
+/**
+ * The solver of the OPSche paper, on OR-Tools CP-SAT. Start at {@link io.berth.solver.cpsat.CpSatSolver}.
+ *
+ * <p>Artifact: {@code io.berth:berth-solver-cpsat}
+ */
 @NullMarked
 package io.berth.solver.cpsat;
 

@@ -2,7 +2,7 @@ package io.berth.opsche.snapshot.internal;
 
 import io.berth.framework.Handle;
 
-/** The rule that decides whether the move of a workload's last ready pod costs more than another move. */
+/** The rule that decides whether a plan avoids taking all ready pods of a workload. */
 public enum Outages {
   /** The rule of the plugin. */
   COUNTED,

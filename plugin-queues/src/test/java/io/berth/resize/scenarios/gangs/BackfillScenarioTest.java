@@ -265,7 +265,7 @@ class BackfillScenarioTest {
     cluster(nodes(3, 3)).running(job("a", 1).on("n0"), job("b", 2).on("n1")).arrives(job("large", 3)).after(DUE)
         .then(waits("large", "on node n0"))
         .when("n0 is cordoned", stage -> stage.changeNode("n0", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
-        .after(SETTLE).then(waits("large", "on node n1")).run();
+        .after(Duration.ofSeconds(55)).then(waits("large", "on node n0")).after(SETTLE).then(waits("large", "on node n1")).run();
   }
 
   @Test

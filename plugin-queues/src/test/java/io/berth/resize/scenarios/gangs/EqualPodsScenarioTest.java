@@ -9,6 +9,7 @@ import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Cancellation;
@@ -24,6 +25,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -302,6 +304,7 @@ class EqualPodsScenarioTest {
     int checksOfAJob = 2 * setup.gangSize - 1; // each pod when it is released, and a gang's other members again in its cycle
     atALimit(setup)
         .when("one job ends now, and one just before the second round", stage -> {
+          ShortcutCheck.set(requireNonNull(stage.world().scheduler()).room(), false); // it would ask each gate twice
           stage.world().time().schedule(Duration.ofSeconds(1), () -> ends("w1").accept(stage));
           ends("w0").accept(stage);
         })

@@ -27,7 +27,7 @@ class AbandonedReclaimScenarioTest {
     withSlowBorrower(cluster(2, 2)).running(in("borrower", "quick", 2).priority(1).terminationGracePeriodSeconds(1).on("n1"))
         .arrives(in("owner", "winner", 2)).after(SETTLE).then(evicted("slow"))
         .when("its node is cordoned", stage -> stage.changeNode("n0", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
-        .after(SETTLE).then(stage -> assertThat(stage.pod("winner")).isOn("n1")).run();
+        .after(Duration.ofSeconds(55)).then(evicted("slow")).after(SETTLE).then(stage -> assertThat(stage.pod("winner")).isOn("n1")).run();
   }
 
   @Test

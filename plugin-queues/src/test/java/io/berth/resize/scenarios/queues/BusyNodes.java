@@ -10,6 +10,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Profile;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
@@ -56,6 +57,9 @@ final class BusyNodes implements AutoCloseable {
   final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).build();
   final Map<String, Object> fairShare = new HashMap<>(Map.of("reclaimPolicy", "leastLostWork"));
   PreemptionRules rules = PreemptionRules.UPSTREAM;
+  /** How far the scheduler's clock is ahead of the cluster's. */
+  Duration skew = Duration.ZERO;
+
   private int nodes;
   private int pods;
   private @Nullable Scheduler scheduler;
@@ -65,6 +69,28 @@ final class BusyNodes implements AutoCloseable {
     RECLAIM,
     PREEMPTION,
     AT_LIMIT
+  }
+
+  private record SkewedClock(Timers timers, Duration skew) implements Timers {
+    @Override
+    public Instant now() {
+      return timers.now().plus(skew);
+    }
+
+    @Override
+    public long nanoTime() {
+      return timers.nanoTime();
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+      return timers.schedule(delay, task);
+    }
+
+    @Override
+    public boolean isVirtual() {
+      return true;
+    }
   }
 
   BusyNodes() {
@@ -137,7 +163,9 @@ final class BusyNodes implements AutoCloseable {
           .enable(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules))
           .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true)))
           .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory()).build();
-      scheduler = Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics).singleThreaded(time, time.executor()).build();
+      scheduler = Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics)
+          .singleThreaded(new SkewedClock(time, skew), time.executor())
+          .build();
       scheduler.start();
     }
     time.advance(SharedCluster.SETTLE);

@@ -18,7 +18,6 @@ import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchFailure.Reason;
 import io.berth.framework.internal.ForwardingCluster;
 import io.berth.framework.internal.state.ConfigMapStorage;
-import io.berth.framework.internal.state.StoredState;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
@@ -65,10 +64,14 @@ final class HandoverScenarioTest {
   private final VirtualTime time = VirtualTime.create();
   private int writes;
   private boolean dropsWrites;
+  private boolean delaysWrites;
   private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND)
       .kind(CONFIG_MAPS).writeInterceptor(request -> {
         boolean isState = request.name().equals("state") && request.verb() != Verb.GET;
         writes += isState ? 1 : 0;
+        if (isState && delaysWrites) {
+          return new WriteDecision.Late(Duration.ofSeconds(3), Duration.ZERO);
+        }
         return isState && dropsWrites ? new WriteDecision.Fail("killed") : WriteDecision.PROCEED;
       }).build();
   private final Map<String, Object> fairShare = new HashMap<>(Map.of("reclaimPolicy", "leastLostWork"));
@@ -83,8 +86,7 @@ final class HandoverScenarioTest {
         .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
         .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h"))).build();
     Scheduler scheduler = Scheduler.builder().cluster(new FailingJobSets()).profile(profile).metrics(metrics).strict()
-        .singleThreaded(time, time.executor()).build();
-    StoredState.of(scheduler.room()).keepIn(new ConfigMapStorage(cluster, "default", "state"));
+        .storedState("default", "state").singleThreaded(time, time.executor()).build();
     schedulers.add(scheduler);
     scheduler.startStandby();
     time.advance(Duration.ofSeconds(2));
@@ -149,6 +151,21 @@ final class HandoverScenarioTest {
 
   private static PodFixture ofJob(String name) {
     return in("guest", name, 2).restartPolicy("Never").ownerReference("batch/v1", "Job", name.replaceFirst("-.*", ""));
+  }
+
+  @Test
+  void aSchedulerIsNotClosedBeforeItsLastWriteHasEnded() {
+    begin(-1);
+    add(ofJob("old-0"));
+    cluster.create(in("owner", "first", 2).obj());
+    var closed = schedulers.get(0).closed().toCompletableFuture();
+    delaysWrites = true;
+    time.advance(Duration.ofSeconds(1));
+    stop();
+
+    assertThat(closed).isNotDone();
+    time.advance(Duration.ofSeconds(10));
+    assertThat(closed).isCompleted();
   }
 
   private enum Moment { BEFORE_THE_WRITE, BEFORE_THE_REPLACEMENT, AFTER_THE_REPLACEMENT }

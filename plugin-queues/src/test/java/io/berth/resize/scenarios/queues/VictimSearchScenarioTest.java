@@ -52,6 +52,18 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).containsOnlyKeys("young");
   }
 
+  /** Each call of {@code victims} takes 15 s. A victim hangs after its grace period of 30 s and 30 s more. */
+  @ParameterizedTest
+  @CsvSource({"RECLAIM, 90", "RECLAIM, -90", "PREEMPTION, 90", "PREEMPTION, -90", "AT_LIMIT, 90", "AT_LIMIT, -90"})
+  void aVictimHangsByTheSchedulersOwnClock(BusyNodes.Remedy remedy, int secondsAhead) {
+    nodes.skew = Duration.ofSeconds(secondsAhead);
+    nodes.runEach("old", nodes.prepare(remedy, 2), range(0, 2), 1, 8, 1);
+    nodes.submit(1, 8);
+    assertThat(range(0, 3).mapToObj(i -> nodes.victims())).containsOnly(Map.of("old", 1L));
+    nodes.time.advance(Duration.ofSeconds(50));
+    assertThat(nodes.victims()).isEqualTo(Map.of("old", 2L));
+  }
+
   @ParameterizedTest(name = "beside pods of three hours, one of {0} hours and priority {1}: {2}")
   @CsvSource({"2.5, 0, large", "3.5, 0, small", "1, 1, small"})
   void onOneNodeThePriorityDecidesAndThenTheLostWork(double hours, int priority, String victim) {

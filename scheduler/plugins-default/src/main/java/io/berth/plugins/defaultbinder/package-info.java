@@ -1,4 +1,8 @@
-/** Binding through the cluster port. */
+/**
+ * Binding through the cluster port.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.defaultbinder;
 

@@ -1,4 +1,8 @@
-/** The DeferredPodScheduling plugin. */
+/**
+ * The DeferredPodScheduling plugin.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.deferredpodscheduling;
 

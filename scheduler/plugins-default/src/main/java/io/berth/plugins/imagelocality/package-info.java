@@ -1,4 +1,8 @@
-/** Nodes that have a pod's images already. */
+/**
+ * Nodes that have a pod's images already.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.imagelocality;
 

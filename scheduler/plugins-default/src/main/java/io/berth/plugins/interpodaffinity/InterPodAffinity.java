@@ -21,6 +21,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -45,7 +47,8 @@ public final class InterPodAffinity
         ScorePlugin,
         ScoreExtensions,
         EnqueueExtensions,
-        SnapshotListener {
+        SnapshotListener,
+        RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "InterPodAffinity";
 
@@ -85,6 +88,11 @@ public final class InterPodAffinity
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.POD_AFFINITY;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.berth.plugins.nodeaffinity;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FilterPlugin;
@@ -16,6 +17,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeSelectorMatcher;
@@ -34,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/nodeaffinity/node_affinity.go, v1.38.0-rc.0.
  */
 public final class NodeAffinity
-    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, ScoreExtensions, EnqueueExtensions, FailureSigner {
+    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, ScoreExtensions, EnqueueExtensions, FailureSigner,
+        RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "NodeAffinity";
 
@@ -57,6 +61,16 @@ public final class NodeAffinity
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.NODE_SELECTION;
+  }
+
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return rejection.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   @Override

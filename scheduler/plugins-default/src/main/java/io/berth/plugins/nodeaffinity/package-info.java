@@ -1,4 +1,8 @@
-/** Node selectors and node affinity. */
+/**
+ * Node selectors and node affinity.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.nodeaffinity;
 

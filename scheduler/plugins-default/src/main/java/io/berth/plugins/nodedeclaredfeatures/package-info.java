@@ -1,4 +1,8 @@
-/** Features that pods need and nodes declare. */
+/**
+ * Features that pods need and nodes declare.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.nodedeclaredfeatures;
 

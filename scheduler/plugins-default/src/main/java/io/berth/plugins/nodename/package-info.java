@@ -1,4 +1,8 @@
-/** Pods that name their node. */
+/**
+ * Pods that name their node.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.nodename;
 

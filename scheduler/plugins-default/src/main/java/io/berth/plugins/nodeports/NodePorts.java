@@ -12,6 +12,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.HostPortInfo;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/nodeports/node_ports.go, v1.38.0-rc.0.
  */
-public final class NodePorts implements PreFilterPlugin, FilterPlugin, EnqueueExtensions, FailureSigner {
+public final class NodePorts implements PreFilterPlugin, FilterPlugin, EnqueueExtensions, FailureSigner, RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "NodePorts";
 
@@ -34,6 +36,11 @@ public final class NodePorts implements PreFilterPlugin, FilterPlugin, EnqueueEx
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.PORTS;
   }
 
   @Override

@@ -1,4 +1,8 @@
-/** Ports of the host. */
+/**
+ * Ports of the host.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.nodeports;
 

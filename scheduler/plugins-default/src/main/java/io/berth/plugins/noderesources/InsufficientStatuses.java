@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * threads that make the same one at once do no harm.
  */
 final class InsufficientStatuses {
+  private static final String INSUFFICIENT = "Insufficient ";
   /** For more resources than this, statuses are made anew each time. */
   static final int MAX_KEPT = 8;
 
@@ -66,7 +67,13 @@ final class InsufficientStatuses {
   }
 
   private static String reason(ResourceName name) {
-    return "Insufficient " + name.name();
+    return INSUFFICIENT + name.name();
+  }
+
+  /** Returns the names of the resources that one of these statuses finds short. */
+  static List<String> resourcesIn(Status status) {
+    return status.reasons().stream().filter(reason -> reason.startsWith(INSUFFICIENT))
+        .map(reason -> reason.substring(INSUFFICIENT.length())).toList();
   }
 
   private static Status status(boolean tooManyPods, List<String> reasons, boolean beyondNode) {

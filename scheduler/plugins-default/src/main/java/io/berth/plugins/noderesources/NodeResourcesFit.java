@@ -1,5 +1,6 @@
 package io.berth.plugins.noderesources;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FeatureGates;
@@ -19,6 +20,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.Placement;
@@ -48,7 +51,8 @@ public final class NodeResourcesFit
       PlacementScorePlugin,
       EnqueueExtensions,
       RelevancePlugin,
-      FailureSigner {
+      FailureSigner,
+      RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "NodeResourcesFit";
 
@@ -79,6 +83,21 @@ public final class NodeResourcesFit
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.RESOURCES;
+  }
+
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return rejection.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
+  }
+
+  @Override
+  public List<String> missingIn(Status rejection) {
+    return InsufficientStatuses.resourcesIn(rejection);
   }
 
   @Override

@@ -1,4 +1,8 @@
-/** Room for what pods request, and the ranking of nodes by it. */
+/**
+ * Room for what pods request, and the ranking of nodes by it.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.noderesources;
 

@@ -1,5 +1,6 @@
 package io.berth.plugins.nodeunschedulable;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FeatureGates;
@@ -14,6 +15,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeTaint;
@@ -26,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source: pkg/scheduler/framework/plugins/nodeunschedulable/node_unschedulable.go, v1.38.0-rc.0.
  */
-public final class NodeUnschedulable implements PreFilterPlugin, FilterPlugin, EnqueueExtensions, FailureSigner {
+public final class NodeUnschedulable implements PreFilterPlugin, FilterPlugin, EnqueueExtensions, FailureSigner, RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "NodeUnschedulable";
 
@@ -42,6 +45,16 @@ public final class NodeUnschedulable implements PreFilterPlugin, FilterPlugin, E
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.CLOSED_NODE;
+  }
+
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return rejection.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   @Override

@@ -1,4 +1,8 @@
-/** Cordoned nodes. */
+/**
+ * Cordoned nodes.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.nodeunschedulable;
 

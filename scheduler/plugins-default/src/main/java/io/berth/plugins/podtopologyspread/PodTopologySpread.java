@@ -22,6 +22,8 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.DefaultScore;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.internal.index.NodeTable;
@@ -43,7 +45,8 @@ public final class PodTopologySpread
         DefaultScore,
         ScoreExtensions,
         EnqueueExtensions,
-        SnapshotListener {
+        SnapshotListener,
+        RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "PodTopologySpread";
 
@@ -90,6 +93,11 @@ public final class PodTopologySpread
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.SPREAD;
   }
 
   @Override

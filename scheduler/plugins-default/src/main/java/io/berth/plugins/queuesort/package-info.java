@@ -1,4 +1,8 @@
-/** The order of the active queue. */
+/**
+ * The order of the active queue.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.queuesort;
 

@@ -1,4 +1,8 @@
-/** Pods that wait until somebody opens their gates. */
+/**
+ * Pods that wait until somebody opens their gates.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.schedulinggates;
 

@@ -1,5 +1,6 @@
 package io.berth.plugins.tainttoleration;
 
+import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.EnqueueExtensions;
 import io.berth.framework.FeatureGates;
@@ -20,6 +21,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.SparseScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -35,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go, v1.38.0-rc.0.
  */
 public final class TaintToleration
-    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, SparseScore, ScoreExtensions, EnqueueExtensions, FailureSigner {
+    implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, SparseScore, ScoreExtensions, EnqueueExtensions, FailureSigner,
+        RejectionSource {
   /** The plugin's name. */
   public static final String NAME = "TaintToleration";
 
@@ -60,6 +64,16 @@ public final class TaintToleration
   @Override
   public String name() {
     return NAME;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.CLOSED_NODE;
+  }
+
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return rejection.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   @Override

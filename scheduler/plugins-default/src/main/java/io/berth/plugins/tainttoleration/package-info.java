@@ -1,4 +1,8 @@
-/** Taints and tolerations. */
+/**
+ * Taints and tolerations.
+ *
+ * <p>Artifact: {@code io.berth:berth-plugins-default}
+ */
 @NullMarked
 package io.berth.plugins.tainttoleration;
 

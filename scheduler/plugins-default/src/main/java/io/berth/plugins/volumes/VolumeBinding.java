@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
   private static final Status WRONG_NODE = Status.unresolvable("node(s) didn't match PersistentVolume's node affinity");
   private static final Status VOLUME_MISSING =
       Status.unresolvable("node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)");
+  private static final Status UNBOUND_IMMEDIATE = Status.unresolvable("pod has unbound immediate PersistentVolumeClaims");
   private static final String FIT_CHECK = "fit check";
   private static final StateKey.Immutable<Claims> CLAIMS = StateKey.ofImmutable("PreFilterVolumeBinding");
   private static final StateKey.Immutable<VolumeBinder> BINDER = StateKey.ofImmutable("ReserveVolumeBinding");
@@ -119,7 +121,7 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
       } else if (storageClass != null && storageClass.delayed() && claim.volumeName().isEmpty()) {
         delayed.add(claim);
       } else {
-        return reject("pod has unbound immediate PersistentVolumeClaims");
+        return PreFilterDecision.reject(UNBOUND_IMMEDIATE);
       }
     }
     state.write(CLAIMS, new Claims(
@@ -169,6 +171,13 @@ final class VolumeBinding extends VolumePlugin implements PreScorePlugin, Defaul
       }
     }
     return bound.volumeMissing ? VOLUME_MISSING : Status.SUCCESS;
+  }
+
+  /** A delayed claim may find a volume once another pod has left. */
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return lacksClaim(rejection)
+        || Stream.of(WRONG_NODE, VOLUME_MISSING, UNBOUND_IMMEDIATE).anyMatch(lasting -> rejection.reasons().containsAll(lasting.reasons()));
   }
 
   /** Delayed claims compete for volumes across nodes, so they have no signature. */

@@ -9,6 +9,8 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
@@ -19,7 +21,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The parts that the four volume plugins have in common. */
-abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExtensions {
+abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExtensions, RejectionSource {
+  private static final String CLAIM = "persistentvolumeclaim \"";
+  private static final String NOT_FOUND = "\" not found";
+
   final Storage storage;
   private final String name;
 
@@ -31,6 +36,11 @@ abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExt
   @Override
   public final String name() {
     return name;
+  }
+
+  @Override
+  public final RejectionKind rejectionKind() {
+    return RejectionKind.VOLUMES;
   }
 
   @Override
@@ -71,7 +81,12 @@ abstract class VolumePlugin implements PreFilterPlugin, FilterPlugin, EnqueueExt
   }
 
   static String claimNotFound(String claim) {
-    return "persistentvolumeclaim \"" + claim + "\" not found";
+    return CLAIM + claim + NOT_FOUND;
+  }
+
+  /** Returns whether the status has the reason of {@link #claimNotFound}. */
+  static boolean lacksClaim(Status status) {
+    return status.message().startsWith(CLAIM) && status.message().endsWith(NOT_FOUND);
   }
 
   static String notOwner(PodInfo pod, VolumeClaimInfo claim) {

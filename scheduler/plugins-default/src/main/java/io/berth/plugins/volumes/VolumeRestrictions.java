@@ -82,6 +82,11 @@ final class VolumeRestrictions extends VolumePlugin implements PreFilterExtensio
   }
 
   @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return lacksClaim(rejection);
+  }
+
+  @Override
   public PreFilterExtensions preFilterExtensions() {
     return this;
   }

@@ -47,6 +47,11 @@ final class VolumeZone extends VolumePlugin {
     return zones.isEmpty() ? PreFilterDecision.SKIP : PreFilterDecision.ALL_NODES;
   }
 
+  @Override
+  public boolean holdsWithAnyPods(Status rejection) {
+    return rejection.reasons().equals(CONFLICT.reasons());
+  }
+
   /** Returns {@code null} for a claim that rightly waits for its first consumer. */
   private @Nullable String whyNoVolume(VolumeClaimInfo claim) {
     ClassInfo storageClass = storage.storageClass(claim.className());

@@ -3,7 +3,7 @@ package io.berth.scenario.internal;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.scenario.WorldSettings;
-import io.berth.scheduler.SchedulerOptions;
+import io.berth.scheduler.SchedulerSettings;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.file.Path;
@@ -32,12 +32,11 @@ public interface ManifestSupport {
   ManifestCluster read(List<Path> files, WorldSettings settings, List<Profile> furtherProfiles);
 
   /**
-   * Returns the profiles of a configuration file, and gives its options to the builder.
+   * Reads a configuration file.
    *
    * @throws IllegalArgumentException if the file is missing or invalid
    */
-  List<Profile> readConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins,
-      SchedulerOptions.Builder options, Consumer<String> warnings);
+  SchedulerSettings readConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins, Consumer<String> warnings);
 
   /**
    * Returns the running and pending pods of a workload.

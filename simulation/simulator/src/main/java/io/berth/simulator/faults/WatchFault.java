@@ -3,6 +3,7 @@ package io.berth.simulator.faults;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.WatchInterceptor;
+import io.berth.simulator.internal.SilentLosses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -42,14 +43,14 @@ public final class WatchFault implements WatchInterceptor {
     return of(new WatchDecision.Delay(by));
   }
 
-  /** The connection drops before the change arrives, and is there again after the time. */
+  /** The connection drops before the change arrives, and is there again after the time. Meanwhile a scheduler is not ready. */
   public static WatchFault dropped(Duration reconnectAfter) {
     return of(new WatchDecision.Disconnect(reconnectAfter));
   }
 
-  /** From this change on the watch says nothing, until it is given up after the time. */
+  /** From this change on the watch says nothing, until it is given up after the time. A scheduler notices nothing, and stays ready. */
   public static WatchFault silent(Duration noticedAfter) {
-    return of(new WatchDecision.Disconnect(noticedAfter));
+    return of(SilentLosses.lasting(noticedAfter));
   }
 
   /** The connection drops, and the cluster has forgotten what has happened since: the watch lists anew. */

@@ -24,7 +24,20 @@ public record LoggedJobs(List<Row> jobs, @Nullable Instant start, int steps, Map
    * @param id empty if the log has none; the runs of a requeued job share theirs
    * @param submission the time from the start of the run until the job was submitted and eligible
    */
-  public record Row(int line, String id, Duration submission, String team, int gpus, Duration runTime, @Nullable Duration timeLimit) {}
+  public record Row(int line, String id, Duration submission, String team, int gpus, Duration runTime, @Nullable Duration timeLimit,
+      Allocation allocation) {}
+
+  /** The meaning of a row's list of resources, where the log is an export of Slurm. */
+  public enum Allocation {
+    /** The row has whole GPUs, or no such list. */
+    PLAIN,
+    /** The list has no GPUs. */
+    CPUS_ONLY,
+    /** The list has parts of a GPU: {@code gres/shard} or {@code gres/mps}. */
+    SHARED_GPU,
+    /** The job was cancelled before it got any resources. */
+    NONE
+  }
 
   /**
    * A warning about a cell.

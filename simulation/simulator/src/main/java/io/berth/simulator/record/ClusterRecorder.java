@@ -85,15 +85,40 @@ public final class ClusterRecorder {
   public static ClusterRecorder start(
       ClusterEvents cluster, InstantSource clock, Executor executor, OutputStream out, Options options, PluginInputs inputs)
       throws IOException {
-    var recorder = new ClusterRecorder(clock, executor, new RecordingWriter(out), options, inputs);
-    recorder.recorded.forEach(kind -> recorder.watch(cluster, kind, inputs));
-    return recorder;
+    return new ClusterRecorder(clock, executor, new RecordingWriter(out, false), options, inputs).watching(cluster, inputs);
   }
 
   /** Starts to record everything, devices included; whether names are replaced says {@code anonymise}. */
   public static ClusterRecorder start(ClusterEvents cluster, InstantSource clock, Executor executor, OutputStream out, boolean anonymise)
       throws IOException {
     return start(cluster, clock, executor, out, new Options(anonymise, true));
+  }
+
+  /**
+   * Starts a recording that plays up to its last {@link #flush} if it is never ended. For Berth's own commands.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public static ClusterRecorder startLive(
+      ClusterEvents cluster, InstantSource clock, Executor executor, OutputStream out, Options options, PluginInputs inputs)
+      throws IOException {
+    return new ClusterRecorder(clock, executor, new RecordingWriter(out, true), options, inputs).watching(cluster, inputs);
+  }
+
+  /**
+   * Writes out what has been recorded so far. On the executor.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag")
+  public void flush() {
+    guarded(writer::flush);
+  }
+
+  private ClusterRecorder watching(ClusterEvents cluster, PluginInputs inputs) {
+    recorded.forEach(kind -> watch(cluster, kind, inputs));
+    return this;
   }
 
   private <T extends HasMetadata> void watch(ClusterEvents cluster, RecordedKind<T> kind, PluginInputs inputs) {
@@ -166,7 +191,7 @@ public final class ClusterRecorder {
 
   private void begin() throws IOException {
     start = clock.instant();
-    writer.header(start, names.hidden(), recorded);
+    writer.header(start, names.hidden(), recorded, kinds.stream().mapToInt(kind -> kind.initial.size()).sum());
     for (Kept<?> kind : kinds) {
       kind.begin();
     }

@@ -30,6 +30,9 @@ import tools.jackson.core.JacksonException;
 /** Reads recordings. Not thread-safe. */
 public final class RecordingReader {
 
+  /** The header's field with the number of objects after which a recording plays without its last line. */
+  static final String PLAYS_AFTER = "playsAfter";
+
   private static final String NO_RECORDING = "is no recording of berth record";
   private static final int MAX_LINE_BYTES = 32 << 20;
 
@@ -49,6 +52,8 @@ public final class RecordingReader {
   private boolean ended;
   private long lines;
   private boolean cut;
+  private long playsAfter = Long.MAX_VALUE;
+  private boolean endsEarly;
   private Duration last = Duration.ZERO;
 
   private RecordingReader(InputStream source, int changesPerPart) {
@@ -77,6 +82,9 @@ public final class RecordingReader {
   public static Recording read(InputStream in, Consumer<String> kinds) throws IOException, UnreadableRecordingException {
     var reader = new RecordingReader(in, Integer.MAX_VALUE);
     Recording whole = reader.nextPart();
+    if (reader.endsEarly) {
+      throw reader.truncated();
+    }
     reader.kinds().forEach(kinds);
     return whole;
   }
@@ -92,6 +100,14 @@ public final class RecordingReader {
   /** Returns whether the end of the recording has yet to be read. */
   public boolean hasNextPart() {
     return !ended;
+  }
+
+  /**
+   * Returns, after the last part, whether the recording has no end. The recording of a real cluster is read up to that point, since a kill
+   * of {@code berth record} leaves it so. Any other recording without its end is refused.
+   */
+  public boolean endsEarly() {
+    return endsEarly;
   }
 
   /** Returns the kinds that the header lists, such as {@code configmaps.v1}, once the first part is read. */
@@ -174,6 +190,7 @@ public final class RecordingReader {
     }
     lines = 1;
     declaredKinds = header.get("kinds") instanceof List<?> kinds ? kinds : List.of();
+    playsAfter = header.get(PLAYS_AFTER) instanceof Number count ? count.longValue() : Long.MAX_VALUE;
     start = start(header);
     anonymised = Boolean.TRUE.equals(header.get("anonymised"));
   }
@@ -183,16 +200,22 @@ public final class RecordingReader {
     changes.clear();
     while (!ended && (changes.size() < changesPerPart || RecordingPlayer.endsPod(changes.get(changes.size() - 1)))) {
       String line = in.readLine();
-      if (line == null) {
-        throw truncated();
+      if (line == null || (cut && parse(line) == null && in.readLine() == null)) {
+        if (lines <= playsAfter) {
+          throw truncated();
+        }
+        endsEarly = true;
+        ended = true;
+        break;
       }
       ended = read(line);
       if (ended && in.readLine() != null) {
         throw damaged("is the last one, and more follows");
       }
-      if (ended && cut) {
+      if (ended && cut && lines <= playsAfter) {
         throw truncated();
       }
+      endsEarly = ended && cut;
       lines++;
     }
     return new Recording(start, anonymised, initial, changes, last);

@@ -21,18 +21,24 @@ import org.jspecify.annotations.Nullable;
 final class RecordingWriter {
 
   private final Writer out;
+  private final boolean live;
   private long lines;
 
-  RecordingWriter(OutputStream out) throws IOException {
-    this.out = new BufferedWriter(new OutputStreamWriter(new GZIPOutputStream(out), StandardCharsets.UTF_8));
+  /** The header of a live recording has the number of initial objects, after which it plays even without its last line. */
+  RecordingWriter(OutputStream out, boolean live) throws IOException {
+    this.out = new BufferedWriter(new OutputStreamWriter(new GZIPOutputStream(out, true), StandardCharsets.UTF_8));
+    this.live = live;
   }
 
-  void header(Instant start, boolean anonymised, List<RecordedKind<?>> recorded) throws IOException {
+  void header(Instant start, boolean anonymised, List<RecordedKind<?>> recorded, int initialObjects) throws IOException {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("berthRecording", Recording.VERSION);
     line.put("start", start.toString());
     line.put("anonymised", anonymised);
     line.put("kinds", Stream.concat(RecordedKind.ALL.stream(), recorded.stream()).map(each -> each.kind().toString()).distinct().toList());
+    if (live) {
+      line.put(RecordingReader.PLAYS_AFTER, initialObjects);
+    }
     write(line);
   }
 
@@ -49,6 +55,11 @@ final class RecordingWriter {
     line.put(type.name().toLowerCase(Locale.ROOT), kind.toString());
     line.put("object", tree);
     write(line);
+  }
+
+  /** Writes out the lines so far, so that they can be decompressed. */
+  void flush() throws IOException {
+    out.flush();
   }
 
   /** The end of the file; with a time, its last line before it. */

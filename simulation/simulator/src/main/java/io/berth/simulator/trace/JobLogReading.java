@@ -11,6 +11,7 @@ import static io.berth.simulator.trace.JobLogColumns.TEAM;
 import static io.berth.simulator.trace.JobLogColumns.TIME_LIMIT;
 
 import io.berth.simulator.internal.LoggedJobs;
+import io.berth.simulator.internal.LoggedJobs.Allocation;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,13 +130,23 @@ final class JobLogReading {
       String team = played ? row.name(TEAM) : row.text(TEAM);
       Duration limit = hasLimit(row) ? optional(row, TIME_LIMIT, cells -> timeLimit(cells, limits)) : Duration.ZERO;
       if (row.isUsable()) {
-        jobs.add(new LoggedJobs.Row(row.line(), text(row, JOB_ID), arrival, team, gpus, runTime, limit.isZero() ? null : limit));
+        jobs.add(new LoggedJobs.Row(row.line(), text(row, JOB_ID), arrival, team, gpus, runTime, limit.isZero() ? null : limit,
+            gpus > 0 ? Allocation.PLAIN : allocationWithoutGpus(row, runTime)));
       }
       if (played) {
         guessIfInexact(row);
       }
     }
     return jobs;
+  }
+
+  private Allocation allocationWithoutGpus(CsvTable.Row row, Duration runTime) {
+    String resources = row.text(GPUS);
+    if (resources.indexOf('=') > 0) {
+      return SlurmCells.sharesGpu(resources) ? Allocation.SHARED_GPU : Allocation.CPUS_ONLY;
+    }
+    boolean neverStarted = hasTitle(GPUS, "alloc_?tres") && runTime.isZero() && SlurmCells.isCancelled(text(row, STATE));
+    return neverStarted ? Allocation.NONE : Allocation.PLAIN;
   }
 
   /** A job with a dependency or a begin time does not wait for GPUs until it is eligible. */

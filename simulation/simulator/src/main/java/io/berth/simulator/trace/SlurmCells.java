@@ -13,6 +13,8 @@ final class SlurmCells {
   private static final Pattern GPUS = Pattern.compile("(?:gres/)?gpu(:[^=]+)?=(.*)");
   private static final Pattern COUNT = Pattern.compile("\\d{1,5}");
   private static final Pattern MIG_PROFILE = Pattern.compile("gpu:[^=,]*?(\\d+g\\.\\d+gb)");
+  private static final Pattern SHARED_GPU = Pattern.compile("(^|, ?)(gres/)?(shard|mps)(:[^=,]+)?=[1-9]");
+  private static final Pattern CANCELLED = Pattern.compile("(?i)cancelled.*|CA");
   private static final Pattern UNFINISHED = Pattern.compile("(?i)running|suspended|stopped|R|S");
 
   private SlurmCells() {}
@@ -32,6 +34,15 @@ final class SlurmCells {
   /** Returns the first MIG profile in a list of resources, such as {@code 1g.10gb}. */
   static Optional<String> migProfile(String resources) {
     return MIG_PROFILE.matcher(resources).results().map(found -> found.group(1)).findFirst();
+  }
+
+  /** Returns whether a list of resources has parts of a GPU. */
+  static boolean sharesGpu(String resources) {
+    return SHARED_GPU.matcher(resources).find();
+  }
+
+  static boolean isCancelled(String state) {
+    return CANCELLED.matcher(state).matches();
   }
 
   static boolean isUnfinished(String state) {

@@ -36,25 +36,36 @@ public final class HtmlPage {
 
   /** Returns the page of a run. For Berth's own commands. */
   public static String of(String title, Timeline timeline, Explanations explanations) {
-    return fill("page.html", SCRIPTS, title, PageData.of(title, timeline, explanations));
+    return of(title, timeline, explanations, "");
+  }
+
+  /** Returns the page of a run with the markup of its guesses. For Berth's own commands. */
+  public static String of(String title, Timeline timeline, Explanations explanations, String guesses) {
+    return fill("page.html", SCRIPTS, title, guesses, PageData.of(title, timeline, explanations));
   }
 
   /** Returns a page of one moment: the notes without a card as paragraphs, then the cards as a tree. For Berth's own commands. */
   public static String ofNotes(String title, List<Note> notes) {
+    return ofNotes(title, notes, "");
+  }
+
+  /** Returns a page of one moment with the markup of its guesses. For Berth's own commands. */
+  public static String ofNotes(String title, List<Note> notes, String guesses) {
     JsonText json = new JsonText().open('{').key("paragraphs").open('[');
     notes.stream().filter(note -> note.card() == null).forEach(note -> json.texts(List.of(CardData.cssClass(note.tone()), note.text())));
     json.close(']').key("cards").open('[');
     notes.stream().filter(note -> note.card() != null).forEach(note -> CardData.write(json, note.card(), note.tone()));
-    return fill("sheet.html", List.of("dom.js", "cards.js", "sheet.js"), title, json.close(']').close('}').toString());
+    return fill("sheet.html", List.of("dom.js", "cards.js", "sheet.js"), title, guesses, json.close(']').close('}').toString());
   }
 
-  private static String fill(String template, List<String> scriptNames, String title, String data) {
+  private static String fill(String template, List<String> scriptNames, String title, String guesses, String data) {
     var scripts = new StringBuilder();
     scriptNames.forEach(name -> scripts.append(Markup.resource(name)));
     Map<String, String> parts =
         Map.of(
             "title", Markup.escaped(title),
             "style", Markup.resource("page.css"),
+            "guesses", guesses,
             "program", scripts.toString(),
             "data", data);
     return Markup.fill(template, parts);

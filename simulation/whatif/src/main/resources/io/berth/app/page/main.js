@@ -119,6 +119,7 @@ function controls() {
   $("curves").onpointermove = e => { if (e.buttons) seek(e); };
   addEventListener("keydown", keys);
   addEventListener("resize", resize);
+  $("guesses")?.addEventListener("toggle", resize);
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", e => theme(e.matches ? "dark" : "light"));
 }
 

@@ -67,6 +67,35 @@ class EvictionLimitsTest {
   }
 
   @Test
+  void theGaugeOfTheBrakeCountsAWorkloadOnlyWhileItHasPods() {
+    PodInfo last = replica();
+    reclaimInVain(3);
+    bench.pass(120);
+    assertThat(bench.handle.recordedMetrics().value("berth_eviction_braked_workloads")).isOne();
+
+    bench.remove(last);
+    bench.pass(60);
+    assertThat(bench.handle.recordedMetrics().value("berth_eviction_braked_workloads")).isZero();
+
+    assertThat(mayEvictReplica(RECLAIM)).isFalse();
+    bench.pass(60);
+    assertThat(bench.handle.recordedMetrics().value("berth_eviction_braked_workloads")).isOne();
+  }
+
+  @Test
+  void theGaugeOfStoppedWinnersFallsWhenTheirJobIsDeleted() {
+    PodInfo winner = replica();
+    RoomTracker.of(bench.handle).winnerBrake.inVain(winner, bench.handle.time().now(), "its binding is refused", true);
+    bench.pass(600);
+    assertThat(bench.handle.recordedMetrics().value("berth_eviction_stopped_winners")).isOne();
+
+    bench.remove(winner);
+    bench.pass(60);
+
+    assertThat(bench.handle.recordedMetrics().value("berth_eviction_stopped_winners")).isZero();
+  }
+
+  @Test
   void thePauseOfTheBrakeIsTenMinutesAndThenDoubles() {
     for (int minutes : List.of(10, 20)) {
       reclaimInVain(3);

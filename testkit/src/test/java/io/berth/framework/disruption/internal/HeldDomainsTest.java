@@ -32,7 +32,7 @@ class HeldDomainsTest {
 
   private List<String> nodesClosedTo(PodFixture pod) {
     Snapshot snapshot = bench.handle.cache().snapshot();
-    var domains = new HeldDomains(bench.room.held(), pod.info(), snapshot, false, uid -> false);
+    var domains = new HeldDomains(bench.room.held(), pod.info(), snapshot, uid -> false);
     return snapshot.nodes().stream().filter(node -> domains.holdOf(node) != null).map(NodeInfo::name).toList();
   }
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A state with one part, on a storage that can fail. */
 final class StoredStateTest {
   private static final Entry ENTRY = new Entry("a", List.of(Instant.MIN, Instant.MAX));
+  private static final Entry OTHER = new Entry("b", List.of());
 
   private final FakeHandle handle = new FakeHandle(new FakeCache());
   private final Storage storage = new Storage();
@@ -38,10 +39,12 @@ final class StoredStateTest {
     byte[] content = {};
     String failure = "";
     boolean silent;
+    int reads;
     int writes;
 
     @Override
     public CompletionStage<WriteOutcome<byte[]>> read() {
+      reads++;
       WriteOutcome<byte[]> outcome = failure.isEmpty() ? new WriteOutcome.Done<>(content) : new WriteOutcome.Failed<>(failure, null);
       return silent ? new CompletableFuture<>() : completedFuture(outcome);
     }
@@ -94,6 +97,21 @@ final class StoredStateTest {
 
     assertThat(entries).containsExactly(ENTRY);
     assertThat(warnings).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutAStorageThereIsOneWarningIfAPluginAsksForTheState(boolean asked) {
+    var state = new StoredState(() -> handle, warnings::add);
+    if (asked) {
+      state.enable();
+    }
+    state.read(state::restore);
+    state.changed();
+    pass(600);
+    state.close();
+
+    assertThat(warnings).hasSize(asked ? 1 : 0).allMatch(warning -> warning.contains("call storedState(namespace, name)"));
   }
 
   @Test
@@ -177,17 +195,113 @@ final class StoredStateTest {
   }
 
   @Test
-  void aMissingRightGivesOneWarningNoDelayAndOneAttemptInFiveMinutes() {
+  void aMissingRightGivesOneWarningNoDelayFewReadsAndNoWrite() {
     storage.failure = "configmaps is forbidden";
     start();
     assertThat(leads).isTrue();
-    pass(3599);
-    assertThat(storage.writes).isEqualTo(12);
+    pass(3600);
+    assertThat(storage.reads).isLessThan(200);
+    assertThat(storage.writes).isZero();
+    assertThat(gauge()).isZero();
 
     storage.failure = "";
-    pass(1);
+    pass(30);
     assertThat(storage.content).isNotEmpty();
+    assertThat(gauge()).isOne();
     assertThat(warnings).singleElement().asString().contains("forbidden");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd has no leader", "configmaps is forbidden"})
+  void aStateThatIsReadLateIsRestoredAndNeverOverwritten(String failure) {
+    store(List.of(ENTRY));
+    storage.failure = failure;
+    StoredState state = start();
+    pass(60);
+    assertThat(leads).isTrue();
+    entries.add(OTHER);
+    state.changed();
+    storage.failure = "";
+    pass(10);
+
+    start();
+    assertThat(entries).containsExactly(OTHER, ENTRY);
+    assertThat(warnings).singleElement().asString().contains("cannot be read");
+  }
+
+  @Test
+  void aLeaderThatHasNeverReadTheStateLeavesItAtItsStop() {
+    store(List.of(ENTRY));
+    storage.failure = "configmaps is forbidden";
+    StoredState state = start();
+    storage.failure = "";
+    state.close();
+
+    start();
+    assertThat(entries).containsExactly(ENTRY);
+    assertThat(warnings).last().asString().contains("has never been read");
+  }
+
+  @Test
+  void aStateThatIsReadAfterTenMinutesGivesWayToTheLeadersOwn() {
+    store(List.of(ENTRY));
+    storage.failure = "configmaps is forbidden";
+    start();
+    entries.add(OTHER);
+    pass(601);
+    storage.failure = "";
+    pass(30);
+
+    start();
+    assertThat(entries).containsExactly(OTHER);
+    assertThat(warnings).last().asString().contains("is replaced");
+  }
+
+  @Test
+  void anEmptiedStorageIsWrittenAgainWithinTenSecondsAndAtTheStop() {
+    StoredState state = start();
+    byte[] written = storage.content;
+    storage.content = new byte[0];
+    pass(10);
+    assertThat(storage.content).isNotEmpty().isEqualTo(written);
+    assertThat(warnings).singleElement().asString().contains("emptied or deleted");
+
+    storage.content = new byte[0];
+    state.close();
+    assertThat(storage.content).isEqualTo(written);
+  }
+
+  @Test
+  void aWithdrawnRightShowsInTheGaugeWithoutAChangeOfTheState() {
+    start();
+    assertThat(gauge()).isOne();
+    storage.failure = "configmaps is forbidden";
+    pass(10);
+    assertThat(gauge()).isZero();
+
+    storage.failure = "";
+    pass(10);
+    assertThat(gauge()).isOne();
+    assertThat(warnings).singleElement().asString().contains("cannot be written");
+  }
+
+  @Test
+  void aLargeStateLagsByFiveSeconds() {
+    StoredState state = start();
+    new Random(1).longs(30_000).forEach(number -> entries.add(new Entry(Long.toHexString(number), List.of())));
+    state.changed();
+    pass(1);
+    assertThat(storage.content.length).isGreaterThan(250 * 1024);
+    int writes = storage.writes;
+
+    entries.add(ENTRY);
+    state.changed();
+    pass(5);
+    assertThat(storage.writes).isEqualTo(writes + 1);
+  }
+
+  private double gauge() {
+    return handle.recordedMetrics().value("berth_stored_state_up");
   }
 
   @Test

@@ -2,8 +2,8 @@ package io.berth.app.manifest.internal;
 
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -34,6 +34,11 @@ public final class OutputFile implements Closeable {
   private @Nullable Path draft;
   private OutputStream out;
 
+  private OutputFile(OutputStream stream) {
+    target = Path.of("-");
+    out = stream;
+  }
+
   private OutputFile(Path file, String permissionsIfNew) throws IOException {
     target = followLinks(file.toAbsolutePath());
     boolean exists = Files.exists(target);
@@ -47,6 +52,25 @@ public final class OutputFile implements Closeable {
       Runtime.getRuntime().addShutdownHook(onShutdown);
       out = Files.newOutputStream(draft);
     }
+  }
+
+  /** Returns whether the name is {@code -}, by which a command's option means standard output. */
+  public static boolean isStandardOutput(@Nullable Path file) {
+    return file != null && file.toString().equals("-");
+  }
+
+  /** Returns the absolute path that is written for this name, as far as its links can be followed. */
+  public static Path targetOf(Path file) {
+    try {
+      return followLinks(file.toAbsolutePath());
+    } catch (IOException reportedWhenWritten) {
+      return file.toAbsolutePath();
+    }
+  }
+
+  /** Returns an output that passes its bytes on at once. Closing it closes the stream. */
+  public static OutputFile of(OutputStream stream) {
+    return new OutputFile(stream);
   }
 
   /** Begins a file. */
@@ -91,16 +115,35 @@ public final class OutputFile implements Closeable {
       return;
     }
     out.close();
-    if (tryToRename(finished)) {
-      out = Files.newOutputStream(target, StandardOpenOption.APPEND);
-    } else {
-      try (InputStream in = Files.newInputStream(finished)) { // first, so that a discarded draft does not empty the target
-        out = Files.newOutputStream(target);
-        in.transferTo(out);
-      }
+    if (!tryToRename(finished)) {
+      copyInPlace(finished);
       discardDraft();
     }
+    out = Files.newOutputStream(target, StandardOpenOption.APPEND);
     draft = null;
+  }
+
+  /** The part beyond the older file's end is written first. If the disk is full, that fails before an older byte has changed. */
+  private void copyInPlace(Path finished) throws IOException {
+    try (FileChannel from = FileChannel.open(finished);
+        FileChannel to = FileChannel.open(target, StandardOpenOption.WRITE, StandardOpenOption.CREATE)) {
+      long older = to.size();
+      try {
+        copy(from, to, older, from.size());
+      } catch (IOException full) {
+        to.truncate(older);
+        throw full;
+      }
+      copy(from, to, 0, Math.min(older, from.size()));
+      to.truncate(from.size());
+    }
+  }
+
+  private static void copy(FileChannel from, FileChannel to, long start, long end) throws IOException {
+    to.position(start);
+    for (long position = start; position < end;) {
+      position += from.transferTo(position, end - position, to);
+    }
   }
 
   private boolean tryToRename(Path finished) throws IOException {

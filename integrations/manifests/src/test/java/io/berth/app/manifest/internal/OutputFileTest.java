@@ -72,6 +72,16 @@ class OutputFileTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "new", "fresh", "much longer than before"})
+  void aHardLinkedFileGetsExactlyTheNewContent(String text) throws IOException {
+    Path file = older();
+
+    OutputFile.write(Files.createLink(folder.resolve("link"), file), text);
+
+    assertThat(file).hasContent(text);
+  }
+
   @Test
   void aPipeIsWrittenDirectly() throws IOException, InterruptedException {
     Path pipe = folder.resolve("pipe");

@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 public final class JobRoomInQueues {
   private final Handle handle;
   private final QueueAccounting accounting;
+  private final ShortcutCheck check;
   private final Map<JobRoom, Sums> byHold = new LinkedHashMap<>();
 
   /** The amounts of one hold by queue, with the keys of the pods that are gone at its start. {@code kept} is filled on demand. */
@@ -43,6 +45,7 @@ public final class JobRoomInQueues {
   JobRoomInQueues(Handle handle, QueueAccounting accounting) {
     this.handle = handle;
     this.accounting = accounting;
+    this.check = ShortcutCheck.of(handle);
   }
 
   /** Follows the store, and returns the queues in which another amount may be kept now. */
@@ -110,17 +113,24 @@ public final class JobRoomInQueues {
   private QueueUsage kept(JobRoom hold, String queue) {
     Sums sums = requireNonNull(byHold.get(hold));
     if (sums.kept.isEmpty()) {
-      sums.kept.putAll(sums.demand);
-      for (PodInfo pod : hold.inQueues().gone()) {
-        QueuePod counted = accounting.pod(pod.key());
-        if (counted != null && counted.placed() && counted.uid().equals(pod.uid())) {
-          add(sums.kept, counted, QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
-        }
-      }
-      sums.kept.replaceAll(
-          (name, rest) -> new QueueUsage(positivePart(rest.allocated()), positivePart(rest.allocatedNonPreemptible()), QueueAmounts.ZERO));
+      sums.kept.putAll(demandLessGone(hold, sums));
+    } else if (check.isOn()) {
+      check.expectSame("the room that a hold keeps in queues", sums.kept, () -> demandLessGone(hold, sums));
     }
     return sums.kept.getOrDefault(queue, QueueUsage.ZERO);
+  }
+
+  private Map<String, QueueUsage> demandLessGone(JobRoom hold, Sums sums) {
+    Map<String, QueueUsage> kept = new HashMap<>(sums.demand);
+    for (PodInfo pod : hold.inQueues().gone()) {
+      QueuePod counted = accounting.pod(pod.key());
+      if (counted != null && counted.placed() && counted.uid().equals(pod.uid())) {
+        add(kept, counted, QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
+      }
+    }
+    kept.replaceAll(
+        (name, rest) -> new QueueUsage(positivePart(rest.allocated()), positivePart(rest.allocatedNonPreemptible()), QueueAmounts.ZERO));
+    return kept;
   }
 
   private static QueueAmounts positivePart(QueueAmounts amounts) {

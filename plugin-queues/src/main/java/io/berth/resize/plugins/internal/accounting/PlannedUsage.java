@@ -8,6 +8,9 @@ import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -25,10 +28,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,7 +55,13 @@ public final class PlannedUsage {
   private final Map<String, Set<String>> winnersByClaim = new HashMap<>();
   private Consumer<String> queueListener = queue -> {};
 
-  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {}
+  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {
+    /** Equal queues may be different objects. */
+    @Override
+    public String toString() {
+      return (isReservation ? "a reservation of " : "") + amount + " in " + path.stream().map(QueueInfo::name).toList() + reservedClaims;
+    }
+  }
 
   PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Predicate<PodInfo> isLost) {
     this.handle = handle;
@@ -59,7 +69,18 @@ public final class PlannedUsage {
     this.jobs = jobs;
     this.isLost = isLost;
     room = RoomTracker.of(handle);
-    room.onVictimChange(pod -> podChanged(pod.key()));
+    room.onPodChange(handle, pod -> podChanged(pod.key()));
+    ShortcutCheck.of(handle).addAudit(this::audit);
+  }
+
+  private void audit() {
+    Stream.of(byPodKey.keySet().stream(), winners.keySet().stream(), leaving().stream().map(PodInfo::key)).flatMap(keys -> keys).distinct()
+        .toList().forEach(key -> {
+          Correction fresh = Optional.ofNullable(counted(key)).map(this::correction).orElse(null);
+          if (!String.valueOf(byPodKey.get(key)).equals(String.valueOf(fresh))) {
+            ShortcutCheck.of(handle).fail("the planned usage counts pod " + key + " as " + byPodKey.get(key) + " instead of " + fresh);
+          }
+        });
   }
 
   public void onChange(Consumer<String> listener) {
@@ -70,26 +91,39 @@ public final class PlannedUsage {
   public QueueUsage of(String queue) {
     QueueUsage correction = corrections.get(queue);
     QueueUsage usage = accounting.tree().usage(queue);
-    return correction == null ? usage : usage.plus(correction);
+    return correction == null ? usage : withoutEndedWinners(usage.plus(correction), queue);
+  }
+
+  /** Takes off the room of the winners that have come and gone in the view of the running trial. */
+  private QueueUsage withoutEndedWinners(QueueUsage usage, String queue) {
+    List<PodInfo> ended = room.held().view().endedWinners();
+    return ended.isEmpty() ? usage : usage.minus(reservedFor(ended.stream().map(PodInfo::key).distinct().filter(this::holdsRoom), queue));
+  }
+
+  private boolean holdsRoom(String winnerKey) {
+    Correction correction = byPodKey.get(winnerKey);
+    return correction != null && correction.isReservation;
   }
 
   /** Returns a check of the actual usage plus reservations; for a winner, plus earlier ones. Victims count until they are gone. */
   public CapacityCheck newCapacityCheck() {
     return new CapacityCheck(accounting,
-        (pod, queue) -> reservedBefore(pod, queue).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue)));
+        (pod, queue) -> reservedBefore(pod, queue, room.held().view()).minus(sharedWithEarlierWinners(pod, ""))
+            .plus(jobs.keptFrom(pod, queue)));
   }
 
   /** Returns the room of the winners that go before the pod in a queue. */
-  public QueueUsage reservedBefore(QueuePod pod, String queue) {
+  public QueueUsage reservedBefore(QueuePod pod, String queue, TrialView view) {
     if (isReserved(pod)) {
-      return reservedFor(earlierWinners(pod).map(QueuePod::key), queue);
+      Set<String> ended = view.endedWinners().stream().map(PodInfo::key).collect(Collectors.toSet());
+      return reservedFor(earlierWinners(pod).map(QueuePod::key).filter(key -> !ended.contains(key)), queue);
     }
-    return !room.held().isSearchingByPriority() ? reserved(queue)
+    return !view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) ? reserved(queue)
         : reserved(queue).minus(reservedFor(yieldingTo(pod).map(winner -> winner.pod().key()), queue));
   }
 
   /**
-   * Returns the lower preemptors of the pod's queue whose room the present search may take at a limit. A pod in its cycle takes none, and a
+   * Returns the lower preemptors of the pod's queue whose room its preemption may take at a limit. A pod in its cycle takes none, and a
    * preemptor yields only when its evictions are made.
    */
   public Stream<RoomRequest.Placement> yieldingTo(QueuePod pod) {
@@ -99,7 +133,7 @@ public final class PlannedUsage {
       return Stream.empty();
     }
     PodJob job = accounting.job(pod);
-    return winners.values().stream().filter(winner -> room.held().yieldsTo(winner.pod(), info) && isWaitingBelow(winner.pod(), job));
+    return winners.values().stream().filter(winner -> !room.isHeldAgainst(winner.pod(), info) && isWaitingBelow(winner.pod(), job));
   }
 
   private boolean isWaitingBelow(PodInfo winner, PodJob job) {
@@ -123,7 +157,7 @@ public final class PlannedUsage {
   /** Returns the winners that are not placed yet, up to the pod if it is one. */
   private Stream<QueuePod> earlierWinners(QueuePod pod) {
     return winners.keySet().stream().takeWhile(key -> !key.equals(pod.key()))
-        .filter(key -> byPodKey.containsKey(key) && byPodKey.get(key).isReservation).flatMap(key -> Stream.ofNullable(counted(key)));
+        .filter(this::holdsRoom).flatMap(key -> Stream.ofNullable(counted(key)));
   }
 
   /** A claim that several winners of a queue share is reserved once, for the first of them. */
@@ -147,7 +181,7 @@ public final class PlannedUsage {
 
   /** Returns the room that a queue holds for winners that are not placed yet. */
   public QueueUsage reserved(String queue) {
-    return reservations.getOrDefault(queue, QueueUsage.ZERO);
+    return withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue);
   }
 
   /** Returns whether a placed pod, with or without a queue, is expected to leave its node. */
@@ -162,7 +196,7 @@ public final class PlannedUsage {
   /** Returns the requests on a node without its leaving pods, and with the winners of its room other than the pod. */
   public Resources requestedOn(NodeInfo node, PodInfo pod) {
     Stream<PodInfo> arriving = room.placementsOn(node.name()).stream().map(RoomRequest.Placement::pod)
-        .filter(other -> node.pod(other.uid()) == null && !other.uid().equals(pod.uid()) && !room.held().yieldsTo(other, pod));
+        .filter(other -> node.pod(other.uid()) == null && !other.uid().equals(pod.uid()));
     return node.requested().plus(requests(arriving)).minus(requests(node.pods().stream().filter(this::isLeaving)));
   }
 
@@ -192,21 +226,7 @@ public final class PlannedUsage {
     podChanged(pod.key());
   }
 
-  /** Answers a question as if these winners had come and gone. Call it in a trial. */
-  public <T> T without(List<PodInfo> gone, Supplier<T> question) {
-    Map<String, RoomRequest.Placement> all = new LinkedHashMap<>(winners);
-    gone.forEach(pod -> winners.remove(pod.key()));
-    gone.forEach(pod -> podChanged(pod.key()));
-    try {
-      return question.get();
-    } finally {
-      winners.clear();
-      winners.putAll(all);
-      all.keySet().forEach(this::podChanged);
-    }
-  }
-
-  /** Counts the winners and the leaving pods anew, after an edit of queues or when a pod may be overdue. */
+  /** Counts the winners and the leaving pods anew, after an edit of queues. */
   public void recount() {
     List.copyOf(byPodKey.keySet()).forEach(this::podChanged);
   }

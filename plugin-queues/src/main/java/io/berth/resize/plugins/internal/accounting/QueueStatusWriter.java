@@ -4,7 +4,9 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.kai.KaiQueue;
@@ -31,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the status of queues where it differs from the accounting. At most one write is in flight for each queue. */
+/**
+ * Writes the status of queues where it differs from the accounting. At most one write is in flight for each queue. It stops for good when
+ * it notices {@linkplain OtherWriters another writer}, since the two would correct each other without end.
+ */
 final class QueueStatusWriter {
   private static final Logger LOG = LoggerFactory.getLogger(QueueStatusWriter.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -46,7 +51,9 @@ final class QueueStatusWriter {
   private Map<String, QueueAmounts> shares = Map.of();
   /** The share that was last sent for each queue. KAI's schema drops the field, which must not cause a write each time. */
   private final Map<String, String> sentShares = new HashMap<>();
+  private final OtherWriters otherWriters = new OtherWriters();
   private boolean failing;
+  private boolean stopped;
 
   QueueStatusWriter(Handle handle, Lister<KaiQueue> queues, QueueTree tree) {
     this.handle = handle;
@@ -74,11 +81,16 @@ final class QueueStatusWriter {
   void update(String name) {
     KaiQueue object = queues.get("", name);
     QueueInfo queue = tree.queue(name);
-    if (object == null || queue == null) {
+    if (object == null || queue == null || stopped) {
       sentShares.remove(name);
+      otherWriters.forget(name);
       return;
     }
     KaiQueue.Status old = requireNonNullElse(object.getStatus(), EMPTY);
+    if (!inFlight.contains(name) && otherWriters.completesSeries(name, version(object), written(object), handle.timers().now())) {
+      yieldTo(object);
+      return;
+    }
     KaiQueue.Status status = status(queue, requireNonNullElse(old.conditions(), List.of()));
     Map<String, Quantity> share = Optional.ofNullable(shares.get(name)).map(QueueAmounts::toResourceList).orElse(null);
     String shown = object.fairShare() == null ? sentShares.getOrDefault(name, text(null)) : text(object.fairShare());
@@ -88,15 +100,32 @@ final class QueueStatusWriter {
     if (inFlight.add(name)) {
       sentShares.put(name, text(share));
       handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status).withFairShare(share))
-          .thenAcceptAsync(outcome -> finished(name, outcome), handle.schedulingExecutor());
+          .thenAcceptAsync(outcome -> finished(object, outcome), handle.schedulingExecutor());
     } else {
       retries.add(name);
     }
   }
 
-  private void finished(String name, WriteOutcome<KaiQueue> outcome) {
+  private void yieldTo(KaiQueue overwritten) {
+    stopped = true;
+    new GroupWarnings(handle).warnOnce(ObjectRef.of(KaiQueue.KIND, overwritten), "StatusHasOtherWriter",
+        "another program keeps overwriting the status of queue " + overwritten.getMetadata().getName() + ", such as KAI's queue controller "
+            + "or a second Berth, so this scheduler writes no queue's status until it restarts; turn writeQueueStatus off, or stop the other");
+  }
+
+  private static String version(KaiQueue object) {
+    return String.valueOf(object.getMetadata().getResourceVersion());
+  }
+
+  private static List<Object> written(KaiQueue object) {
+    return List.of(content(requireNonNullElse(object.getStatus(), EMPTY)), text(object.fairShare()));
+  }
+
+  private void finished(KaiQueue base, WriteOutcome<KaiQueue> outcome) {
+    String name = base.getMetadata().getName();
     inFlight.remove(name);
-    if (outcome.isDone()) {
+    if (outcome instanceof WriteOutcome.Done<KaiQueue> done) {
+      otherWriters.wrote(name, version(base), version(done.object()), written(done.object()));
       failing = false;
       return;
     }

@@ -14,15 +14,19 @@ import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -41,18 +45,21 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,7 +84,9 @@ public final class SchedulerQueues implements QueueListener {
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
   private final UnreleasedPods ended;
+  private final HeldRoom held;
   private final OrphanPods orphans;
+  private final UnusedReservations unusedReservations;
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
   private final QueueMetrics metrics;
@@ -88,11 +97,11 @@ public final class SchedulerQueues implements QueueListener {
   private @Nullable QueueStatusWriter statusWriter;
   private final List<QueueListener> subscribers = new ArrayList<>();
   private long version;
-  private boolean suspended;
   private boolean savesWork;
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
+    held = HeldRoom.of(handle);
     jobRoom = new JobRoomInQueues(handle, accounting);
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
     planned.onChange(queue -> version++);
@@ -100,6 +109,7 @@ public final class SchedulerQueues implements QueueListener {
     lost = new LostPods(handle, this);
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
+    unusedReservations = new UnusedReservations(handle);
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
     queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
@@ -121,7 +131,7 @@ public final class SchedulerQueues implements QueueListener {
     // The trimmed pod is the key, so the books report every change that matters to a queue.
     books = handle.usage(this::read, pod -> Resources.EMPTY);
     books.addListener(this::charged);
-    HeldRoom.of(handle).onChange(this::holdChanged);
+    held.onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
     searchesGivenUp = handle.metrics().counter("berth_victim_searches_given_up_total",
         "Searches for the victims of a queue's job that found none, and could not try all choices.", "cause");
@@ -156,6 +166,10 @@ public final class SchedulerQueues implements QueueListener {
   public @Nullable Instant orphanProtectedUntil(PodInfo pod) {
     QueuePod counted = counted(pod);
     return counted == null ? null : orphans.protectedUntil(accounting.membership(counted).queue());
+  }
+
+  public UnusedReservations unusedReservations() {
+    return unusedReservations;
   }
 
   public LostPods lost() {
@@ -232,10 +246,37 @@ public final class SchedulerQueues implements QueueListener {
     return checkedProfiles.get(pod.schedulerName());
   }
 
-  /** Returns whether a claim in the pod's namespace has its devices. */
-  public boolean isAllocated(PodInfo pod, String claimName) {
-    ResourceClaim claim = claims.get(pod.namespace(), claimName);
+  /** Returns whether the claim with this {@code namespace/name} has its devices. */
+  public boolean isAllocated(String key) {
+    int slash = key.indexOf('/');
+    ResourceClaim claim = slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
     return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+  }
+
+  /** Returns the GPUs that any pod takes from the node which it names. The fractions on a GPU stand for the pod that reserves it. */
+  public List<GpuUse> gpuUses(PodInfo pod) {
+    QueuePod counted = counted(pod);
+    if (counted == null) {
+      return SharedGpus.isReservation(pod.pod()) ? List.of() : accounting.gpuUses(QueuePod.of(pod));
+    }
+    return accounting.gpuUses(counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
+  }
+
+  /** Returns the GPUs that these pods take from their node. A claim that they share counts once. */
+  public List<GpuUse> gpuUses(Collection<PodInfo> pods) {
+    List<GpuUse> all = new ArrayList<>();
+    Set<String> holders = new HashSet<>();
+    for (PodInfo pod : pods) {
+      List<GpuUse> own = gpuUses(pod);
+      own.stream().filter(use -> !holders.contains(use.holder())).forEach(all::add);
+      own.forEach(use -> holders.add(use.holder()));
+    }
+    return all;
+  }
+
+  /** Returns the node's GPUs of any kind, together with all GPUs that are local to no node. */
+  public BigDecimal gpusWithinReachOf(String node) {
+    return accounting.gpusOf(node).add(accounting.gpusOf(GpuPool.NO_NODE));
   }
 
   public void searchGaveUp(EvictionCause cause) {
@@ -263,8 +304,16 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns whether the pod is in a PodGroup that has a minimum above 1, or a leader. */
   public boolean mayBeGroup(QueuePod pod, String namespace) {
     String group = accounting.membership(pod).podGroup();
-    return !group.isEmpty() && (accounting.minMember(pod) > 1 || hasLeader.computeIfAbsent(namespace + "/" + group,
-        key -> accounting.members(pod).stream().anyMatch(member -> accounting.job(member).role() == PodJob.Role.LEADER)));
+    if (group.isEmpty() || accounting.minMember(pod) > 1) {
+      return !group.isEmpty();
+    }
+    boolean known = hasLeader.computeIfAbsent(namespace + "/" + group, key -> hasLeader(pod));
+    ShortcutCheck.of(handle).expectSame("that a PodGroup has a leader", known, () -> hasLeader(pod));
+    return known;
+  }
+
+  private boolean hasLeader(QueuePod pod) {
+    return accounting.members(pod).stream().anyMatch(member -> accounting.job(member).role() == PodJob.Role.LEADER);
   }
 
   public int priority(PodInfo pod) {
@@ -326,40 +375,26 @@ public final class SchedulerQueues implements QueueListener {
     return version;
   }
 
-  /**
-   * Runs a trial that is only about nodes: the accounting does not follow its steps, and bounds are not checked. The devices of
-   * {@linkplain UnreleasedPods ended pods} are free in it.
-   */
-  public <T> T nodeTrial(Function<Trial, T> steps) {
-    return trialWithout(ended.all(), steps);
+  /** Returns the view for a question that is only about nodes. The devices of {@linkplain UnreleasedPods ended pods} are free in it. */
+  public TrialView nodeView() {
+    return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(ended.all());
   }
 
-  /** Runs such a trial about one node. */
-  public <T> T nodeTrialOn(String node, Function<Trial, T> steps) {
-    return trialWithout(ended.all().stream().filter(pod -> pod.nodeName().equals(node)).toList(), steps);
+  /** Returns the view for a question about one node. */
+  public TrialView nodeView(String node) {
+    return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(ended.all().stream().filter(pod -> pod.nodeName().equals(node)).toList());
   }
 
-  private <T> T trialWithout(List<PodInfo> released, Function<Trial, T> steps) {
-    suspended = true;
-    try {
-      return handle.planning().trial(trial -> {
-        StartCheck.vacate(handle, trial, released);
-        return steps.apply(trial);
-      });
-    } finally {
-      suspended = false;
-    }
-  }
-
-  /** Returns whether the job would start without its victims, and has its request await all other pods that it counts on. */
-  public Status wouldStart(Handle profile, List<PodInfo> job, List<PodInfo> victims, RoomRequest.Builder request) {
+  /** Returns whether the job would start in a view without its victims, and has its request await all other pods that it counts on. */
+  public Status wouldStart(Handle profile, List<PodInfo> job, TrialView view, RoomRequest.Builder request) {
     List<PodInfo> releasing = ended.onNodesOf(job);
     releasing.forEach(request::await);
-    return StartCheck.wouldStartAfterLeaving(profile, job, Stream.concat(victims.stream(), releasing.stream()).toList(), request::await);
+    return StartCheck.wouldStartAfterLeaving(profile, job, view.without(releasing), request::await);
   }
 
-  public boolean isSuspended() {
-    return suspended;
+  /** Returns whether a trial runs that the accounting does not follow. */
+  public boolean ignoresBounds() {
+    return held.view().assumes(Assumption.NO_BOUNDS);
   }
 
   public void writeStatus() {
@@ -394,7 +429,7 @@ public final class SchedulerQueues implements QueueListener {
   }
 
   private void charged(@Nullable Charge<QueuePod> before, @Nullable Charge<QueuePod> after) {
-    if (suspended) {
+    if (ignoresBounds()) {
       return;
     }
     if (after != null) {

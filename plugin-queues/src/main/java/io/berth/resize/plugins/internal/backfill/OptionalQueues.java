@@ -2,14 +2,13 @@ package io.berth.resize.plugins.internal.backfill;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
-import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.QueueShare;
@@ -20,6 +19,7 @@ import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
 import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
 import io.berth.resize.plugins.internal.reclaim.Shares;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Breach;
 import io.berth.resize.queues.Membership;
@@ -39,7 +39,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -137,7 +136,7 @@ public final class OptionalQueues {
     return handle.planning().isInTrial();
   }
 
-  /** Returns the pods whose devices are free in a {@link #nodeTrial}, although they are not released yet. */
+  /** Returns the pods whose devices are free in a {@link #nodeView}, although they are not released yet. */
   List<PodInfo> endedPods() {
     return queues == null ? List.of() : queues.ended().all();
   }
@@ -180,8 +179,14 @@ public final class OptionalQueues {
         queue, QueueUsage.placed(demandOfJob(one, all), first.preemptible()), demandOfJob(other, all), second.preemptible()).isEmpty());
   }
 
-  <T> T nodeTrial(Function<Trial, T> steps) {
-    return queues == null ? handle.planning().trial(steps) : queues.nodeTrial(steps);
+  /** Returns the view of a question about nodes alone. All of backfill's questions are about a later time. */
+  TrialView nodeView() {
+    return (queues == null ? TrialView.REAL : queues.nodeView()).assuming(Assumption.NO_PAUSES);
+  }
+
+  /** Returns the budget of one job's search for room. */
+  StepBudget newBudget() {
+    return StepBudget.forPods(queues == null ? 0 : queues.placed().size());
   }
 
   /** Returns the pod's queue if fair share orders the queues, or the empty string. */
@@ -227,19 +232,13 @@ public final class OptionalQueues {
   /** Returns the first of some waiting pods that would reclaim from a job, once that runs in the place of the pods that are gone. */
   Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> gone, Predicate<PodInfo> among) {
     SharedFairShare shares = fairShare;
-    return shares == null ? Optional.empty() : HeldRoom.of(handle).withoutTurns(() -> shares.owners.firstToReclaim(job, job, gone, among));
+    TrialView view = TrialView.REAL.assuming(Assumption.NO_TURNS, Assumption.NO_PAUSES).without(gone);
+    return shares == null ? Optional.empty() : shares.owners.firstToReclaim(job, job, view, among, newBudget());
   }
 
   /** Returns whether the first pod still waits for victims, and the job of the second would still borrow. */
   boolean mayReclaim(PodInfo owner, PodInfo borrower) {
     return fairShare != null && fairShare.owners.contains(owner) && fairShare.owners.mayObjectTo(borrower);
-  }
-
-  /** Runs trials in which the queues keep no room for these winners. */
-  <T> T withoutWinners(List<PodInfo> winners, Supplier<T> trials) {
-    SchedulerQueues all = queues;
-    return all == null || winners.isEmpty() ? trials.get()
-        : handle.planning().trial(trial -> all.planned().without(winners, () -> ((StartCheck.EngineTrial) trial).host(trials)));
   }
 
   /** Returns the queues that bound the pod, from its own up. */

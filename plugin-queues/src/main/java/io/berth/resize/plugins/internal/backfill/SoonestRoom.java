@@ -10,12 +10,15 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
@@ -58,6 +61,7 @@ final class SoonestRoom {
   private final OptionalQueues queues;
   private final WaitingJob job;
   private final Snapshot snapshot;
+
   private final List<PodInfo> departed;
   /** The UIDs of the members of the job's gang. */
   private final Set<String> own;
@@ -94,10 +98,10 @@ final class SoonestRoom {
   /** Returns the room, or {@code null} if the job needs that of pods which do not end. */
   @Nullable Room find() {
     List<PodInfo> further = Prefixes.shortest(beyondBounds(order), pods -> !placeWithout(pods).isEmpty());
-    if (further == null) {
+    List<PodInfo> placed = further == null ? List.of() : placeWithout(further);
+    if (further == null || placed.isEmpty()) {
       return null;
     }
-    List<PodInfo> placed = placeWithout(further);
     List<PodInfo> gone = Stream.concat(awaitedAnyway.values().stream(), further.stream()).toList();
     Room room = confirm(placed, neededOnNodes(placed, gone));
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
@@ -130,11 +134,10 @@ final class SoonestRoom {
     for (int i = 0; i < gone.size(); i++) {
       costs.put(gone.get(i).nodeName(), i + 1L);
     }
-    return queues.nodeTrial(trial -> {
-      awaitedAnyway.values().forEach(trial::remove);
-      gone.forEach(trial::remove);
-      return job.search(trial, node -> costs.getOrDefault(node, 0L));
-    });
+    // Each probe has its own budget for backtracking, so that a repeated one has the same result.
+    TrialView view = queues.nodeView().without(List.copyOf(awaitedAnyway.values())).without(gone)
+        .chargedTo(StepBudget.forPods(awaitedAnyway.size() + gone.size()));
+    return job.placeIn(handle, view, node -> costs.getOrDefault(node, 0L));
   }
 
   /** Returns the pods that are certain to be gone when these are. */
@@ -217,14 +220,15 @@ final class SoonestRoom {
   /** Returns the verdict on a room, once these further pods have ended. */
   Status verdict(Room room, List<PodInfo> more) {
     List<PodInfo> gone = Stream.of(departed, room.vacating, more).flatMap(List::stream).toList();
-    return queues.withoutWinners(gone.stream().filter(ends::isWinner).toList(), () -> StartCheck.wouldStart(handle, room.placed, gone));
+    return StartCheck.wouldStart(handle, room.placed, afterEndOf(gone));
   }
 
   private boolean isAdmittedWithout(List<PodInfo> gone) {
-    return queues.withoutWinners(gone.stream().filter(ends::isWinner).toList(), () -> handle.planning().trial(trial -> {
-      gone.forEach(trial::remove);
-      return StartCheck.admit(trial, List.of(job.head())).isSuccess();
-    }));
+    return afterEndOf(gone).trial(handle, trial -> StartCheck.admit(trial, List.of(job.head())).isSuccess());
+  }
+
+  private TrialView afterEndOf(List<PodInfo> gone) {
+    return TrialView.REAL.assuming(Assumption.NO_PAUSES).without(gone).withEnded(gone.stream().filter(ends::isWinner).toList());
   }
 
   /** Returns all pods that must end before the job would start in the room, or {@code null} if it never would. */
@@ -254,18 +258,13 @@ final class SoonestRoom {
     }
     Set<String> draining = Stream.concat(room.placed.stream(), room.vacating.stream()).map(PodInfo::nodeName)
         .collect(Collectors.toSet());
-    return queues.nodeTrial(trial -> {
-      room.vacating.forEach(trial::remove);
-      room.placed.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
-      return MinResources.of(handle).roomFor(room.placed, toCome, trial.snapshot(), draining);
-    });
+    return queues.nodeView().without(room.vacating).withStarted(room.placed)
+        .trial(handle, trial -> MinResources.of(handle).roomFor(room.placed, toCome, trial.snapshot(), draining));
   }
 
   /** Returns the room with its devices if these members fit their nodes without these pods, or {@code null}. */
   @Nullable Room confirm(List<PodInfo> placed, List<PodInfo> vacating) {
-    return queues.<Optional<Room>>nodeTrial(trial -> {
-      StartCheck.vacate(handle, trial, departed);
-      vacating.forEach(trial::remove);
+    return queues.nodeView().without(departed).without(vacating).<Optional<Room>>trial(handle, trial -> {
       boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       return fits
           ? Optional.of(new Room(placed, List.copyOf(vacating), HeldRoom.of(handle).devicesOf(placed)))

@@ -9,6 +9,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.AwayNodes;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -97,6 +98,9 @@ final class Turn {
   private final Instant began;
   private final Instant announceAt;
   private boolean announced;
+
+  /** When the held nodes that are away are given up. */
+  private @Nullable Instant nodeLostAt;
 
   private enum State {
     /** Awaited pods have yet to end. */
@@ -208,7 +212,7 @@ final class Turn {
     }
     List<String> nodes = nodes();
     Set<NodeNeeds> seen = new HashSet<>();
-    return queues.nodeTrial(trial -> {
+    return queues.nodeView().trial(handle, trial -> {
       // Devices that are in use make a node look unsuitable.
       nodes.stream().flatMap(name -> Stream.ofNullable(trial.snapshot().node(name))).flatMap(node -> node.pods().stream()).toList()
           .forEach(trial::remove);
@@ -277,6 +281,10 @@ final class Turn {
     }
     var search = new SoonestRoom(handle, ends, queues, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
+    if (awaitsNode(held == null, now)) {
+      state = State.OBSTRUCTED;
+      return null;
+    }
     if (held == null && isOvertaken(job, search)) {
       return new End("a later pod on another node has taken what it waited for");
     }
@@ -298,6 +306,18 @@ final class Turn {
       queues.tellHeldPods(requireNonNull(entry));
     }
     return null;
+  }
+
+  /** Returns whether the hold stays as it is, because one of its nodes is {@linkplain AwayNodes away} and may return. */
+  private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
+    boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
+    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(AwayNodes.TIME_TO_RETURN));
+    return nodeLostAt != null && now.isBefore(nodeLostAt);
+  }
+
+  private boolean isNodeAway(PodInfo member) {
+    return handle.planning().currentSnapshot().node(member.nodeName()) != null
+        && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 
   /** A job within its quota ends no turn, since it may take the held room. The check costs searches, so not every review makes it. */
@@ -381,6 +401,7 @@ final class Turn {
       return;
     }
     choice = next;
+    nodeLostAt = null;
     reviewedStanding = standing();
     members = uids(job.pods());
     olderEquals = queues.olderEqualsOf(job.core());
@@ -467,7 +488,7 @@ final class Turn {
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     Instant expiry = expiry();
     Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
-    return Stream.concat(overdue, due).filter(handle.timers().now()::isBefore)
+    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(handle.timers().now()::isBefore)
         .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
   }
 

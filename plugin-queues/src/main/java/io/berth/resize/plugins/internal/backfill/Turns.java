@@ -11,6 +11,8 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.RemedyOrder;
+import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.usage.Charge;
@@ -52,7 +54,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that
- * grows with the cluster, up to ten seconds. No pod can harm a job between two reviews, because the held room stays as it is.
+ * grows with the cluster, up to ten seconds. After a change of a node, it runs before the next cycle at the latest.
+ * No pod can harm a job between two reviews, because the held room stays as it is.
  */
 public final class Turns implements HeldRoom.TurnGiver {
   private static final Duration PAUSE_PER_NODE = Duration.ofMillis(2);
@@ -76,6 +79,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** The lanes that get no turn while a job waits that competes with them, with its name. */
   private final Map<WaitingOrder.Lane, String> yieldsTo = new HashMap<>();
   private boolean leading;
+  private boolean hasNodeChanged;
   private Instant reviewedAt = Instant.MIN;
   private Duration pause = Duration.ZERO;
   private final Alarm alarm;
@@ -114,7 +118,13 @@ public final class Turns implements HeldRoom.TurnGiver {
         clusterChanged();
       }
     });
-    ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, (before, after) -> forgetRivals());
+    ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, (before, after) -> {
+      hasNodeChanged = true;
+      forgetRivals();
+    });
+    SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_SLICES,
+        slices -> ObjectChanges.follow(slices, (before, after) -> hasNodeChanged |= after != null));
+    RemedyOrder.of(handle).beforeEachCycle(this::reviewIfNodeChanged);
     HeldRoom.of(handle).onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
@@ -188,6 +198,13 @@ public final class Turns implements HeldRoom.TurnGiver {
   private void reviewPauses() {
     if (waiting.hasPauses()) {
       clusterChanged();
+    }
+  }
+
+  /** The event that brings a node back also wakes later jobs, which must not get there before the hold does. */
+  private void reviewIfNodeChanged() {
+    if (hasNodeChanged && leading && (!turns.isEmpty() || waiting.hasPauses())) {
+      review();
     }
   }
 
@@ -299,6 +316,7 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   private void review() {
     alarm.cancel();
+    hasNodeChanged = false;
     reviewedAt = handle.timers().now();
     if (handle.planning().isClosed()) {
       return;
@@ -312,7 +330,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!waiting.hasPauses()) {
       obstacles.allChanged(); // frees their memory
     }
-    if (!HeldRoom.of(handle).reviewTurns(() -> chooseJobs(renewAll()))) {
+    if (!chooseJobs(renewAll())) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
     reviewAfterPause(waiting.nextChange());

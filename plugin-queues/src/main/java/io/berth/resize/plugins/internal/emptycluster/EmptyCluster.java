@@ -6,15 +6,16 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
@@ -53,8 +54,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmptyCluster {
   private static final Duration KEPT_FOR = Duration.ofMinutes(5);
+  private static final TrialView EMPTY = TrialView.REAL.assuming(Assumption.EMPTY_CLUSTER, Assumption.NO_BOUNDS, Assumption.NO_PAUSES);
 
   private final Handle handle;
+  private final ShortcutCheck check;
   private final Map<Question, Verdict> answers = new HashMap<>();
   /** By the identity of a gang's core, which each of its members asks about. */
   private final IdentityHashMap<List<PodInfo>, Verdict> ofCores = new IdentityHashMap<>();
@@ -68,6 +71,7 @@ public final class EmptyCluster {
 
   private EmptyCluster(Handle handle) {
     this.handle = handle;
+    this.check = ShortcutCheck.of(handle);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), EmptyCluster::filteredFields,
         eachVersion(node -> nodeChanged(node.getMetadata().getName())));
     handle.usage(pod -> !pod.nodeName().isEmpty() && comesBack(pod) ? pod.nodeName() : null).addListener((before, after) -> {
@@ -182,6 +186,11 @@ public final class EmptyCluster {
     if (verdict == null && EnginePlanning.canBeginTrial(handle)) {
       verdict = ofGang(gang);
       ofCores.put(gang.missingCore(), verdict);
+      if (verdict instanceof Verdict.Hopeless) {
+        check.run(() -> checkFitsNowhere(gang.pending(), gang));
+      }
+    } else if (verdict != null && check.isOn() && EnginePlanning.canBeginTrial(handle)) {
+      checkKept(verdict, gang.missingCore().get(0), () -> ofGang(gang));
     }
     return requireNonNullElse(verdict, Verdict.IN_DOUBT);
   }
@@ -247,14 +256,47 @@ public final class EmptyCluster {
   private Verdict answer(MemberKind kind, List<String> topology) {
     var question = new Question(kind.needs(), kind.members().size(), topology);
     Verdict verdict = answers.get(question);
-    if (verdict == null && canTry(kind.members().get(0))) {
-      List<PodInfo> members =
-          kind.members().stream().map(pod -> needsOf(pod).equals(kind.needs()) ? pod : kind.reduce(pod, handle.effectiveRequests()))
-              .toList();
-      verdict = inTrial(trial -> trial.judge(members, topology));
+    PodInfo first = kind.members().get(0);
+    if (verdict == null && canTry(first)) {
+      verdict = judge(kind, topology);
       answers.put(question, verdict);
+      if (verdict instanceof Verdict.Hopeless && kind.members().size() == 1 && topology.isEmpty()) {
+        check.run(() -> checkFitsNowhere(List.of(first), null));
+      }
+    } else if (verdict != null && check.isOn() && canTry(first)) {
+      checkKept(verdict, first, () -> judge(kind, topology));
     }
     return requireNonNullElse(verdict, Verdict.IN_DOUBT);
+  }
+
+  private Verdict judge(MemberKind kind, List<String> topology) {
+    List<PodInfo> members =
+        kind.members().stream().map(pod -> needsOf(pod).equals(kind.needs()) ? pod : kind.reduce(pod, handle.effectiveRequests())).toList();
+    return inTrial(trial -> trial.judge(members, topology));
+  }
+
+  /** A doubt is no answer, so it contradicts none. It may come from a volume that an ended pod has yet to release, for example. */
+  private void checkKept(Verdict kept, PodInfo member, Supplier<Verdict> fresh) {
+    long before = steps;
+    check.run(() -> {
+      Verdict again = kept instanceof Verdict.InDoubt ? kept : fresh.get();
+      if (!(again instanceof Verdict.InDoubt) && again.getClass() != kept.getClass()) {
+        check.fail("the job of pod " + member.key() + " has the verdict " + kept + ", but asking again gives " + again);
+      }
+    });
+    steps = before;
+  }
+
+  /** Checks a hopeless job in an ordinary trial, from which all pods are gone that can go. */
+  private void checkFitsNowhere(List<PodInfo> job, @Nullable PodGroupState gang) {
+    List<PodInfo> gone = handle.planning().currentSnapshot().nodes().stream().flatMap(node -> node.pods().stream())
+        .filter(pod -> !stays(pod) && (gang == null || !gang.equals(handle.podGroups().of(pod)))).toList();
+    TrialView view = TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.ONLY_A_CHECK).without(gone);
+    boolean fits = view.trial(handle, trial -> gang != null ? gang.search(trial, job, node -> 0).status().isSuccess()
+        : trial.snapshot().nodes().stream().anyMatch(node -> trial.fits(job.get(0), node.name()).isSuccess()));
+    if (fits) {
+      check.fail("the job of pod " + job.get(0).key() + " counts as hopeless, but it fits once other pods have ended");
+    }
   }
 
   /** Returns those of the nodes that the filters do not rule out for a pending pod, whatever runs on them. This answer is not kept. */
@@ -268,13 +310,7 @@ public final class EmptyCluster {
   }
 
   private <T> T inTrial(Function<EmptyTrial, T> question) {
-    Function<Trial, T> counted = trial -> {
-      var empty = new EmptyTrial(handle, trial, this::stays);
-      T answer = question.apply(empty);
-      steps += empty.steps();
-      return answer;
-    };
-    return HeldRoom.of(handle).asIfEmpty(() -> queues == null ? handle.planning().trial(counted) : queues.nodeTrialOn("", counted));
+    return EMPTY.chargedTo(count -> steps += count).trial(handle, trial -> question.apply(new EmptyTrial(handle, trial, this::stays)));
   }
 
   /** Asks questions, and reports the counted steps of their trials. */

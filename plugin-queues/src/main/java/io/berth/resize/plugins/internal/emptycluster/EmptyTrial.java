@@ -2,13 +2,13 @@ package io.berth.resize.plugins.internal.emptycluster;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.Code;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
-import io.berth.resize.plugins.QueueCapacity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import java.util.ArrayList;
@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -32,25 +31,15 @@ import java.util.stream.Collectors;
  */
 final class EmptyTrial {
   private static final int NODES_AT_ONCE = 16;
-  private static final Set<String> CLOSING = Set.of("NodeUnschedulable", "TaintToleration");
-  private static final Set<String> COUNTING_ROOM = Set.of("NodeResourcesFit", QueueCapacity.NAME);
-  /** These plugins also reject for passing reasons, such as a claim that is being deallocated. The words are upstream's. */
-  private static final Map<String, Pattern> LASTING_REASONS = Map.of(
-      "DynamicResources",
-      Pattern.compile("cannot allocate all claims|device class .* does not exist|cannot fit resource|extended resource claim"),
-      "VolumeBinding",
-      Pattern.compile("PersistentVolume's node affinity|non-existent pv|unbound immediate|^persistentvolumeclaim .* not found"),
-      "VolumeRestrictions", Pattern.compile("^persistentvolumeclaim .* not found"),
-      "VolumeZone", Pattern.compile("no available volume zone"));
 
   private final Handle handle;
   private final Trial trial;
+  private final RejectionKinds kinds;
   private final Predicate<PodInfo> stays;
   private final List<NodeInfo> nodes;
   private final Set<String> emptied = new HashSet<>();
   private final Map<Status, List<NodeInfo>> rejections = new LinkedHashMap<>();
   private boolean inDoubt;
-  private int filtered;
 
   private record Places(int count, List<NodeInfo> nodes) {}
 
@@ -58,6 +47,7 @@ final class EmptyTrial {
     this.stays = stays;
     this.handle = handle;
     this.trial = trial;
+    kinds = RejectionKinds.of(handle);
     nodes = trial.snapshot().nodes();
   }
 
@@ -72,7 +62,7 @@ final class EmptyTrial {
 
   /** Counts again with all taints tolerated. Open nodes go first and cordoned ones next, so that the smallest change is named. */
   private List<NodeInfo> closedNodesThatHelp(List<PodInfo> members, List<String> topology) {
-    Set<String> closed = rejections.entrySet().stream().filter(rejection -> CLOSING.contains(String.valueOf(rejection.getKey().plugin())))
+    Set<String> closed = rejections.entrySet().stream().filter(rejection -> kinds.kindOf(rejection.getKey()) == RejectionKind.CLOSED_NODE)
         .flatMap(rejection -> rejection.getValue().stream()).map(NodeInfo::name).collect(Collectors.toSet());
     if (closed.isEmpty()) {
       return List.of();
@@ -124,13 +114,12 @@ final class EmptyTrial {
 
   /** Returns those of the nodes that may fit the pod once they are empty. */
   List<NodeInfo> notRuledOut(PodInfo pod, List<NodeInfo> among) {
-    filtered += among.size();
     among.forEach(node -> handle.nominator().nominatedPodsForNode(node.name()).forEach(trial::remove));
     Map<String, Status> statuses = trial.fits(pod, among.stream().map(NodeInfo::name).toList());
     List<NodeInfo> left = new ArrayList<>();
     for (NodeInfo node : among) {
       Status status = requireNonNull(statuses.get(node.name()));
-      if (holdsWithAnyPods(status)) {
+      if (kinds.holdsWithAnyPods(status)) {
         rejected(node, status);
       } else {
         left.add(node);
@@ -152,7 +141,7 @@ final class EmptyTrial {
       placed += status.isSuccess() ? 1 : 0;
     }
     members.subList(0, Math.min(placed, members.size() - 1)).forEach(trial::remove);
-    if (!status.isSuccess() && !holdsWithAnyPods(status) && !lacksRoom(status)) {
+    if (!status.isSuccess() && !kinds.holdsWithAnyPods(status) && !lacksRoom(status)) {
       inDoubt = true;
       return members.size();
     }
@@ -166,23 +155,8 @@ final class EmptyTrial {
     rejections.computeIfAbsent(status, unused -> new ArrayList<>()).add(node);
   }
 
-  private static boolean lacksRoom(Status status) {
-    return status.isRejected() && COUNTING_ROOM.contains(String.valueOf(status.plugin()));
-  }
-
-  /** Returns whether the status is a rejection that is known not to depend on other pods. */
-  private static boolean holdsWithAnyPods(Status status) {
-    String plugin = String.valueOf(status.plugin());
-    Pattern reasons = LASTING_REASONS.get(plugin);
-    if (reasons != null) {
-      return status.isRejected() && reasons.matcher(status.message()).find();
-    }
-    return status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE
-        && (CLOSING.contains(plugin) || plugin.equals("NodeAffinity") || lacksRoom(status));
-  }
-
-  /** Returns the work so far. Emptying a node takes about as long as filtering sixty. */
-  long steps() {
-    return filtered + 60L * emptied.size();
+  private boolean lacksRoom(Status status) {
+    RejectionKind kind = kinds.kindOf(status);
+    return status.isRejected() && (kind == RejectionKind.RESOURCES || kind == RejectionKind.QUEUE);
   }
 }

@@ -7,6 +7,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.SpecObject;
+import io.berth.resize.queues.JobRules;
+import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.PodJob;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.HashMap;
@@ -51,9 +53,15 @@ public final class IgnoredSettings {
   private static final Set<String> KAI_GANG_KEYS =
       Set.of(KaiPodGroup.MIN_MEMBER, AnnotationKeys.TOPOLOGY, PLACEMENTS.get(0), PLACEMENTS.get(1),
           GroupObjects.DELAY_ANNOTATION, PodGroupSource.STALENESS_GRACE_PERIOD, AnnotationKeys.SKIP_POD_GROUPER);
-  /** KAI's other keys, which are read elsewhere, have a warning of their own, or are written by its controllers. */
-  private static final Pattern KAI_OTHER_KEYS = Pattern.compile("kai\\.scheduler/(queue|node-pool|preemptibility|safe-to-disrupt"
-      + "|subgroup-name|task-priority|top-owner-metadata|accounting|segment-.*|.*-timestamp)");
+  /** KAI's other annotations, which are read elsewhere, have a warning of their own, or are written by its controllers. */
+  private static final Pattern KAI_OTHER_ANNOTATIONS =
+      Pattern.compile("kai\\.scheduler/(safe-to-disrupt|top-owner-metadata|segment-.*|numa-placement-.*|.*-timestamp)");
+  private static final String NODE_POOL = "kai.scheduler/node-pool";
+  private static final String TASK_PRIORITY = "kai.scheduler/task-priority";
+  private static final String PREEMPTIBILITY = "kai.scheduler/preemptibility";
+  /** The labels that are read, or have a rule of their own here. */
+  private static final Set<String> KAI_LABELS =
+      Set.of(JobRules.DEFAULT_QUEUE_LABEL, PREEMPTIBILITY, "kai.scheduler/subgroup-name", NODE_POOL);
   /** The fields that a source reads, refuses, or has no need of. */
   private static final Set<String> VOLCANO_FIELDS =
       Set.of("minMember", "minTaskMember", "minResources", "priorityClassName", "subGroupPolicy", "networkTopology", "queue");
@@ -77,7 +85,16 @@ public final class IgnoredSettings {
     return unknown(group.getSpec(), SCHEDULER_PLUGINS_FIELDS);
   }
 
-  public static Stream<String> ofKai(KaiPodGroup group) {
+  /** Returns the problems of a PodGroup and of one of its pods. The annotations of the owners are the pod-grouper's matter. */
+  public static Stream<String> ofKai(KaiPodGroup group, PodInfo pod, PodJob job, NodePools pools) {
+    Map<String, String> labels = requireNonNullElse(group.getMetadata().getLabels(), Map.of());
+    Stream<String> annotations = Stream.of(group.getMetadata(), pod.pod().getMetadata())
+        .flatMap(meta -> Stream.ofNullable(meta.getAnnotations())).flatMap(all -> all.keySet().stream());
+    return Stream.of(ofSpec(group), unreadLabels(Stream.concat(labels.keySet().stream(), pod.labels().keySet().stream())),
+        misspelt(annotations), otherPool(labels, job, pools), otherPool(pod.labels(), job, pools)).flatMap(problems -> problems);
+  }
+
+  private static Stream<String> ofSpec(KaiPodGroup group) {
     Map<String, String> spec = group.otherSettings();
     Stream<Map<?, ?>> constraints = Stream.concat(Stream.ofNullable(group.getSpec().topologyConstraint()),
         Stream.ofNullable(group.getSpec().subGroups()).flatMap(List::stream).map(sub -> GroupObjects.object(sub, "topologyConstraint")));
@@ -91,7 +108,7 @@ public final class IgnoredSettings {
   }
 
   /** Returns the problems of a pod without a PodGroup, whose annotations and those of its owner no pod-grouper has read. */
-  public static Stream<String> ofKai(PodInfo pod, PodJob job) {
+  public static Stream<String> ofKai(PodInfo pod, PodJob job, NodePools pools) {
     Map<String, String> own = pod.pod().getMetadata().getAnnotations();
     Map<String, String> onlyOnPod = new HashMap<>(requireNonNullElse(own, Map.of()));
     onlyOnPod.keySet().removeAll(job.gangAnnotations().keySet());
@@ -100,7 +117,27 @@ public final class IgnoredSettings {
         invalidDelay(job.topOwnerAnnotations(), GroupObjects.DELAY_ANNOTATION, "the annotation "),
         annotations(onlyOnPod, KAI_OWNER_ANNOTATIONS), withoutTopology(job.gangAnnotations()),
         misspelt(Stream.concat(job.ownerAnnotationKeys().stream(), Stream.ofNullable(own).flatMap(all -> all.keySet().stream()))),
-        asLabels(Stream.concat(job.ownerLabelKeys().stream(), pod.labels().keySet().stream()))).flatMap(problems -> problems);
+        unreadLabels(Stream.concat(job.ownerLabelKeys().stream(), pod.labels().keySet().stream())),
+        otherPool(pod.labels(), job, pools), otherPool(job.topOwnerLabels(), job, pools), belowTheTop(pod, job))
+        .flatMap(problems -> problems);
+  }
+
+  /** KAI's label of a job chooses its pool, where Berth follows the queue. That makes no difference if both agree. */
+  private static Stream<String> otherPool(Map<String, String> labels, PodJob job, NodePools pools) {
+    String named = labels.get(NODE_POOL);
+    String actual = pools.ofQueue(job.membership().queue());
+    boolean differs = named != null && !named.equals(actual) && !(named.equals("default") && actual.equals(NodePools.DEFAULT));
+    return when(differs, "the label " + NODE_POOL, pools.label().isEmpty()
+        ? "label the job's queue instead, and set the argument nodePoolLabel of QueueCapacity"
+        : "a job runs in the node pool of its queue, so choose a queue of that pool");
+  }
+
+  /** Finds the labels that only an owner between the pod and its workload has, such as the Job of a CronJob. */
+  private static Stream<String> belowTheTop(PodInfo pod, PodJob job) {
+    return Stream.of(PREEMPTIBILITY, "priorityClassName")
+        .filter(key -> job.ownerLabelKeys().contains(key) && !pod.labels().containsKey(key) && !job.topOwnerLabels().containsKey(key))
+        .filter(key -> !(job.sources().preemptibility() + job.sources().priority()).contains("label " + key))
+        .map(key -> "the label " + key + " of an owner below it is ignored; give it to the top owner, or to the pods");
   }
 
   private static Stream<String> withoutTopology(Map<String, String> given) {
@@ -112,14 +149,23 @@ public final class IgnoredSettings {
   /** Finds the unknown keys with KAI's prefix, and the keys of gangs with another prefix. */
   private static Stream<String> misspelt(Stream<String> keys) {
     return keys.filter(key -> key.startsWith(KAI_PREFIX)
-        ? !KAI_GANG_KEYS.contains(key) && !KAI_OTHER_KEYS.matcher(key).matches()
+        ? !KAI_GANG_KEYS.contains(key) && !KAI_OTHER_ANNOTATIONS.matcher(key).matches()
         : key.endsWith("batch-min-member") || PLACEMENTS.contains(KAI_PREFIX + key.substring(key.indexOf('/') + 1)))
-        .distinct().sorted().map(key -> "the annotation " + printable(key) + " is not known, and is ignored; check its spelling");
+        .distinct().sorted().map(key -> "the annotation " + printable(key)
+            + (KAI_LABELS.contains(key) ? " is ignored; make it a label" : " is not known, and is ignored; check its spelling"));
   }
 
-  private static Stream<String> asLabels(Stream<String> keys) {
-    return keys.filter(KAI_GANG_KEYS::contains).distinct().sorted()
-        .map(key -> "the label " + key + " is ignored; make it an annotation of the pod's owner");
+  private static Stream<String> unreadLabels(Stream<String> keys) {
+    return keys.filter(key -> key.startsWith(KAI_PREFIX) && !KAI_LABELS.contains(key)).distinct().sorted().map(IgnoredSettings::ofLabel);
+  }
+
+  private static String ofLabel(String key) {
+    if (key.equals(TASK_PRIORITY)) {
+      return "the label " + key + " is ignored; give the pods that must start first a subgroup with a minimum";
+    }
+    return "the label " + printable(key) + (KAI_GANG_KEYS.contains(key)
+        ? " is ignored; make it an annotation of the pod's owner"
+        : " is not known to Berth, and is ignored");
   }
 
   private static Stream<String> invalidDelay(@Nullable Map<String, String> settings, String key, String kind) {

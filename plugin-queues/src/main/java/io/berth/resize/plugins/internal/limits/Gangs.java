@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
@@ -41,14 +44,18 @@ import org.jspecify.annotations.Nullable;
  * is admitted with the other three.
  */
 public final class Gangs {
+  private static final List<Assumption> ABOUT_HOLDS =
+      List.of(Assumption.LOWER_PREEMPTORS_YIELD, Assumption.NO_TURNS, Assumption.EMPTY_CLUSTER);
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final MinResources minResources;
   private final HeldRoom held;
+  private final ShortcutCheck shortcuts;
   private final LimitPreemption preemption;
   private final Map<String, QuotaStanding> standings = new HashMap<>();
   private long version;
-  private boolean byPriority;
+  private TrialView view = TrialView.REAL;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
   private @Nullable Answer last;
   private @Nullable CoreInputs lastInputs;
@@ -64,6 +71,7 @@ public final class Gangs {
     this.queues = queues;
     minResources = MinResources.of(handle);
     held = HeldRoom.of(handle);
+    shortcuts = held.shortcutCheck();
   }
 
   /** Forgets the last answers. */
@@ -74,11 +82,16 @@ public final class Gangs {
   }
 
   private void invalidateIfOutdated() {
-    if (version != queues.version() || byPriority != held.isSearchingByPriority()) {
-      byPriority = held.isSearchingByPriority();
+    if (version != queues.version() || !countsSameHolds(held.view())) {
+      view = held.view();
       version = queues.version();
       invalidate();
     }
+  }
+
+  private boolean countsSameHolds(TrialView other) {
+    return view.endedWinners().equals(other.endedWinners())
+        && ABOUT_HOLDS.stream().allMatch(assumption -> view.assumes(assumption) == other.assumes(assumption));
   }
 
   private List<PodInfo> missingCoreOf(PodInfo pod) {
@@ -91,7 +104,11 @@ public final class Gangs {
   public QuotaStanding standingOf(PodInfo pod) {
     PodGroupState group = handle.podGroups().of(pod);
     invalidateIfOutdated();
-    return standings.computeIfAbsent(pod.uid(), uid -> standingWith(pod, unchargedPartOf(pod, group)));
+    QuotaStanding standing = standings.computeIfAbsent(pod.uid(), uid -> standingWith(pod, unchargedPartOf(pod, group)));
+    if (shortcuts.isOn()) {
+      shortcuts.expectSame("the standing of pod " + pod.key(), standing, () -> standingWith(pod, unchargedPartOf(pod, group)));
+    }
+    return standing;
   }
 
   /** Returns the standing with the pods that a hold keeps room for. */
@@ -136,11 +153,17 @@ public final class Gangs {
       return own;
     }
     if (lastInputs == null || lastInputs.core != core) {
-      List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
-      boolean unique = all.contains(null) || !preemptibleCoreOf(pod).equals(core);
-      lastInputs = new CoreInputs(core, unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
+      lastInputs = inputsOfCore(pod, core);
+    } else if (shortcuts.isOn()) {
+      shortcuts.expectSame("the inputs of the gang of pod " + pod.key(), lastInputs, () -> inputsOfCore(pod, core));
     }
     return lastInputs.inputs == null ? null : List.of(requireNonNull(own), lastInputs.inputs);
+  }
+
+  private CoreInputs inputsOfCore(PodInfo pod, List<PodInfo> core) {
+    List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
+    boolean unique = all.contains(null) || !preemptibleCoreOf(pod).equals(core);
+    return new CoreInputs(core, unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
   }
 
   private static Map<Object, Long> countEach(List<@Nullable Object> values) {
@@ -230,11 +253,17 @@ public final class Gangs {
       return null;
     }
     if (last == null || last.core != core) {
-      Answer smallest = check(core, core);
-      List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(pod);
-      last = preemptible.equals(core) ? smallest : better(smallest, check(core, preemptible));
+      last = checkBothCores(pod, core);
+    } else if (shortcuts.isOn()) {
+      shortcuts.expectSame("the admission of the gang of pod " + pod.key(), last, () -> checkBothCores(pod, core));
     }
     return last;
+  }
+
+  private Answer checkBothCores(PodInfo pod, List<PodInfo> core) {
+    Answer smallest = check(core, core);
+    List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(pod);
+    return preemptible.equals(core) ? smallest : better(smallest, check(core, preemptible));
   }
 
   /** Returns the missing core with as few members as possible that count against a quota. */

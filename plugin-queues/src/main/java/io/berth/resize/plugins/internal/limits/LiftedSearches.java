@@ -1,7 +1,8 @@
 package io.berth.resize.plugins.internal.limits;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -35,7 +36,7 @@ final class LiftedSearches implements EvictionOutlook.Searches {
 
   @Override
   public @Nullable Refusal refusalAt(Instant time) {
-    return handle.planning().trial(trial -> ((StartCheck.EngineTrial) trial).host(() -> search(time))).orElse(null);
+    return TrialView.REAL.assuming(Assumption.HOSTS_SEARCHES).chargedTo(steps).trial(handle, trial -> search(time)).orElse(null);
   }
 
   private Optional<Refusal> search(Instant time) {
@@ -50,11 +51,7 @@ final class LiftedSearches implements EvictionOutlook.Searches {
   public boolean fitsWithoutProtectedPods() {
     List<PodInfo> gone = Stream.of(queues.planned().leaving(), queues.lowerInQueueOf(job.head()),
         reclaim == null ? List.<PodInfo>of() : reclaim.podsOfGivers()).flatMap(List::stream).toList();
-    steps.spend((long) StepBudget.TO_REMOVE_IN_TRIAL * gone.size());
-    return queues.nodeTrial(trial -> {
-      gone.forEach(trial::remove);
-      return !job.search(trial, node -> 0).isEmpty();
-    });
+    return !job.placeIn(handle, queues.nodeView().without(gone).chargedTo(steps)).isEmpty();
   }
 
   @Override

@@ -10,7 +10,10 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.kai.KaiPodGroup;
@@ -20,6 +23,7 @@ import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
 import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.Refusers;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.PodJob;
@@ -170,14 +174,31 @@ public final class LimitPreemption implements QueueListener {
     String queue = queues.job(pod).membership().queue();
     WaitingJob.Shape shape = job.shape(queues);
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-    if (refused.contains(shape) || rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+    if (refused.contains(shape)) {
+      ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));
+      return;
+    }
+    if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+      var refusers = new Refusers(handle);
+      refusers.addRules(rules);
+      refusers.retryAtTheirEvents(job.pods());
       return;
     }
     remedies.searchBegins(pod);
     Choice found = remedies.searchInQueue(job, pod, steps).orElse(null);
     if (found == null || remedies.objectionToVictims(job, pod, found, steps) != null
-        || !HeldRoom.of(handle).byPriority(() -> open(found, pod, "Preempted by " + job.name() + " at a limit of queue " + queue))) {
+        || !open(found, pod, "Preempted by " + job.name() + " at a limit of queue " + queue, steps)) {
       refused.add(shape);
+    }
+  }
+
+  /** After a change, a refusal stands until the next pass. */
+  private void checkStillRefused(WaitingJob job, PodInfo pod, StepBudget steps) {
+    if (!hasMissedChange && remedies.searchInQueue(job, pod, steps)
+        .filter(found -> remedies.objectionToVictims(job, pod, found, steps) == null)
+        .filter(found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess())
+        .isPresent()) {
+      ShortcutCheck.of(handle).fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }
 
@@ -188,21 +209,22 @@ public final class LimitPreemption implements QueueListener {
    * <p>For example, two pods of eight GPUs fill a limit, and priority 10 has evicted one. A gang of priority 50 needs all 16. It evicts the
    * other pod, and priority 10 waits, instead of starting only to be evicted.
    */
-  private boolean open(Choice found, PodInfo lowest, String message) {
+  private boolean open(Choice found, PodInfo lowest, String message, StepBudget steps) {
+    TrialView view = TrialView.PREEMPTING.chargedTo(steps.forNextJob());
     Set<String> nodes = found.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     List<RoomRequest.Placement> yielding = queues.planned().yieldingTo(requireNonNull(queues.counted(lowest)))
         .sorted(Comparator.comparing((RoomRequest.Placement winner) -> !nodes.contains(winner.node()))
             .thenComparingInt(winner -> queues.priority(winner.pod())))
         .toList();
-    if (!remedies.open(found, message)) {
+    if (!remedies.open(found, view, message)) {
       return false;
     }
     for (Reservation lower : yielding.stream().flatMap(winner -> Stream.ofNullable(handle.room().reservationOf(winner.pod()))).distinct()
         .toList()) {
-      if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), queues.ended().all(), leaving -> {}).isSuccess()) {
+      if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), view.without(queues.ended().all()), leaving -> {}).isSuccess()) {
         break;
       }
-      lower.abandon("pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
+      RoomTracker.of(handle).endFor(lowest, lower);
     }
     return true;
   }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -189,6 +190,8 @@ public final class NodeDemand implements QueueListener {
   private Core core(List<PodInfo> pods) {
     if (lastCore == null || lastCore.pods != pods) {
       lastCore = new Core(pods, pods.stream().map(PodInfo::uid).collect(Collectors.toSet()), queues.demandOf(pods));
+    } else {
+      ShortcutCheck.of(handle).expectSame("the demand of a gang", lastCore.demand, () -> queues.demandOf(pods));
     }
     return lastCore;
   }

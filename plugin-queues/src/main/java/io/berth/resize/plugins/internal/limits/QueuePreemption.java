@@ -5,12 +5,14 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.NodeInfo;
@@ -22,6 +24,7 @@ import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.CycleTrials;
 import io.berth.resize.plugins.internal.search.Inventory;
 import io.berth.resize.plugins.internal.search.PlanningTrials;
+import io.berth.resize.plugins.internal.search.Refusers;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.Trials;
 import io.berth.resize.plugins.internal.search.VictimRule;
@@ -48,16 +51,18 @@ public final class QueuePreemption implements QueueVictims.Search {
   }
 
   /** Returns the running pods of the member's queue that it may preempt now, or by the horizon. */
-  public static List<PodInfo> possibleVictims(PodInfo member, Instant horizon, Handle handle, StepBudget steps) {
+  public static List<PodInfo> possibleVictims(PodInfo member, Instant horizon, Handle handle, Refusers refusers, StepBudget steps) {
     VictimRules rules = RoomTracker.of(handle).victimRulesAt(horizon, EvictionCause.PREEMPTION, member);
     Snapshot snapshot = handle.planning().currentSnapshot();
     int priority = rules.rankOf(member).priority();
-    return SchedulerQueues.of(handle).lowerInQueueOf(member).stream().filter(pod -> {
+    List<PodInfo> possible = SchedulerQueues.of(handle).lowerInQueueOf(member).stream().filter(pod -> {
       steps.spend(1);
       NodeInfo node = snapshot.node(pod.nodeName());
       return node != null && !pod.terminating() && !handle.room().isVictim(pod) && rules.rankOf(pod).priority() < priority
           && rules.mayEvict(pod, node) instanceof PreemptionEligibility.Eligible;
     }).toList();
+    refusers.addRules(rules);
+    return possible;
   }
 
   /** Searches in a task of its own. The job counts on the lower priorities of its queue that are leaving, however long they take. */
@@ -69,8 +74,8 @@ public final class QueuePreemption implements QueueVictims.Search {
     Remedies.leavingSoon(handle).forEach(pod -> leaving.put(pod.uid(), pod));
     queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
     Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
-    var trials = new PlanningTrials(inventory, job, List.copyOf(leaving.values()), steps);
-    return HeldRoom.of(handle).byPriority(() -> search(inventory, job, possibleVictims(member, horizon, handle, steps), trials, steps));
+    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, List.copyOf(leaving.values()), new Refusers(handle), steps);
+    return search(inventory, job, possibleVictims(member, horizon, handle, trials.refusers(), steps), trials, steps);
   }
 
   @Override
@@ -82,8 +87,15 @@ public final class QueuePreemption implements QueueVictims.Search {
   public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
     Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);
-    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle.room(), pod, dryRuns, steps), steps)
+    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle, pod, dryRuns, new Refusers(handle), steps), steps)
         .map(choice -> new QueueVictims.Found(choice.placed(), choice.victims(), List.of()));
+  }
+
+  @Override
+  public void refusedWithoutVictims(PodInfo pod, List<Status> rejections) {
+    var refusers = new Refusers(handle);
+    rejections.forEach(refusers::addFilter);
+    refusers.retryAtTheirEvents(List.of(pod));
   }
 
   /** With {@code leastLostWork} an evicted job keeps its place, so a gang without possible victims takes no room of leaving pods either. */
@@ -101,7 +113,8 @@ public final class QueuePreemption implements QueueVictims.Search {
       return Optional.empty();
     }
     Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
-    Optional<Choice> found = search(inventory, job, possible, new PlanningTrials(inventory, job, leaving, steps), steps);
+    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, new Refusers(handle), steps);
+    Optional<Choice> found = search(inventory, job, possible, trials, steps);
     if (found.isEmpty()) {
       HeldRoom.of(handle).retryAfterFirmHolds(job.head());
     }
@@ -109,7 +122,8 @@ public final class QueuePreemption implements QueueVictims.Search {
       Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
       List<PodInfo> here = leaving.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
       boolean needsOthers = here.size() < leaving.size()
-          && new PlanningTrials(inventory, job, here, steps).confirm(choice.placed(), choice.victims()).isEmpty();
+          && new PlanningTrials(inventory, job, TrialView.PREEMPTING, here, trials.refusers(), steps.forNextJob())
+              .confirm(choice.placed(), choice.victims()).isEmpty();
       List<PodInfo> awaited = new ArrayList<>(needsOthers ? leaving : here);
       awaited.addAll(queues.ended().onNodesOf(choice.placed()));
       return new QueueVictims.Found(choice.placed(), choice.victims(), awaited);
@@ -126,6 +140,9 @@ public final class QueuePreemption implements QueueVictims.Search {
     if (result.gaveUp() && !handle.planning().isInTrial()) {
       queues.searchGaveUp(EvictionCause.PREEMPTION);
       job.pods().forEach(member -> Refusals.of(handle).record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
+    }
+    if (result.choice() == null) {
+      trials.refusers().retryAtTheirEvents(job.pods());
     }
     return Optional.ofNullable(result.choice());
   }

@@ -13,6 +13,8 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
@@ -30,6 +32,7 @@ import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.EvictionOutlook;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.Refusers;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.QueueListener;
@@ -68,6 +71,9 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   /** The pods whose check is due, or has met an objection. */
   private final Set<String> uncleared = new LinkedHashSet<>();
   private final Set<String> cleared = new HashSet<>();
+
+  /** The answer of the running cycle. Several plugins may preempt in it, and each of them asks. */
+  private final Map<String, PreemptionEligibility> answersOfCycle = new HashMap<>();
   private final Map<String, Alarm> alarms = new HashMap<>();
   private @Nullable Reclaiming reclaiming;
   private @Nullable Owners owners;
@@ -99,7 +105,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     boolean mayObjectTo(PodInfo winner);
 
     /** As {@link RemedyOrder.Earlier#objectionTo}. */
-    @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims);
+    @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims, StepBudget steps);
   }
 
   Remedies(Handle handle, SchedulerQueues queues) {
@@ -110,6 +116,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     QueueVictims.of(handle).provide(preemption);
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
     RemedyOrder.of(handle).putBeforePlans(this);
+    RemedyOrder.of(handle).beforeEachCycle(answersOfCycle::clear);
     queues.ended().onRelease(this::checkAllAgain);
   }
 
@@ -128,8 +135,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     uncleared.forEach(checks::add);
   }
 
-  /** Answers a preemption in the pod's cycle. A reclaim that has yet to answer refuses it by itself. */
+  /** Answers a preemption in the pod's cycle. The answer stays the same until that cycle ends. */
   public PreemptionEligibility mayPreempt(PodInfo pod) {
+    PreemptionEligibility answer = answersOfCycle.get(pod.key());
+    if (answer == null) {
+      answer = decideForCycle(pod);
+      answersOfCycle.put(pod.key(), answer);
+    }
+    return answer;
+  }
+
+  /** Uses up the result of the pod's check. A reclaim that has yet to answer refuses the preemption by itself. */
+  private PreemptionEligibility decideForCycle(PodInfo pod) {
     if (!hasVictims(pod) || awaitsReclaim(pod) || cleared.remove(pod.key()) || WaitingJob.of(pod, handle) == null
         || (!mayFitWithoutLeavingPods(pod) && !mayMeetObjection(pod))) {
       uncleared.remove(pod.key());
@@ -222,15 +239,16 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (job == null) {
       return;
     }
-    steps.spend((long) StepBudget.TO_REMOVE_IN_TRIAL * queues.planned().leaving().size());
-    List<PodInfo> placed = job.gang() != null || mayFitWithoutLeavingPods(pod) ? placeInRoomComingFree(job) : List.of();
-    if (!placed.isEmpty() && open(Choice.withoutVictims(placed), "")) {
+    List<PodInfo> placed = job.gang() != null || mayFitWithoutLeavingPods(pod) ? placeInRoomComingFree(job, steps) : List.of();
+    if (!placed.isEmpty() && open(Choice.withoutVictims(placed), TrialView.REAL.chargedTo(steps), "")) {
       handle.activate(pod);
       return;
     }
     Refusal objection = !mayMeetObjection(pod) ? null
         : objectionsByShape.computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(objectionToPreemption(job, pod, steps)))
             .orElse(null);
+    ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
+        () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);
     if (objection == null) {
       cleared.add(key);
     } else {
@@ -242,20 +260,17 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
   }
 
-  private boolean needsOnlyRoomComingFree(WaitingJob job) {
-    if (queues.ended().all().isEmpty() && placeInRoomComingFree(job).isEmpty()) {
+  private boolean needsOnlyRoomComingFree(WaitingJob job, StepBudget steps) {
+    if (queues.ended().all().isEmpty() && placeInRoomComingFree(job, steps).isEmpty()) {
       return false;
     }
-    List<PodInfo> placed = queues.nodeTrial(trial -> job.search(trial, node -> 0));
-    return placed.isEmpty() ? !placeInRoomComingFree(job).isEmpty() : !queues.ended().onNodesOf(placed).isEmpty();
+    List<PodInfo> placed = job.placeIn(handle, queues.nodeView().chargedTo(steps));
+    return placed.isEmpty() ? !placeInRoomComingFree(job, steps).isEmpty() : !queues.ended().onNodesOf(placed).isEmpty();
   }
 
-  private List<PodInfo> placeInRoomComingFree(WaitingJob job) {
+  private List<PodInfo> placeInRoomComingFree(WaitingJob job, StepBudget steps) {
     List<PodInfo> leaving = leavingSoon(handle);
-    return leaving.isEmpty() ? List.of() : queues.nodeTrial(trial -> {
-      leaving.forEach(trial::remove);
-      return job.search(trial, node -> 0);
-    });
+    return leaving.isEmpty() ? List.of() : job.placeIn(handle, queues.nodeView().without(leaving).chargedTo(steps.quarterOfRest()));
   }
 
   /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */
@@ -287,7 +302,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
   private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
-    ToIntFunction<Instant> possible = horizon -> QueuePreemption.possibleVictims(member, horizon, handle, steps).size();
+    ToIntFunction<Instant> possible =
+        horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new Refusers(handle), steps).size();
     return CheaperVictims.of(member, queues, handle)
         .filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
   }
@@ -296,15 +312,15 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, Choice found, StepBudget steps) {
     Refusal wait = waitForMoreVictims(member, steps)
         .map(rule -> rule.insteadOf(found, horizon -> preemption.find(job, member, horizon, budgets, steps))).orElse(null);
-    return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims());
+    return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims(), steps);
   }
 
   /** Holds the room and evicts the victims, if the job would then start. */
-  boolean open(Choice found, String message) {
+  boolean open(Choice found, TrialView view, String message) {
     RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
     found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
     found.victims().forEach(victim -> request.evict(victim, message));
-    boolean opened = queues.wouldStart(handle, found.placed(), found.victims(), request).isSuccess()
+    boolean opened = queues.wouldStart(handle, found.placed(), view.without(found.victims()), request).isSuccess()
         && handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened;
     if (opened && !found.victims().isEmpty()) {
       handle.metrics().preemptionVictims(found.victims().size());
@@ -347,8 +363,9 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   public @Nullable String objectionTo(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims) {
     PodInfo first = job.get(0).withNodeName("");
     WaitingJob waiting = queues.counted(first) == null || !handle.planning().isRunning() ? null : WaitingJob.of(first, handle);
-    if (waiting == null || !needsOnlyRoomComingFree(waiting)) {
-      Refusal objection = owners == null ? null : owners.objectionTo(job, arriving, victims);
+    StepBudget steps = StepBudget.ofTask(queues);
+    if (waiting == null || !needsOnlyRoomComingFree(waiting, steps)) {
+      Refusal objection = owners == null ? null : owners.objectionTo(job, arriving, victims, steps);
       return objection == null ? null : objection.clause();
     }
     refusals.ask(first, Remedy.PREEMPTION_CHECK);

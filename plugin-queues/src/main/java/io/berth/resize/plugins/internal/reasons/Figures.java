@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Amounts and times as sentences have them. */
-final class Figures {
+public final class Figures {
   private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
 
   private Figures() {}
@@ -27,7 +27,7 @@ final class Figures {
     return amount(scarcest(demand), demand.get(scarcest(demand)));
   }
 
-  static QueueResource scarcest(QueueAmounts demand) {
+  public static QueueResource scarcest(QueueAmounts demand) {
     return Stream.of(QueueResource.GPU, QueueResource.CPU).filter(resource -> demand.get(resource).signum() > 0).findFirst()
         .orElse(QueueResource.MEMORY);
   }
@@ -47,7 +47,11 @@ final class Figures {
 
   /** Returns text such as {@code node a} or {@code nodes a, b and 3 more}. */
   static String nodes(List<String> names, int most) {
-    return (names.size() == 1 ? "node " : "nodes ") + String.join(", ", names.subList(0, Math.min(most, names.size())))
+    return named("node", names, most);
+  }
+
+  static String named(String noun, List<String> names, int most) {
+    return noun + (names.size() == 1 ? " " : "s ") + String.join(", ", names.subList(0, Math.min(most, names.size())))
         + (names.size() > most ? " and " + (names.size() - most) + " more" : "");
   }
 

@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.NodeInfo;
@@ -13,7 +15,6 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +24,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class HopelessRefusals {
   private static final int NAMED_NODES = 3;
-  private static final Pattern MISSING_CLASS = Pattern.compile("device class (.*) does not exist");
 
   private final Verdict.Hopeless verdict;
   private final PodInfo pod;
   private final PodNeeds needs;
   private final List<NodeInfo> all;
   private final NodeAmounts amounts;
+  private final RejectionKinds kinds;
 
-  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts) {
+  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts, RejectionKinds kinds) {
+    this.kinds = kinds;
     this.verdict = verdict;
     this.pod = verdict.members().get(0);
     this.needs = needs;
@@ -49,7 +51,7 @@ final class HopelessRefusals {
     if (verdict.members().size() > 1 || !verdict.topology().isEmpty()) {
       return gangTooLarge();
     }
-    List<NodeInfo> selected = rejectedBy(plugin -> !plugin.equals("NodeAffinity")).toList();
+    List<NodeInfo> selected = rejectedBy(kind -> kind != RejectionKind.NODE_SELECTION).toList();
     List<NodeInfo> usable = selected.stream().filter(needs::isInPool).toList();
     if (usable.isEmpty()) {
       return selected.isEmpty()
@@ -60,8 +62,8 @@ final class HopelessRefusals {
         .orElse(noSuitableNode("", "No node is large enough for all of the pod's requests together" + wayOut(usable)));
   }
 
-  private Stream<NodeInfo> rejectedBy(Predicate<String> plugin) {
-    return verdict.rejections().entrySet().stream().filter(rejection -> plugin.test(String.valueOf(rejection.getKey().plugin())))
+  private Stream<NodeInfo> rejectedBy(Predicate<RejectionKind> kind) {
+    return verdict.rejections().entrySet().stream().filter(rejection -> kind.test(kinds.kindOf(rejection.getKey())))
         .flatMap(rejection -> rejection.getValue().stream());
   }
 
@@ -95,10 +97,14 @@ final class HopelessRefusals {
     return Refusal.of(RefusalKind.GANG_TOO_LARGE, String.join(",", verdict.topology()), PlacementRefusals.needs(job) + ", but " + rest);
   }
 
+  private Stream<String> missing(RejectionKind kind) {
+    return verdict.rejections().keySet().stream().filter(status -> kinds.kindOf(status) == kind)
+        .flatMap(status -> kinds.missingIn(status).stream());
+  }
+
   private Optional<Refusal> missingClass() {
-    return verdict.rejections().keySet().stream().flatMap(status -> MISSING_CLASS.matcher(status.message()).results()).findFirst()
-        .map(match -> noSuitableNode("deviceClass",
-            "The pod claims the device class " + match.group(1) + ", which does not exist; correct the claim, or install the driver."));
+    return missing(RejectionKind.DEVICES).findFirst().map(name -> noSuitableNode("deviceClass",
+        "The pod claims the device class " + name + ", which does not exist; correct the claim, or install the driver."));
   }
 
   private Optional<Refusal> tooLarge(List<NodeInfo> usable) {
@@ -114,20 +120,19 @@ final class HopelessRefusals {
   }
 
   private Optional<Refusal> lacksDevices() {
-    return rejectedBy("DynamicResources"::equals).filter(needs::isInPool).findAny().map(any -> noSuitableNode("devices",
+    return rejectedBy(RejectionKind.DEVICES::equals).filter(needs::isInPool).findAny().map(any -> noSuitableNode("devices",
         "No node that the pod may use has the devices that it asks for, even when all are free; check their number and selectors."));
   }
 
   private Optional<Refusal> lacksVolumes() {
-    return rejectedBy(plugin -> plugin.startsWith("Volume")).filter(needs::isInPool).findAny().map(any -> noSuitableNode("volumes",
+    return rejectedBy(RejectionKind.VOLUMES::equals).filter(needs::isInPool).findAny().map(any -> noSuitableNode("volumes",
         "No node that suits the pod can have its volumes; check its PersistentVolumeClaims."));
   }
 
   private Optional<Refusal> lacksResource(List<NodeInfo> usable) {
     for (ResourceName name : needs.requests().names()) {
       long most = usable.stream().mapToLong(node -> node.allocatable(name)).max().orElse(0);
-      boolean isChecked =
-          verdict.rejections().keySet().stream().anyMatch(status -> status.reasons().contains("Insufficient " + name.name()));
+      boolean isChecked = missing(RejectionKind.RESOURCES).anyMatch(name.name()::equals);
       if (isChecked && needs.requests().get(name) > most) {
         return Optional.of(noSuitableNode(name.name(), most == 0
             ? "No node that the pod may use offers " + name.name() + "; correct the request, or add such a node."

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -12,21 +13,28 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The GPUs, CPU and memory of nodes and pods. Only the accounting of queues knows the GPUs of claims. */
 final class NodeAmounts implements QueueListener {
   private final Map<String, FreeRoom.Node> byName = new HashMap<>();
+  private final Map<String, Set<String>> nodesByClaim = new HashMap<>();
   private final Map<QueueResource, List<NodeInfo>> withFree = new EnumMap<>(QueueResource.class);
   private final @Nullable SchedulerQueues queues;
   private final EmptyCluster emptyCluster;
+  private final ShortcutCheck check;
   private long snapshotVersion = -1;
 
-  NodeAmounts(@Nullable SchedulerQueues queues, EmptyCluster emptyCluster) {
+  NodeAmounts(@Nullable SchedulerQueues queues, EmptyCluster emptyCluster, ShortcutCheck check) {
+    this.check = check;
     this.emptyCluster = emptyCluster;
     this.queues = queues;
   }
@@ -36,11 +44,19 @@ final class NodeAmounts implements QueueListener {
   FreeRoom.Node roomOn(NodeInfo node) {
     FreeRoom.Node known = byName.get(node.name());
     if (known == null || known.info() != node) {
-      QueueAmounts offered = allocatable(node).minus(sum(node, true));
-      known = new FreeRoom.Node(node, offered, offered.minus(sum(node, false)));
+      known = count(node);
       byName.put(node.name(), known);
+      node.pods().stream().filter(NodeAmounts::hasClaims).flatMap(pod -> QueuePod.of(pod).claims().stream())
+          .forEach(claim -> nodesByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(node.name()));
+    } else if (check.isOn()) {
+      check.expectSame("the free room of node " + node.name(), known, () -> count(node));
     }
     return known;
+  }
+
+  private FreeRoom.Node count(NodeInfo node) {
+    QueueAmounts offered = allocatable(node).minus(sum(node, true));
+    return new FreeRoom.Node(node, offered, offered.minus(sum(node, false)));
   }
 
   /** Returns the nodes that have any of a resource free. In a full cluster these are few, and all waiting jobs share the list. */
@@ -66,17 +82,35 @@ final class NodeAmounts implements QueueListener {
     }
   }
 
+  /** A claim may be allocated with fewer GPUs than it was charged, after its pod has got a node. */
+  void claimChanged(String key) {
+    Stream.ofNullable(nodesByClaim.remove(key)).flatMap(Set::stream).forEach(this::gpusChanged);
+  }
+
+  private static boolean hasClaims(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).anyMatch(claims -> !claims.isEmpty());
+  }
+
   /** Includes the devices that are local to no node. */
   private QueueAmounts allocatable(NodeInfo node) {
     return queues == null
         ? QueueAmounts.of(node.allocatable())
         : QueueAmounts.of(node.allocatable(ResourceName.CPU), node.allocatable(ResourceName.MEMORY))
-            .plusGpus(queues.accounting().gpusOf(node.name()).add(queues.accounting().gpusOf(GpuPool.NO_NODE)));
+            .plusGpus(queues.gpusWithinReachOf(node.name()));
   }
 
+  /** A claim that several pods share counts once. */
   private QueueAmounts sum(NodeInfo node, boolean staying) {
-    return node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).map(this::of)
-        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    List<PodInfo> pods = node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).toList();
+    QueueAmounts sum = pods.stream().map(this::of).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    return queues == null ? sum : sum.plusGpus(countedAgain(pods, queues).negate());
+  }
+
+  private static BigDecimal countedAgain(List<PodInfo> pods, SchedulerQueues queues) {
+    List<QueuePod> withClaims = pods.stream().filter(NodeAmounts::hasClaims).map(QueuePod::of).toList();
+    return withClaims.size() < 2 ? BigDecimal.ZERO
+        : withClaims.stream().map(pod -> queues.accounting().claimedGpus(List.of(pod))).reduce(BigDecimal.ZERO, BigDecimal::add)
+            .subtract(queues.accounting().claimedGpus(withClaims));
   }
 
   /** Returns what a pod requests, or uses on its node. */

@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.reasons;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Status;
 import io.berth.framework.internal.refusals.RefusalKind;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,10 @@ public record Obstacle(RefusalKind kind, String subject, @Nullable Instant until
       new Obstacle(RefusalKind.ONLY_A_LOAN, POLICY, null, "jobs have done too much work to be evicted for a pod above its quota");
   public static final Obstacle GIVER_BELOW_SHARE =
       new Obstacle(RefusalKind.ONLY_A_LOAN, POLICY, null, "the other queue would fall below its share");
+  public static final Obstacle BUDGET_AGAINST_LOAN =
+      new Obstacle(RefusalKind.ONLY_A_LOAN, POLICY, null, "disruption budgets allow no eviction for a pod above its quota");
+  public static final Obstacle PARENT_QUOTA_IN_USE =
+      new Obstacle(RefusalKind.NO_VICTIMS, POLICY, null, "other queues below its parent use the parent's quota");
   public static final Obstacle BUDGET =
       new Obstacle(RefusalKind.DISRUPTION_BUDGET, "respectBudgets", null, "disruption budgets allow no more evictions");
   public static final Obstacle PART_OF_GROUP = rule("", "a PodGroup cannot be evicted as a whole");
@@ -37,6 +42,12 @@ public record Obstacle(RefusalKind kind, String subject, @Nullable Instant until
   /** Returns the answer of a plugin's victim rule. */
   public static Obstacle of(PreemptionEligibility.NotEligible answer) {
     return rule(requireNonNullElse(answer.plugin(), ""), answer.reason());
+  }
+
+  /** Returns the rejection of a node whose victims were gone. */
+  public static Obstacle ofFilter(Status rejection) {
+    String plugin = requireNonNullElse(rejection.plugin(), "");
+    return new Obstacle(RefusalKind.FILTERED, plugin, null, plugin + " rejects nodes even without their victims: " + rejection.message());
   }
 
   private static Obstacle rule(String plugin, String clause) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** The sentences about the room on nodes. */
 final class PlacementRefusals {
   static final List<QueueResource> SCARCEST_FIRST = List.of(QueueResource.GPU, QueueResource.CPU, QueueResource.MEMORY);
+  private static final int NAMED_PODS = 2;
   private static final String WAY_OUT = "; wait for pods to end, or request less.";
 
   private PlacementRefusals() {}
@@ -62,6 +63,20 @@ final class PlacementRefusals {
     return job.pods() == 1
         ? "The job needs " + Figures.amount(job.each()) + domain
         : "The gang needs " + job.pods() + " pods with " + Figures.amount(job.each()) + " each" + domain;
+  }
+
+  static boolean lacksGpus(Refusal refusal) {
+    return (refusal.kind() == RefusalKind.CLUSTER_FULL || refusal.kind() == RefusalKind.FRAGMENTED)
+        && refusal.subject().equals(QueueResource.GPU.key());
+  }
+
+  /** Returns the sentence about these reservation pods; empty if there are none. */
+  static String unusedReservations(List<String> pods) {
+    if (pods.isEmpty()) {
+      return "";
+    }
+    return "KAI's reservation " + Figures.named("pod", pods, NAMED_PODS)
+        + (pods.size() == 1 ? " keeps a GPU that no fraction uses; delete it." : " keep GPUs that no fraction uses; delete them.");
   }
 
   static Refusal filtered(List<String> plugins) {

@@ -1,31 +1,37 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.resize.plugins.Backfill;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
+import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,15 +64,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlacementSurvey implements Refusals.Survey {
   private static final int LARGE_CLUSTER = 100;
-  private static final String PLANS = "OPSche";
-  private static final Set<String> COUNTING_ROOM = Set.of("NodeResourcesFit", "DynamicResources");
-  /** The other plugins whose rejections the survey explains, or which reject only victims. */
-  private static final Set<String> EXPLAINED = Set.of("NodeAffinity", "NodeUnschedulable", "TaintToleration", "DefaultPreemption",
-      QueueCapacity.NAME, FairShare.NAME, Backfill.NAME, PLANS, PodGroupSource.GANG_SCHEDULING);
+  private static final Set<RejectionKind> COUNTING_ROOM = Set.of(RejectionKind.RESOURCES, RejectionKind.DEVICES);
+
+  /** The other rejections that the survey explains. */
+  private static final Set<RejectionKind> EXPLAINED =
+      Set.of(RejectionKind.NODE_SELECTION, RejectionKind.CLOSED_NODE, RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN);
 
   private final Handle handle;
   private final EmptyCluster emptyCluster;
   private final Refusals refusals;
+  private final RejectionKinds kinds;
   private final IdentityHashMap<Verdict, Refusal> ofHopeless = new IdentityHashMap<>();
   private final Map<FreeRoom.Job, Finding> findings = new HashMap<>();
   /** By the identity of a gang's core, since its members fail in a row. */
@@ -88,10 +95,15 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   private PlacementSurvey(Handle handle) {
     this.handle = handle;
+    kinds = RejectionKinds.of(handle);
     refusals = Refusals.of(handle);
     refusals.setSurvey(this);
     emptyCluster = EmptyCluster.of(handle);
-    amounts = new NodeAmounts(null, emptyCluster);
+    amounts = new NodeAmounts(null, emptyCluster, ShortcutCheck.of(handle));
+    SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_CLAIMS, claims -> ObjectChanges.follow(claims, (before, after) -> {
+      ResourceClaim claim = requireNonNull(after == null ? before : after);
+      amounts.claimChanged(claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName());
+    }));
     var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
     emptyCluster.onChange(() -> {
       if (!ofHopeless.isEmpty()) {
@@ -112,7 +124,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
     if (queues == null) {
       queues = all;
-      amounts = new NodeAmounts(all, emptyCluster);
+      amounts = new NodeAmounts(all, emptyCluster, ShortcutCheck.of(handle));
       all.subscribe(amounts);
       holdInQueue = holds;
       outlook = new EvictionOutlook(handle, searches);
@@ -133,7 +145,8 @@ public final class PlacementSurvey implements Refusals.Survey {
   private @Nullable Refusal whyHopeless(PodInfo pod) {
     return emptyCluster.ofJob(pod) instanceof Verdict.Hopeless verdict
         ? ofHopeless.computeIfAbsent(verdict,
-            unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts)
+            unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts,
+                kinds)
                 .refusal())
         : null;
   }
@@ -153,6 +166,19 @@ public final class PlacementSurvey implements Refusals.Survey {
       Optional.ofNullable(outlook.check(pod, refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION)))
           .ifPresent(correction -> refusals.correct(pod, correction));
     }
+  }
+
+  @Override
+  public String wastedRoom(PodInfo pod) {
+    List<PodInfo> unused = queues == null ? List.of() : queues.unusedReservations().pods();
+    if (unused.isEmpty() || refusals.lastAnswers(pod, Remedy.PLACEMENT).stream().noneMatch(PlacementRefusals::lacksGpus)) {
+      return "";
+    }
+    PodNeeds needs = emptyCluster.needsOf(pod);
+    return PlacementRefusals.unusedReservations(unused.stream().filter(reservation -> {
+      NodeInfo node = handle.snapshot().node(reservation.nodeName());
+      return node != null && needs.isInPool(node) && pod.requiredNodeAffinity().matches(node.name(), node.labels());
+    }).map(PodInfo::key).toList());
   }
 
   @Override
@@ -197,8 +223,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (hopeless != null) {
       return hopeless;
     }
-    List<String> others = rejectedBy.stream().filter(name -> !COUNTING_ROOM.contains(name) && !EXPLAINED.contains(name)).sorted().toList();
-    boolean lacksRoom = !Collections.disjoint(rejectedBy, COUNTING_ROOM);
+    List<String> others = rejectedBy.stream()
+        .filter(name -> !COUNTING_ROOM.contains(kinds.kindOf(name)) && !EXPLAINED.contains(kinds.kindOf(name))).sorted().toList();
+    boolean lacksRoom = rejectedBy.stream().map(kinds::kindOf).anyMatch(COUNTING_ROOM::contains);
     if (!others.isEmpty() && !lacksRoom) {
       return PlacementRefusals.filtered(others);
     }
@@ -207,7 +234,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (ofRoom != null) {
       return ofRoom;
     }
-    if (rejectedBy.contains(PLANS)) {
+    if (rejectedBy.stream().map(kinds::kindOf).anyMatch(RejectionKind.PLAN::equals)) {
       return HeldRoomRefusals.FOR_PLAN;
     }
     return others.isEmpty() ? Refusal.NOT_NEEDED : PlacementRefusals.filtered(others);
@@ -283,7 +310,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
     return held.requestsOn(node, pod, false).stream().findFirst()
-        .map(hold -> hold.plugin().equals(PLANS) ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(hold, pod))
+        .map(hold -> kinds.kindOf(hold.plugin()) == RejectionKind.PLAN ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(hold, pod))
         .or(() -> nominated.findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)))
         .or(() -> held.jobsOn(node, pod).stream().findFirst().map(hold -> HeldRoomRefusals.of(hold, pod)));
   }

@@ -41,10 +41,15 @@ public final class PreemptionRefusals {
     return refusal.kind() == RefusalKind.EVICTIONS_DELAYED && refusal.subject().equals(Obstacle.POLICY);
   }
 
-  /** Returns the refusal to evict for a job whose room this waiting pod would reclaim. */
-  public static Refusal ownerWaits(PodInfo owner, String queue) {
-    return Refusal.of(RefusalKind.OWNER_WAITS, queue, "No pod is evicted for the job, because it would borrow room that queue " + queue
-        + " waits for; wait for pods to end, or raise the quota.")
+  /**
+   * Returns the refusal to evict for a job whose room this waiting pod would reclaim.
+   *
+   * @param borrows whether the job's own queue would exceed its quota, and not only an ancestor
+   */
+  public static Refusal ownerWaits(PodInfo owner, String queue, boolean borrows) {
+    String why = borrows ? "it would borrow room that queue " + queue + " waits for; wait for pods to end, or raise the quota."
+        : "its parent queue would exceed its quota with room that queue " + queue + " waits for; wait for pods to end.";
+    return Refusal.of(RefusalKind.OWNER_WAITS, queue, "No pod is evicted for the job, because " + why)
         .withClause("pod " + owner.key() + " of another queue waits, and would reclaim the room at once");
   }
 }

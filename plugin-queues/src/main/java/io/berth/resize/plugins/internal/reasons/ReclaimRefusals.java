@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +34,10 @@ public final class ReclaimRefusals {
   public static final Refusal NO_PLACEMENT = noVictims("it has no placement");
   public static final Refusal NO_ROOM = noVictims("the allowed evictions make room on no node");
 
-  private static final Comparator<Obstacle> DECIDING_FIRST = Comparator.comparing(Obstacle::kind)
-      .thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX)).thenComparing(Obstacle::subject);
+  private static final Comparator<Obstacle> DECIDING_FIRST =
+      Comparator.comparing((Obstacle obstacle) -> obstacle.kind() == RefusalKind.FILTERED) // other victims may be on nodes that it accepts
+          .thenComparing(Obstacle::kind).thenComparing(obstacle -> requireNonNullElse(obstacle.until(), Instant.MAX))
+          .thenComparing(Obstacle::subject);
 
   private ReclaimRefusals() {}
 
@@ -42,8 +46,17 @@ public final class ReclaimRefusals {
         .withClause(clause);
   }
 
+  /** Returns the end of a sentence, which advises higher quotas for these queues, if there are any. */
+  public static String wayOut(String ownQueue, List<String> toRaise) {
+    if (toRaise.isEmpty()) {
+      return "wait for pods to end.";
+    }
+    String whose = toRaise.equals(List.of(ownQueue)) ? "" : " of " + Figures.named("queue", toRaise, toRaise.size());
+    return "wait for pods to end, or raise the quota" + whose + ".";
+  }
+
   /** A queue that stays within its quota lacks its share only because the cluster is too small, so a higher quota would not help it. */
-  public static Refusal of(ShareExcess excess, @Nullable QueueInfo queue) {
+  public static Refusal of(ShareExcess excess, @Nullable QueueInfo queue, String wayOut) {
     QueueResource resource = excess.resource();
     if (!excess.nonPreemptible() && queue != null && !QuotaStanding.isAbove(queue, resource, excess.used().add(excess.demand()))) {
       return new Refusal(RefusalKind.NO_VICTIMS, Refusal.SHARE, null, noVictims(excess.toString()).sentence(), excess.toString());
@@ -55,17 +68,17 @@ public final class ReclaimRefusals {
         ? Refusal.of(RefusalKind.QUEUE_LIMIT, excess.queue(),
             use + " for non-preemptible pods" + more + "quota of " + bound + "; make the job preemptible, or raise the quota.")
         : Refusal.of(RefusalKind.ABOVE_SHARE, excess.queue(),
-            use + more + "fair share of " + bound + ", so the job cannot reclaim; wait for pods to end, or raise the quota.");
+            use + more + "fair share of " + bound + ", so the job cannot reclaim; " + wayOut);
     return refusal.withClause(excess.toString());
   }
 
   /** Returns the refusal of a search that has found too few victims. The deciding obstacle gives the kind, the subject and the end. */
-  public static Refusal noRoom(String queue, QueueAmounts demand, Collection<Obstacle> obstacles) {
+  public static Refusal noRoom(String queue, QueueAmounts demand, Collection<Obstacle> obstacles, Supplier<String> wayOut) {
     if (obstacles.isEmpty()) {
       return NO_ROOM;
     }
     Obstacle first = Collections.min(obstacles, DECIDING_FIRST);
-    String sentence = "Queue " + queue + " " + predicate(first, demand.isZero() ? "room" : Figures.amount(demand));
+    String sentence = "Queue " + queue + " " + predicate(first, demand.isZero() ? "room" : Figures.amount(demand), wayOut);
     return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM.clause() + inWords(obstacles));
   }
 
@@ -79,15 +92,15 @@ public final class ReclaimRefusals {
     return obstacles.stream().map(Obstacle::clause).distinct().sorted().collect(Collectors.joining("; ", " (", ")"));
   }
 
-  private static String predicate(Obstacle obstacle, String amount) {
+  private static String predicate(Obstacle obstacle, String amount, Supplier<String> wayOut) {
     return switch (obstacle.kind()) {
       case VICTIMS_PROTECTED -> "can reclaim its " + amount + " from " + Figures.time(requireNonNull(obstacle.until()))
           + ", when a borrower's "
           + (obstacle.subject().equals(Obstacle.POLICY) ? "protection after an earlier eviction" : "minimum run time") + " ends.";
       case DISRUPTION_BUDGET -> "cannot reclaim its " + amount
           + ", because the borrowers' disruption budgets allow no eviction; ask an administrator to relax them.";
-      case ONLY_A_LOAN ->
-          "would get " + amount + " only as a loan, and " + obstacle.clause() + "; wait for pods to end, or raise the quota.";
+      case ONLY_A_LOAN -> "would get " + amount + " only as a loan, and " + obstacle.clause() + "; " + wayOut.get();
+      case FILTERED -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + ".";
       default -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + "; wait for those pods to end.";
     };
   }

@@ -2,12 +2,17 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.NeedlessCycles;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.search.WaitingJob;
 import java.util.List;
 import java.util.Set;
 
@@ -21,7 +26,6 @@ import java.util.Set;
  * </ul>
  */
 final class FreedNodes implements NeedlessCycles.Rule {
-  private static final Set<String> ABOUT_ONE_NODE = Set.of("NodeResourcesFit", "NodeAffinity", "TaintToleration", "NodeUnschedulable");
 
   private final Handle handle;
   private final SharedFairShare shared;
@@ -37,9 +41,20 @@ final class FreedNodes implements NeedlessCycles.Rule {
   public boolean mayGain(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
     PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
     List<PodInfo> members = gang == null ? List.of(pod) : gang.pending();
-    return !EnginePlanning.canBeginTrial(handle)
+    boolean mayGain = !EnginePlanning.canBeginTrial(handle)
         || members.stream().anyMatch(member -> mayFitOtherNodes(member, rejectedBy) || mayGainByFailing(member))
-        || HeldRoom.of(handle).byPriority(() -> mayFit(members, rejectedBy, nodes)); // sees held room as a cycle does
+        || mayFit(members, rejectedBy, nodes);
+    if (!mayGain) {
+      ShortcutCheck.of(handle).run(() -> checkFitsNowhere(pod));
+    }
+    return mayGain;
+  }
+
+  private void checkFitsNowhere(PodInfo pod) {
+    WaitingJob job = WaitingJob.of(pod, handle);
+    if (job != null && !job.placeIn(handle, TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK)).isEmpty()) {
+      ShortcutCheck.of(handle).fail(job.name() + " is spared its cycle, but it fits");
+    }
   }
 
   /** A departure may also have made room under a bound, or brought the pod's queue within its quota, which opens held room. */
@@ -50,8 +65,8 @@ final class FreedNodes implements NeedlessCycles.Rule {
 
   /** Without bounds, the plugin of the queues rejects only other node pools, shared GPUs and victims. */
   private boolean isAboutOneNode(String plugin, PodInfo pod) {
-    return ABOUT_ONE_NODE.contains(plugin)
-        || (plugin.equals(QueueCapacity.NAME) && queues.boundsOf(queues.job(pod).membership()).isEmpty());
+    RejectionKind kind = RejectionKinds.of(handle).kindOf(plugin);
+    return kind.isAboutOneNode() || (kind == RejectionKind.QUEUE && queues.boundsOf(queues.job(pod).membership()).isEmpty());
   }
 
   private boolean mayGainByFailing(PodInfo pod) {
@@ -61,7 +76,8 @@ final class FreedNodes implements NeedlessCycles.Rule {
 
   /** Another plugin's rejection needs a cycle too, so that the pod hears that plugin's events. */
   private boolean mayFit(List<PodInfo> members, Set<String> rejectedBy, Set<String> nodes) {
-    return queues.nodeTrial(trial -> members.stream().flatMap(member -> trial.fits(member, nodes).values().stream())
+    TrialView asInCycle = queues.nodeView().assuming(Assumption.LOWER_PREEMPTORS_YIELD);
+    return asInCycle.trial(handle, trial -> members.stream().flatMap(member -> trial.fits(member, nodes).values().stream())
         .anyMatch(status -> !status.isRejected() || !rejectedBy.contains(String.valueOf(status.plugin()))));
   }
 }

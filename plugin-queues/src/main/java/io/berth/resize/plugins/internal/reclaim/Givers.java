@@ -5,6 +5,7 @@ import io.berth.framework.internal.LongRunning;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.search.Inventory;
 import io.berth.resize.plugins.internal.search.LostWork;
@@ -29,6 +30,7 @@ final class Givers {
   private static final Duration LONGEST_PROTECTION = Duration.ofHours(2);
 
   final Inventory inventory;
+  final QuotaAdvice advice;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Map<Section, Stock> stocks = new HashMap<>();
@@ -56,6 +58,7 @@ final class Givers {
     this.shared = shared;
     this.queues = shared.queues;
     this.inventory = inventory;
+    this.advice = new QuotaAdvice(shared);
   }
 
   /** Returns the givers as the plugins of this profile see them. */
@@ -92,7 +95,9 @@ final class Givers {
 
   /** Returns whether {@code leastLostWork} lets a loan take the pod. */
   boolean losesLittle(PodInfo pod) {
-    return queues.isPlaceholder(pod) || LostWork.isLittle(pod, inventory.running());
+    RunningJobs running = inventory.running();
+    return queues.isPlaceholder(pod)
+        || (LostWork.isLittle(pod, running) && inventory.dependentsOf(pod).stream().allMatch(other -> LostWork.isLittle(other, running)));
   }
 
   Stock of(QueueShare queue, boolean forLoan) {

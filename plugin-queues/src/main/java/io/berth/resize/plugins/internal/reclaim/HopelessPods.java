@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
@@ -14,11 +15,15 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The pending pods that would not run even in the {@link EmptyCluster}. Their requests earn their queues no share. */
+/**
+ * The pending pods that no room would help: those that would not run even in the {@link EmptyCluster}, and those whose gang is invalid or
+ * incomplete. Their requests earn their queues no share.
+ */
 final class HopelessPods {
   private final Handle handle;
   private final SchedulerQueues queues;
@@ -27,6 +32,7 @@ final class HopelessPods {
   private final Set<String> pending = new LinkedHashSet<>();
   private final Set<String> unjudged = new LinkedHashSet<>();
   private final Set<String> hopeless = new LinkedHashSet<>();
+  private final Set<PodGroupState> changedGangs = new LinkedHashSet<>();
   private boolean allOutdated;
 
   HopelessPods(Handle handle, SchedulerQueues queues, Runnable requestReview) {
@@ -37,6 +43,9 @@ final class HopelessPods {
       allOutdated = true;
       requestReview.run();
     });
+    if (handle.podGroups() instanceof PodGroupIndex groups) {
+      groups.onMembersChanged(changedGangs::add);
+    }
   }
 
   void podChanged(String key) {
@@ -57,6 +66,9 @@ final class HopelessPods {
     }
     unjudged.addAll(allOutdated ? pending : hopeless);
     allOutdated = false;
+    List<PodGroupState> gangs = List.copyOf(changedGangs);
+    changedGangs.clear();
+    gangs.stream().flatMap(gang -> gang.pending().stream()).map(PodInfo::key).filter(pending::contains).forEach(unjudged::add);
     StepBudget steps = StepBudget.ofTask(queues);
     while (!unjudged.isEmpty() && !steps.isSpent()) {
       PodInfo first = queues.info(requireNonNull(queues.accounting().pod(unjudged.iterator().next())));
@@ -77,6 +89,9 @@ final class HopelessPods {
   }
 
   private boolean isHopeless(PodInfo pod) {
+    if (handle.podGroups() instanceof PodGroupIndex groups && groups.whyHeld(pod) != null) {
+      return true;
+    }
     PodGroupState gang = handle.podGroups().of(pod);
     boolean mayBeSpare = gang != null && gang.pending().size() > gang.missingCore().size();
     return emptyCluster.isHopeless(pod) || (mayBeSpare && emptyCluster.ofPod(pod) instanceof Verdict.Hopeless);

@@ -2,21 +2,28 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.ShareExcess;
+import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.QueuePreemption;
+import io.berth.resize.plugins.internal.reasons.Obstacle;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.PlanningTrials;
 import io.berth.resize.plugins.internal.search.PricedUnit;
+import io.berth.resize.plugins.internal.search.Refusers;
 import io.berth.resize.plugins.internal.search.RunningPod;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.VictimSearch;
@@ -31,6 +38,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The attempt of one job to reclaim. It puts up to three offers to the {@link VictimSearch}, and takes the first result: the units of other
@@ -38,6 +47,11 @@ import org.jspecify.annotations.Nullable;
  * its own queue. If that last choice has only own victims, it is left to the plugins that preempt.
  */
 final class ReclaimAttempt {
+  private static final Logger LOG = LoggerFactory.getLogger(ReclaimAttempt.class);
+
+  /** Stands in for the rule that a reclaim comes before a preemption, since this is the reclaim. */
+  private static final PreemptionExtensions WITHOUT_ORDER_OF_REMEDIES = () -> FairShare.NAME;
+
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Givers givers;
@@ -45,6 +59,7 @@ final class ReclaimAttempt {
   private final AskingJob job;
   private final Lifted lifted;
   private final StepBudget steps;
+  private final Refusers refusers;
 
   /**
    * The rules that an attempt ignores.
@@ -85,6 +100,7 @@ final class ReclaimAttempt {
     this.job = job;
     this.lifted = lifted;
     this.steps = steps;
+    this.refusers = new Refusers(job.first().handle());
   }
 
   /** Returns an attempt that ignores the minimum run times which end by this time. It spends the same budget. */
@@ -93,6 +109,22 @@ final class ReclaimAttempt {
   }
 
   Outcome run() {
+    Outcome outcome = searchAllOffers();
+    if (outcome instanceof Refused refused && refused.alone.isNeeded()) {
+      LOG.debug("pod {} reclaims nothing: {}", job.first().pod().key(), refused.alone.clause());
+    }
+    if (outcome instanceof Refused) {
+      retryAtEventsOfRefusers(job);
+    }
+    return outcome;
+  }
+
+  /** Has this attempt's job, or an equal one, retried at the events of the plugins that have refused. */
+  void retryAtEventsOfRefusers(AskingJob refused) {
+    refusers.retryAtTheirEvents(refused.members().stream().map(Asker::pod).toList());
+  }
+
+  Outcome searchAllOffers() {
     boolean held = job.members().get(0).heldByOwnQueue();
     if (!job.isComplete()) {
       return new Refused(held ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);
@@ -105,12 +137,16 @@ final class ReclaimAttempt {
     return mixed instanceof Refused too ? new Refused(refused.alone, refused.lacksVictims, too.alone) : mixed;
   }
 
+  /** The second offer has all units of the first, so its refusal is the one that explains the wait. */
   private Outcome reclaimAlone() {
     Entitlement plain = entitlement(Entitlement.Scope.NONE);
     Outcome outcome = search(plain, List.of());
     boolean lacksVictims = outcome instanceof Refused refused && refused.lacksVictims;
-    return lacksVictims && borrowsOnlyThroughSiblings(plain.check())
-        && search(entitlement(Entitlement.Scope.SIBLINGS), List.of()) instanceof Found found ? found : outcome;
+    if (!lacksVictims || !borrowsOnlyThroughSiblings(plain.check())) {
+      return outcome;
+    }
+    Outcome withSiblings = search(entitlement(Entitlement.Scope.SIBLINGS), List.of());
+    return withSiblings instanceof Refused refused && !refused.lacksVictims ? outcome : withSiblings;
   }
 
   Entitlement entitlement(Entitlement.Scope scope) {
@@ -119,13 +155,16 @@ final class ReclaimAttempt {
 
   private boolean borrowsOnlyThroughSiblings(ReclaimCheck check) {
     QueueShare leaf = job.first().queue();
-    if (!shared.args.savesWork() || leaf.path().size() == 1
-        || shared.limits.gangs().standingOf(job.first().pod()).borrowing().contains(leaf.name())) {
+    if (!shared.args.savesWork() || leaf.path().size() == 1 || !fitsQuotaOfTeam()) {
       return false;
     }
     return queues.placed().queuesWithPreemptible().flatMap(name -> Stream.ofNullable(shared.shares.byName().get(name)))
         .filter(other -> shared.shares.inSamePool(leaf, other) && !leaf.branchApartFrom(other).equals(leaf))
         .anyMatch(other -> check.isLoanFrom(other) && !check.isGuaranteed(other, ShareAmounts.ZERO));
+  }
+
+  private boolean fitsQuotaOfTeam() {
+    return !shared.limits.gangs().standingOf(job.first().pod()).borrowing().contains(job.first().queue().name());
   }
 
   /** A job preempts with its lowest priority. */
@@ -153,11 +192,12 @@ final class ReclaimAttempt {
   }
 
   private List<PricedUnit> ownUnits(Asker lowest) {
-    if (!lifted.rulesOfJob && lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod())
-        .mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+    VictimRules rules = lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod(), WITHOUT_ORDER_OF_REMEDIES);
+    if (!lifted.rulesOfJob && rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
+      refusers.addRules(rules);
       return List.of();
     }
-    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), lifted.horizon, lowest.handle(), steps);
+    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), lifted.horizon, lowest.handle(), refusers, steps);
     return givers.inventory.unitsWithin(possible.stream().filter(pod -> !shared.reclaims.failedToEvict(pod)).toList()).stream()
         .filter(unit -> unit.queue().equals(job.first().queue().name())).toList();
   }
@@ -172,7 +212,12 @@ final class ReclaimAttempt {
   private @Nullable Refusal entryRefusal(ReclaimCheck check) {
     Refusal ofFirst = refusalOf(job.first());
     ShareExcess excess = ofFirst == null ? check.excess() : null;
-    return excess == null ? ofFirst : ReclaimRefusals.of(excess, queues.accounting().tree().queue(excess.queue()));
+    return excess == null ? ofFirst : ReclaimRefusals.of(excess, queues.accounting().tree().queue(excess.queue()), wayOut());
+  }
+
+  private String wayOut() {
+    QueueShare leaf = job.first().queue();
+    return ReclaimRefusals.wayOut(leaf.name(), givers.advice.quotasToRaise(leaf, job.demand(queues)));
   }
 
   private @Nullable Refusal refusalOf(Asker member) {
@@ -185,7 +230,10 @@ final class ReclaimAttempt {
     if (member.isResize() && queues.planned().isLeaving(member.pod())) {
       return ReclaimRefusals.BEING_EVICTED;
     }
-    return member.rules().mayPreempt() instanceof PreemptionEligibility.NotEligible not ? ReclaimRefusals.of(not) : null;
+    VictimRules rules = member.rules();
+    Refusal refusal = rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not ? ReclaimRefusals.of(not) : null;
+    refusers.addRules(rules);
+    return refusal;
   }
 
   private Outcome search(Entitlement entitlement, List<PricedUnit> own) {
@@ -200,7 +248,7 @@ final class ReclaimAttempt {
     steps.spend(shared.shares.byName().size());
     var offer = new ReclaimOffer(shared, givers, job.first(), atBest, lifted.horizon);
     offer.firstEnd().ifPresent(this::retryAt);
-    var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, steps);
+    var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, refusers, steps);
     List<PricedUnit> units = offer.units();
     steps.read(units.size());
     List<PodInfo> leaving = queues.planned().leaving();
@@ -211,7 +259,7 @@ final class ReclaimAttempt {
     if (waiting.isHopeless(job.first().handle(), steps)) {
       return new Refused(noRoom(offer).alone);
     }
-    var trials = new PlanningTrials(givers.inventory, waiting, leaving, steps);
+    var trials = new PlanningTrials(givers.inventory, waiting, TrialView.REAL, leaving, refusers, steps);
     if (!entitlement.preempts() && fitsAlready(waiting, trials)) {
       return new Refused(Refusal.NOT_NEEDED);
     }
@@ -250,9 +298,8 @@ final class ReclaimAttempt {
   private boolean fitsAlready(WaitingJob waiting, PlanningTrials trials) {
     Asker first = job.first();
     if (!waiting.isSingle()) {
-      steps.spend((long) StepBudget.TO_PLACE_IN_TRIAL * job.missing() + givers.inventory.snapshot().nodes().size());
       return shared.limits.gangs().hold(first.pod(), first.counted()) == null
-          && !queues.nodeTrial(trial -> waiting.search(trial, node -> 0)).isEmpty();
+          && !waiting.placeIn(first.handle(), queues.nodeView().chargedTo(steps.quarterOfRest())).isEmpty();
     }
     CapacityCheck capacity = queues.planned().newCapacityCheck();
     return trials.statusesOf(first.pod()).entrySet().stream()
@@ -263,7 +310,7 @@ final class ReclaimAttempt {
     if (!lifted.rulesOfJob) {
       queues.searchGaveUp(EvictionCause.RECLAIM);
     }
-    return new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, offer.obstacles()), true, Refusal.NOT_NEEDED);
+    return new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
   }
 
   private Refused noRoom(ReclaimOffer offer) {
@@ -272,7 +319,14 @@ final class ReclaimAttempt {
       return new Refused(ReclaimRefusals.NO_PLACEMENT);
     }
     Refusal refusal = !offer.hasGivers() ? ReclaimRefusals.NO_GIVER
-        : ReclaimRefusals.noRoom(job.first().queue().name(), job.demand(queues), offer.obstacles());
+        : ReclaimRefusals.noRoom(job.first().queue().name(), job.demand(queues), obstaclesOf(offer), this::wayOut);
     return new Refused(refusal, true, Refusal.NOT_NEEDED);
+  }
+
+  /** A job that fits its team's quota asks for no loan, even where the rules of a loan bind its department. */
+  private List<Obstacle> obstaclesOf(ReclaimOffer offer) {
+    Stream<Obstacle> ofRules = offer.obstacles().stream()
+        .map(obstacle -> obstacle.kind() == RefusalKind.ONLY_A_LOAN && fitsQuotaOfTeam() ? Obstacle.PARENT_QUOTA_IN_USE : obstacle);
+    return Stream.concat(ofRules, refusers.filters().stream().map(Obstacle::ofFilter)).toList();
   }
 }

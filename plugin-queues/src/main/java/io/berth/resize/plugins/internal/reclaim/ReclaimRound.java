@@ -7,6 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
@@ -47,12 +48,14 @@ final class ReclaimRound {
   /** By profile, since its plugins define the groups of victims. */
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
-  private final Map<Shape, ReclaimAttempt.Refused> refusedShapes = new HashMap<>();
+  private final Map<Shape, RefusedAttempt> refusedShapes = new HashMap<>();
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
   private record Shape(QueueShare queue, boolean preemptible, int priority, QueueAmounts demand, String nominatedNode, boolean held,
       boolean triedToPreempt, Object spec) {}
+
+  private record RefusedAttempt(ReclaimAttempt attempt, ReclaimAttempt.Refused outcome) {}
 
   enum Mode {
     RECLAIM,
@@ -71,12 +74,12 @@ final class ReclaimRound {
   /** A leaf's pods, ranked when the round had made a number of reclaims. */
   private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
 
-  ReclaimRound(SharedFairShare shared, Handle handle, BiConsumer<PodInfo, Refusal> refusals) {
+  ReclaimRound(SharedFairShare shared, Handle handle, StepBudget steps, BiConsumer<PodInfo, Refusal> refusals) {
     this.shared = shared;
     this.handle = handle;
     this.refusals = refusals;
     this.starting = new StartingJobs(shared.queues, handle);
-    this.steps = StepBudget.ofTask(shared.queues);
+    this.steps = steps;
   }
 
   /** Serves the pods, each leaf's in the given order. */
@@ -134,7 +137,7 @@ final class ReclaimRound {
     Asker first = job.members().get(0);
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(first.queue(), askers)) {
+    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(first.queue(), askers, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
     if (outcome instanceof ReclaimAttempt.Refused refused) {
@@ -153,15 +156,18 @@ final class ReclaimRound {
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */
   private ReclaimAttempt.Outcome outcomeOf(ReclaimAttempt attempt, AskingJob job) {
     Shape shape = job.isSingle() && attempt.mayBeShared() ? shapeOf(job.first()) : null;
-    ReclaimAttempt.Outcome known = refusedShapes.get(shape);
+    RefusedAttempt known = refusedShapes.get(shape);
     if (known != null) {
-      return known;
+      ShortcutCheck.of(handle).expectSame("that an equal pod's reclaim is refused", true,
+          () -> attempt.searchAllOffers() instanceof ReclaimAttempt.Refused);
+      known.attempt.retryAtEventsOfRefusers(job);
+      return known.outcome;
     }
     ReclaimAttempt.Outcome outcome = attempt.run();
     if (!(outcome instanceof ReclaimAttempt.Refused refused)) {
       refusedShapes.clear();
     } else if (shape != null) {
-      refusedShapes.put(shape, refused);
+      refusedShapes.put(shape, new RefusedAttempt(attempt, refused));
     }
     return outcome;
   }
@@ -226,7 +232,7 @@ final class ReclaimRound {
     steps.spend(STEPS_TO_OPEN_FOR_A_POD * (victims.size() + found.reclaims().size()));
     DisruptionBudgets.Account account = shared.budgets.open(shared.budgetPurpose());
     Set<String> overBudget = victims.stream().filter(pod -> account.take(pod) != null).map(PodInfo::uid).collect(Collectors.toSet());
-    Refusal refusal = shared.reclaims.open(found.reclaims(), overBudget, profile);
+    Refusal refusal = shared.reclaims.open(found.reclaims(), overBudget, profile, steps.forNextJob());
     if (refusal == null) {
       reclaims += found.reclaims().size();
       givers.values().forEach(each -> each.forget(found.choice().units()));

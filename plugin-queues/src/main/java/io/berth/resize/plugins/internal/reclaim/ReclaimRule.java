@@ -14,6 +14,7 @@ import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.reasons.Obstacle;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.PricedUnit;
+import io.berth.resize.plugins.internal.search.Refusers;
 import io.berth.resize.plugins.internal.search.RunningPod;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.VictimRule;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>the profile's {@link VictimRules} allow each of its pods;
  *   <li>the job stays within its share, without the victims that {@linkplain Entitlement free quota};
  *   <li>each other queue {@linkplain ReclaimCheck#mayTakeFrom may still give} when only its largest unit is left to take;
- *   <li>with {@code leastLostWork}, a loan takes only pods that lose little, and leaves their queue its share;
+ *   <li>with {@code leastLostWork}, a loan takes only pods that lose little, breaks no disruption budget, and leaves their queue its share;
  *   <li>the result {@linkplain ReclaimCheck#isBalanced is balanced}.
  * </ol>
  *
@@ -52,6 +53,7 @@ final class ReclaimRule implements VictimRule {
   private final VictimRules plugins;
   private final GiverOrder order;
   private final Map<String, Boolean> freesQuota = new HashMap<>();
+  private final Refusers refusers;
   private final StepBudget steps;
 
   /**
@@ -59,13 +61,15 @@ final class ReclaimRule implements VictimRule {
    *
    * @param atBest the check by which parts of a set are judged, since later victims may yet free quota
    */
-  ReclaimRule(SharedFairShare shared, Givers givers, Entitlement entitlement, ReclaimCheck atBest, ReclaimOffer offer, StepBudget steps) {
+  ReclaimRule(SharedFairShare shared, Givers givers, Entitlement entitlement, ReclaimCheck atBest, ReclaimOffer offer, Refusers refusers,
+      StepBudget steps) {
     this.shared = shared;
     this.givers = givers;
     this.entitlement = entitlement;
     this.own = entitlement.asker.queue();
     this.atBest = atBest;
     this.offer = offer;
+    this.refusers = refusers;
     this.steps = steps;
     plugins = entitlement.asker.rules();
     order = new GiverOrder(shared, givers, own.name(), atBest);
@@ -100,6 +104,7 @@ final class ReclaimRule implements VictimRule {
       return Obstacle.RESIZING;
     }
     if (plugins.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not) {
+      refusers.addRules(plugins);
       return Obstacle.of(not);
     }
     return shared.args.respectBudgets() && victim.overBudget() ? Obstacle.BUDGET : null;
@@ -138,6 +143,9 @@ final class ReclaimRule implements VictimRule {
     steps.read(victims.podsIn(name).size());
     if (!victims.podsIn(name).stream().allMatch(givers::losesLittle)) {
       return refuse(Obstacle.TOO_MUCH_WORK);
+    }
+    if (victims.breaksBudgetIn(name)) {
+      return refuse(Obstacle.BUDGET_AGAINST_LOAN);
     }
     return beforeLargest.keepsShareWithout(queue, largest(victims, queue.branchApartFrom(own).name()))
         || refuse(Obstacle.GIVER_BELOW_SHARE);

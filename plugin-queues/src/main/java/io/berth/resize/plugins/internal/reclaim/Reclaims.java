@@ -2,7 +2,6 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.Code;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
@@ -11,8 +10,8 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
@@ -22,6 +21,7 @@ import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
@@ -46,7 +46,7 @@ public final class Reclaims {
   /** The victims, by UID, for which every attempt of a reclaim has failed. */
   private final Map<String, PodInfo> failedVictims = new HashMap<>();
 
-  private record Progress(Reclaim reclaim, Reservation reservation, Handle handle) {}
+  private record Progress(Reclaim reclaim, Reservation reservation) {}
 
   Reclaims(SharedFairShare shared, SchedulerQueues queues, FairShareMetrics metrics) {
     this.shared = shared;
@@ -68,7 +68,7 @@ public final class Reclaims {
    *
    * @param overBudget the UIDs of the victims that a disruption budget protects
    */
-  @Nullable Refusal open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle) {
+  @Nullable Refusal open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle, StepBudget steps) {
     RoomRequest.Builder request =
         RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
             .respectBudgets(shared.args.respectBudgets()).allOrNothing(reclaims.size() > 1);
@@ -82,9 +82,9 @@ public final class Reclaims {
     }
     List<PodInfo> job = ReclaimChoice.placed(reclaims);
     List<PodInfo> victims = reclaims.stream().flatMap(reclaim -> reclaim.victims().stream()).map(ReclaimChoice.Victim::pod).toList();
-    Status verdict = queues.wouldStart(handle, job, victims, request);
+    Status verdict = queues.wouldStart(handle, job, TrialView.REAL.without(victims).chargedTo(steps), request);
     Refusal objection = verdict.isSuccess()
-        ? shared.owners.objectionTo(job, job, victims)
+        ? shared.owners.objectionTo(job, job, victims, steps)
         : ReclaimRefusals.wouldNotStart(verdict);
     if (objection != null) {
       return objection;
@@ -116,27 +116,14 @@ public final class Reclaims {
     RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
     leaving.forEach(request::await);
     reclaims.forEach(reclaim -> request.place(reclaim.pod(), reclaim.node()));
-    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), leaving, request::await).isSuccess()) {
+    if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), TrialView.REAL.without(leaving), request::await)
+        .isSuccess()) {
       handle.room().open(request.build(), new Reporter(reclaims, handle));
     }
   }
 
-  /** Gives up the room on nodes that can no longer take their winners. */
-  void review() {
+  void forgetEndedVictims() {
     failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
-    for (Progress progress : List.copyOf(byWinner.values())) {
-      QueuePod counted = queues.counted(progress.reclaim.pod());
-      String node = progress.reclaim.node();
-      if (counted != null && !counted.placed()) {
-        Status status = queues.nodeTrialOn(node, trial -> {
-          StartCheck.vacate(progress.handle, trial, RoomTracker.of(progress.handle).leavingFor(progress.reclaim.pod()));
-          return trial.fits(queues.info(counted), node);
-        });
-        if (status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !isPassing(status, progress.handle)) {
-          progress.reservation.release(progress.reclaim.pod(), "node " + node + " cannot take the pod any more: " + status.message());
-        }
-      }
-    }
   }
 
   /** Gives up, newest first, the reclaims that have evicted no pod and no longer fit the share of their queue. */
@@ -164,11 +151,6 @@ public final class Reclaims {
     return shared.shares.check(leaf, demand, preemptible, usage, planned::reserved).excess() != null;
   }
 
-  /** A plugin that takes part in evictions, such as one that computes a plan, keeps pods from nodes only for a while. */
-  private static boolean isPassing(Status rejection, Handle profile) {
-    return profile.runner().preemptionExtensions().stream().anyMatch(plugin -> plugin.name().equals(rejection.plugin()));
-  }
-
   private final class Reporter implements RoomListener {
     private final List<ReclaimChoice> reclaims;
     private final Map<String, ReclaimChoice.Victim> victims = new HashMap<>();
@@ -184,7 +166,7 @@ public final class Reclaims {
     public void opened(Reservation reservation) {
       for (ReclaimChoice choice : reclaims) {
         Reclaim reclaim = shared.publicView.apply(choice);
-        byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation, handle));
+        byWinner.put(reclaim.pod().uid(), new Progress(reclaim, reservation));
         choice.victims().stream().filter(victim -> !victim.isPreempted())
             .forEach(victim -> shared.replaced.reclaimed(victim.pod(), reclaim.pod(), reservation.since()));
         handle.queueOrder().keysChanged(List.of(reclaim.pod().uid()));

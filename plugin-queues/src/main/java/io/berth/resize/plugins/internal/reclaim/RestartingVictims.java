@@ -1,8 +1,8 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -36,16 +36,15 @@ final class RestartingVictims {
 
   QueueAmounts chargesOf(List<PricedUnit> preempted, Choice choice) {
     List<PricedUnit> replaced = preempted.stream().filter(RestartingVictims::isReplaced).toList();
-    return replaced.isEmpty() ? QueueAmounts.ZERO
-        : HeldRoom.of(handle).withoutTurns(() -> handle.planning().trial(trial -> restart(replaced, choice, trial)));
+    if (replaced.isEmpty()) {
+      return QueueAmounts.ZERO;
+    }
+    SchedulerQueues queues = SchedulerQueues.of(handle);
+    return TrialView.REAL.assuming(Assumption.NO_TURNS).without(queues.ended().all()).without(queues.planned().leaving())
+        .without(choice.victims()).chargedTo(steps).trial(handle, trial -> restart(replaced, choice, trial));
   }
 
   private QueueAmounts restart(List<PricedUnit> units, Choice choice, Trial trial) {
-    SchedulerQueues queues = SchedulerQueues.of(handle);
-    for (List<PodInfo> gone : List.of(queues.ended().all(), queues.planned().leaving(), choice.victims())) {
-      steps.spend((long) StepBudget.TO_REMOVE_IN_TRIAL * gone.size());
-      StartCheck.vacate(handle, trial, gone);
-    }
     choice.placed().forEach(pod -> place(trial, pod, pod.nodeName()));
     Set<Shape> withoutRoom = new HashSet<>();
     QueueAmounts restarted = QueueAmounts.ZERO;
@@ -62,17 +61,23 @@ final class RestartingVictims {
     return restarted;
   }
 
+  /** Starts those of a winner's victims again that belong to its own queue, are replaced, and fit. They then count for its usage. */
+  void restartOwn(List<PodInfo> victims, PodInfo winner, Trial trial) {
+    SchedulerQueues queues = SchedulerQueues.of(handle);
+    String queue = queues.job(winner).membership().queue();
+    victims.stream().filter(pod -> OwnerReferences.controllerOf(pod.pod()) != null && queues.job(pod).membership().queue().equals(queue))
+        .filter(pod -> handle.podGroups().of(pod) == null).takeWhile(pod -> !steps.isSpent()).forEach(pod -> placeAnywhere(trial, pod));
+  }
+
   private boolean placeAnywhere(Trial trial, PodInfo pod) {
     List<NodeInfo> all = trial.snapshot().nodes();
     List<String> nodes = all.stream().filter(node -> PlannedUsage.mayFit(pod, node, node.requested())).map(NodeInfo::name).toList();
     steps.read(all.size());
-    steps.spend(nodes.size());
     return trial.fits(pod.withNodeName(""), nodes).entrySet().stream()
         .anyMatch(node -> node.getValue().isSuccess() && place(trial, pod, node.getKey()));
   }
 
-  private boolean place(Trial trial, PodInfo pod, String node) {
-    steps.spend(StepBudget.TO_PLACE_IN_TRIAL);
+  private static boolean place(Trial trial, PodInfo pod, String node) {
     return trial.place(pod.withNodeName(""), node).isSuccess();
   }
 }

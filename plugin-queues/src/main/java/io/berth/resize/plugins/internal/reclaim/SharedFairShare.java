@@ -9,7 +9,6 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.NeedlessCycles;
@@ -33,6 +32,7 @@ import io.berth.resize.plugins.internal.accounting.Ticker;
 import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAmounts;
@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -80,6 +81,8 @@ public final class SharedFairShare implements QueueListener {
   private final FairShareMetrics metrics;
   final ClusterTotal total;
   final StrayPods strays;
+  private final TaintedGpus tainted;
+  private final Set<String> nodesWithGpus = new TreeSet<>();
   private final Usage<PodState> states;
   private final @Nullable HopelessPods hopeless;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
@@ -87,7 +90,6 @@ public final class SharedFairShare implements QueueListener {
   private Runnable afterRound = () -> {};
   private int placedPlaceholders;
   private boolean divided;
-  private boolean inRound;
   private boolean pathsChanged;
 
   /** The key of a pod in the usage books, which report each change of it. A pod that was created on a node gets its claims later. */
@@ -109,6 +111,7 @@ public final class SharedFairShare implements QueueListener {
     this.args = args;
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
+    tainted = new TaintedGpus(handle, queues.accounting(), () -> List.copyOf(nodesWithGpus).forEach(this::gpusChanged));
     replaced = new ReplacedPods(PodAges.of(handle)::since, StoredState.of(handle)::changed);
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
@@ -145,6 +148,12 @@ public final class SharedFairShare implements QueueListener {
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES), (before, after) -> ticker.request());
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_CLAIMS), claim -> unqueuedClaimants.isEmpty() ? "" : claim,
         (before, after) -> ticker.request());
+    ObjectChanges.follow(handle.informer(ResourceKind.POD_DISRUPTION_BUDGETS),
+        budget -> budget.getStatus() == null ? 0 : requireNonNullElse(budget.getStatus().getDisruptionsAllowed(), 0), (before, after) -> {
+          if (args.respectBudgets() || args.savesWork()) { // only then does a budget refuse victims
+            ticker.request();
+          }
+        });
     ObjectChanges.follow(handle.informer(KaiPodGroup.KIND), dividing(this::podGroupChanged));
     ObjectChanges.follow(handle.informer(KaiQueue.KIND), dividing((before, after) -> pathsChanged |=
         before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue())));
@@ -169,7 +178,12 @@ public final class SharedFairShare implements QueueListener {
 
   @Override
   public void gpusChanged(String node) {
-    changeTotal(() -> total.setGpus(node, queues.accounting().gpusOf(node)));
+    if (queues.accounting().gpusOf(node).signum() > 0) {
+      nodesWithGpus.add(node);
+    } else {
+      nodesWithGpus.remove(node);
+    }
+    changeTotal(() -> total.setGpus(node, tainted.openOn(node)));
   }
 
   private void nodeChanged(@Nullable Node before, @Nullable Node after) {
@@ -199,7 +213,7 @@ public final class SharedFairShare implements QueueListener {
   }
 
   private void charged(@Nullable Charge<PodState> before, @Nullable Charge<PodState> after) {
-    if (queues.isSuspended()) {
+    if (queues.ignoresBounds()) {
       return;
     }
     placedPlaceholders +=
@@ -231,7 +245,6 @@ public final class SharedFairShare implements QueueListener {
     } else if (after.allocated() && replaced.isOfLoser(pod) && handle.podWait(pod.uid()) != null) {
       replaced.protect(pod);
     }
-    queues.planned().podChanged(pod.key());
     judgeAgain(pod.key());
     ticker.request();
   }
@@ -311,12 +324,7 @@ public final class SharedFairShare implements QueueListener {
   }
 
   ReclaimRound.End runRound(List<Asker> askers, BiConsumer<PodInfo, Refusal> refusals, ReclaimRound.Mode mode) {
-    inRound = true;
-    try {
-      return new ReclaimRound(this, handle, refusals).run(askers, mode);
-    } finally {
-      inRound = false;
-    }
+    return new ReclaimRound(this, handle, StepBudget.ofTask(queues), refusals).run(askers, mode);
   }
 
   DisruptionBudgets.Purpose budgetPurpose() {
@@ -337,10 +345,6 @@ public final class SharedFairShare implements QueueListener {
     return placedPlaceholders > 0;
   }
 
-  public boolean isInRound() {
-    return inRound;
-  }
-
   /** Must be called before a division. The first one may be made inside the scheduling queue, where no trial should run. */
   public void findHopelessPods() {
     if (hopeless != null && !hopeless.review()) {
@@ -350,10 +354,9 @@ public final class SharedFairShare implements QueueListener {
 
   private void tick() {
     Instant now = handle.timers().now();
-    reclaims.review();
+    reclaims.forgetEndedVictims();
     // A pod that overruns its grace period counts as staying.
-    queues.planned().recount();
-    queues.planned().leaving().forEach(pod -> ticker.requestAt(LeavingPods.overdueAt(pod)));
+    queues.planned().leaving().forEach(pod -> ticker.requestAt(RoomTracker.of(handle).hangsAt(pod)));
     findHopelessPods();
     divide(now);
     reclaims.releaseOverShare();
@@ -380,7 +383,7 @@ public final class SharedFairShare implements QueueListener {
     NodePools pools = NodePools.of(queues.accounting());
     unqueuedClaimants.values().stream().filter(pod -> total.includes(pod.node()))
         .collect(Collectors.groupingBy(pod -> pools.ofNode(pod.node())))
-        .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(queues.accounting().claimedGpus(pods).negate()),
+        .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(tainted.openClaimedBy(pods).negate()),
             QueueAmounts::plus));
     strays.correct(totals, total::includes);
     return totals;

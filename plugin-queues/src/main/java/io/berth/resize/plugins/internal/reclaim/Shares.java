@@ -174,6 +174,11 @@ public final class Shares {
     return byName;
   }
 
+  /** Returns what the queues of this leaf's node pool share. */
+  ShareAmounts totalOf(QueueShare leaf) {
+    return latest(nodePools.ofQueue(leaf.name())).total();
+  }
+
   /** Returns the part of the queue's node pool that is not the fair share of another branch than this queue's. */
   public BigDecimal leftByOthers(QueueShare own, QueueResource resource) {
     return byName.values().stream().filter(other -> !other.equals(own) && inSamePool(own, other) && tree.children(other.name()).isEmpty())

@@ -8,6 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueueUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,17 +53,15 @@ final class StartingJobs {
    *
    * @param later the leaf's pods that the round has yet to serve
    */
-  boolean chargeThoseThatFit(QueueShare leaf, Collection<Asker> later) {
+  boolean chargeThoseThatFit(QueueShare leaf, Collection<Asker> later, StepBudget steps) {
     Deque<Asker> withTurn = later.stream().filter(asker -> queues.jobRoom().holdFor(asker.pod()).isPresent())
         .collect(Collectors.toCollection(ArrayDeque::new));
     while (!withTurn.isEmpty()) {
       passed(AskingJob.takeFirst(withTurn, queues, handle.podGroups()));
     }
     List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
-    List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeTrial(trial -> {
-      queues.planned().leaving().forEach(trial::remove);
-      return due.stream().filter(job -> place(job, trial)).toList();
-    });
+    List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeView().without(queues.planned().leaving()).chargedTo(steps)
+        .trial(handle, trial -> due.stream().filter(job -> place(job, trial)).toList());
     fitting.forEach(this::charge);
     return !fitting.isEmpty();
   }

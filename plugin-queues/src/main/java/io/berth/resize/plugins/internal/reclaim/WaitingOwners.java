@@ -1,16 +1,18 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Trial;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,47 +60,65 @@ public final class WaitingOwners implements Remedies.Owners {
   public boolean mayObjectTo(PodInfo winner) {
     Membership member = shared.queues.job(winner).membership();
     return member.preemptible() && !winner.resizeDeferred() && !shared.args.limits().reportOnly()
-        && !Set.of(member.queue()).containsAll(byQueue.keySet()) && borrows(shared.limits.gangs().standingOf(winner));
+        && !Set.of(member.queue()).containsAll(byQueue.keySet()) && !aboveQuota(shared.limits.gangs().standingOf(winner)).isEmpty();
   }
 
-  private boolean borrows(QuotaStanding standing) {
-    return !(shared.args.savesWork() ? standing.borrowing() : standing.above()).isEmpty();
+  private Collection<String> aboveQuota(QuotaStanding standing) {
+    return shared.args.savesWork() ? standing.borrowing() : standing.above();
   }
 
   @Override
-  public @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims) {
-    return victims.isEmpty() ? null : firstToReclaim(winners, arriving, victims, owner -> true)
-        .map(owner -> PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue())).orElse(null);
+  public @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims, StepBudget steps) {
+    return victims.isEmpty() ? null : firstToReclaim(winners, arriving, victims, TrialView.REAL.without(victims), owner -> true, steps)
+        .map(owner -> refusal(winners.get(0), owner)).orElse(null);
   }
 
-  /** Returns the first of some owners that would reclaim from a job, once the arriving pods have replaced those that are gone. */
-  public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> gone, Predicate<PodInfo> among) {
+  /** Returns the refusal of a job whose room the owner would reclaim. */
+  public Refusal refusal(PodInfo job, PodInfo owner) {
+    QuotaStanding standing = shared.limits.gangs().standingOf(job);
+    boolean borrows = aboveQuota(standing).contains(shared.queues.job(job).membership().queue());
+    return PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue(), borrows);
+  }
+
+  /**
+   * Returns the first of some owners that would reclaim from a job, once the arriving pods have replaced those that are gone in the view.
+   */
+  public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, TrialView view, Predicate<PodInfo> among,
+      StepBudget steps) {
+    return firstToReclaim(job, arriving, List.of(), view, among, steps);
+  }
+
+  /** A victim that starts again elsewhere raises the usage of the job's queue, which may let an owner take the job for a loan. */
+  private Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
+      Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
         : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among).filter(pod -> !shared.backlog.awaitsRoom(pod))
             .toList();
-    return owners.isEmpty() ? Optional.empty() : handle.planning().trial(trial -> {
-      Stream.concat(gone.stream(), shared.queues.planned().leaving().stream()).forEach(trial::remove);
-      StartCheck.vacate(handle, trial, shared.queues.ended().all());
-      startOtherWinners(trial, Stream.concat(job.stream(), gone.stream()).toList());
-      arriving.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
-      return trial instanceof StartCheck.EngineTrial engine ? engine.host(() -> search(job, owners.stream().filter(among).toList()))
-          : Optional.empty();
-    });
+    if (owners.isEmpty()) {
+      return Optional.empty();
+    }
+    TrialView afterStart = view.without(shared.queues.planned().leaving()).without(shared.queues.ended().all())
+        .withStarted(otherWinners(Stream.concat(job.stream(), view.gone().stream()).toList())).withStarted(arriving);
+    return afterStart.assuming(Assumption.HOSTS_SEARCHES).chargedTo(steps)
+        .trial(handle, trial -> {
+          new RestartingVictims(handle, steps).restartOwn(victims, job.get(0), trial);
+          return search(job, owners.stream().filter(among).toList(), steps);
+        });
   }
 
-  /** Starts the pods of other requests in the trial. Only running pods can take the winner's department above its quota. */
-  private void startOtherWinners(Trial trial, List<PodInfo> winners) {
+  /** Returns the pods of other requests, with their nodes. Only running pods can take the winner's department above its quota. */
+  private List<PodInfo> otherWinners(List<PodInfo> winners) {
     Set<String> own = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
-    handle.room().reservations().stream().flatMap(reservation -> reservation.placements().stream())
+    return handle.room().reservations().stream().flatMap(reservation -> reservation.placements().stream())
         .filter(other -> !own.contains(other.pod().uid()))
         .filter(other -> Stream.ofNullable(shared.queues.counted(other.pod())).anyMatch(counted -> !counted.placed()))
-        .forEach(other -> trial.place(other.pod(), other.node()));
+        .map(other -> other.pod().withNodeName(other.node())).toList();
   }
 
-  private Optional<PodInfo> search(List<PodInfo> winners, List<PodInfo> waiting) {
+  private Optional<PodInfo> search(List<PodInfo> winners, List<PodInfo> waiting, StepBudget steps) {
     List<Asker> owners = waiting.stream().flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed())
         .flatMap(counted -> shared.backlog.askerInItsQueue(counted).stream()).toList();
-    return new ReclaimRound(shared, handle, (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners),
+    return new ReclaimRound(shared, handle, steps.forNextJob(), (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners),
         handle.timers().now().plus(SOON));
   }
 }

@@ -21,8 +21,10 @@ record Cover(List<PricedUnit> units, VictimPrice price) {
   /**
    * Returns the covers that three orders of the units lead to, and leaves the draft as it was. The cheapest units suit a small need, and the
    * cheapest for their size a large one. The largest may be the only ones that a queue near its quota can give.
+   *
+   * @param compares if false, the first cover is enough
    */
-  static List<Cover> find(Draft draft, List<PricedUnit> units, BooleanSupplier goal) {
+  static List<Cover> find(Draft draft, List<PricedUnit> units, BooleanSupplier goal, boolean compares) {
     QueueResource scarce = draft.offer.needs.scarce();
     boolean sizesDiffer = units.stream().anyMatch(unit -> !unit.charge().equals(units.get(0).charge()));
     List<Comparator<PricedUnit>> orders = List.of(
@@ -32,7 +34,7 @@ record Cover(List<PricedUnit> units, VictimPrice price) {
     List<Cover> covers = new ArrayList<>();
     for (Comparator<PricedUnit> order : sizesDiffer ? orders : orders.subList(0, 1)) {
       // Unless lost work counts, a later order has nothing to gain.
-      if (covers.isEmpty() || draft.offer.inventory.queues.savesWork()) {
+      if (covers.isEmpty() || (compares && draft.offer.inventory.queues.savesWork())) {
         inOrder(draft, units, order, goal).ifPresent(covers::add);
       }
     }

@@ -1,22 +1,47 @@
 package io.berth.resize.plugins.internal.search;
 
-import io.berth.framework.disruption.RoomService;
+import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.disruption.internal.SpreadWinners;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Answers the questions of a search by the dry runs of a single pod's cycle, in which it outranks the nominations of lower priorities. */
-public record CycleTrials(RoomService room, PodInfo pod, QueueVictims.DryRuns dryRuns, StepBudget steps) implements Trials {
+public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRuns, Refusers refusers, StepBudget steps)
+    implements
+      Trials {
+  @Override
+  public TrialView view() {
+    return TrialView.REAL;
+  }
+
+  @Override
+  public Trials forCheck(StepBudget own) {
+    return new CycleTrials(handle, pod, dryRuns, new Refusers(handle), own);
+  }
+
   @Override
   public List<PodInfo> leaving() {
     return dryRuns.leaving();
   }
 
   @Override
+  public SpreadWinners earlierWinners() {
+    return SpreadWinners.before(handle, List.of(pod));
+  }
+
+  @Override
   public boolean leavesRoomOf(PodInfo winner) {
-    return room.isHeldAgainst(winner, pod);
+    return handle.room().isHeldAgainst(winner, pod);
+  }
+
+  /** The cycle has ruled out every node as it is, so only those with leaving pods are in question. */
+  @Override
+  public boolean needsVictims() {
+    return leaving().stream().map(PodInfo::nodeName).distinct().allMatch(dryRuns::needsVictimsOn);
   }
 
   @Override

@@ -23,6 +23,9 @@ final class DomainSearch {
   private final List<NodeInfo> nodes;
   private final Draft draft;
   private final BestChoice best;
+
+  /** The choice that was found without comparing prices. It serves if the budget ends before a better one is complete. */
+  private final BestChoice firstAllowed;
   /** By queue, the number of runs that have got stuck with its surplus used up. */
   private final Map<String, Integer> timesUsedUp = new HashMap<>();
   /** True if the rule has stopped the run that takes the cheapest places. */
@@ -36,6 +39,7 @@ final class DomainSearch {
     this.nodes = nodes;
     this.draft = new Draft(offer, new NodeTable(offer.needs, kinds, nodes, filters, steps), steps);
     this.best = new BestChoice(offer.rule);
+    this.firstAllowed = new BestChoice(offer.rule);
   }
 
   private Draft newCountingDraft() {
@@ -43,12 +47,13 @@ final class DomainSearch {
   }
 
   @Nullable Choice best() {
-    return best.get();
+    Choice first = firstAllowed.get();
+    return first != null && best.isDearerThan(first.price()) ? first : best.get();
   }
 
   /** Returns whether the search has found nothing, although a choice may exist. */
   boolean hasGivenUp() {
-    return best.get() == null && !isSettled;
+    return best() == null && !isSettled;
   }
 
   VictimPrice guessPrice() {
@@ -67,9 +72,16 @@ final class DomainSearch {
 
   /**
    * Looks for any allowed choice. The cheapest places may use up the surplus of a queue, which closes all other nodes that it runs on. So
-   * a second run takes the places that use least of what each queue can still give.
+   * a second run takes the places that use least of what each queue can still give. Comparing nodes in trials for each place of a gang may
+   * spend the whole budget, so that search begins with a run which compares nothing.
    */
   void findAllowedChoice() {
+    if (draft.table.runsTrials() && !isOnePod()) {
+      if (new GreedyChoice(draft, GreedyChoice.Preference.FIRST_ALLOWED).complete()) {
+        firstAllowed.spareAndCompare(draft);
+      }
+      draft.clear();
+    }
     run(GreedyChoice.Preference.CHEAPEST);
     cheapestFailed = best.get() == null;
     if (cheapestFailed) {
@@ -169,7 +181,7 @@ final class DomainSearch {
    */
   private void exchangeLargeUnits(List<PricedUnit> units, StepBudget budget) {
     QueueResource scarce = offer.needs.scarce();
-    double place = offer.needs.scarceIn(kinds.get(0).need());
+    double place = offer.needs.scarceIn(kinds.get(0).need().amounts());
     Choice found = best.get();
     Set<PricedUnit> chosen = found == null ? Set.of() : Set.copyOf(found.units());
     Comparator<PricedUnit> order =
@@ -188,7 +200,7 @@ final class DomainSearch {
 
   /** A price counts only the highest priority, so lower ones are no cheaper than that of the best choice. */
   private GreedyChoice.Preference leastLoss() {
-    return new GreedyChoice.Preference(cover -> 0, highestPriority(), unit -> false);
+    return new GreedyChoice.Preference(cover -> 0, highestPriority(), unit -> false, true);
   }
 
   private int highestPriority() {

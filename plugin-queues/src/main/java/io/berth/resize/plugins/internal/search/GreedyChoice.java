@@ -33,6 +33,7 @@ final class GreedyChoice {
   private final Draft draft;
   private final Offer offer;
   private final Preference preference;
+  private final StepBudget forComparing;
   private final Comparator<String> giverOrder;
   private final Comparator<Move> byPrice;
   private final Comparator<Move> bestFirst;
@@ -43,16 +44,18 @@ final class GreedyChoice {
    * @param weight a cost of a cover that comes before priority and loss
    * @param priorityFloor the priority up to which all victims count as equal
    * @param avoided the units to leave alone
+   * @param compares if false, each place is made on the first node, and by the first victims, that can make one
    */
-  record Preference(ToDoubleFunction<Cover> weight, int priorityFloor, Predicate<PricedUnit> avoided) {
+  record Preference(ToDoubleFunction<Cover> weight, int priorityFloor, Predicate<PricedUnit> avoided, boolean compares) {
     static final Preference CHEAPEST = byWeight(cover -> 0);
+    static final Preference FIRST_ALLOWED = new Preference(cover -> 0, Integer.MIN_VALUE, unit -> false, false);
 
     static Preference byWeight(ToDoubleFunction<Cover> weight) {
-      return new Preference(weight, Integer.MIN_VALUE, unit -> false);
+      return new Preference(weight, Integer.MIN_VALUE, unit -> false, true);
     }
 
     Preference avoiding(PricedUnit unit) {
-      return new Preference(weight, priorityFloor, unit::equals);
+      return new Preference(weight, priorityFloor, unit::equals, compares);
     }
   }
 
@@ -70,6 +73,7 @@ final class GreedyChoice {
     this.draft = draft;
     this.offer = draft.offer;
     this.preference = preference;
+    this.forComparing = draft.steps.mostOfRest();
     giverOrder = offer.rule.giverOrder(draft.victims);
     Comparator<Move> byWeight = Comparator.comparingInt((Move move) -> move.price.lastResorts()).thenComparingDouble(Move::weight);
     Comparator<Move> byGiver =
@@ -115,7 +119,8 @@ final class GreedyChoice {
       return true;
     }
     Optional<Cover> best =
-        Cover.find(draft, offer.where(helps.and(preference.avoided.negate())), goal).stream().min(Comparator.comparing(Cover::price));
+        Cover.find(draft, offer.where(helps.and(preference.avoided.negate())), goal, preference.compares).stream()
+            .min(Comparator.comparing(Cover::price));
     best.ifPresent(cover -> cover.units().forEach(draft::add));
     return best.isPresent();
   }
@@ -139,14 +144,20 @@ final class GreedyChoice {
 
   private @Nullable Move bestMove(NodeHeap heap, int kind) {
     int enough = draft.table.unseated(kind) == 1 ? COMPARED_NODES_FOR_LAST_PLACE : COMPARED_NODES;
+    Predicate<String> isAhead = draft.table.aheadOfOthers(kind);
+    heap.resumeUnless(isAhead);
     List<Move> compared = new ArrayList<>();
     Move best = null;
     for (Move next = heap.peek(); next != null; next = heap.peek()) {
       boolean mustStop = draft.steps.isSpent() && (best != null || draft.table.runsTrials());
-      if (mustStop || (best != null && !mayBeBeaten(best, next, compared.size() < enough))) {
+      if (mustStop || (best != null && (!compares() || !mayBeBeaten(best, next, compared.size() < enough)))) {
         break;
       }
       heap.remove(next.node);
+      if (isAhead.test(next.node) && offer.uncheckedOn(next.node).stream().noneMatch(unit -> draft.table.lowersSpread(kind, unit))) {
+        heap.setAside(next);
+        continue;
+      }
       Move move = moveOn(next.node, kind);
       if (move != null) {
         compared.add(move);
@@ -155,6 +166,11 @@ final class GreedyChoice {
     }
     compared.forEach(heap::put);
     return best;
+  }
+
+  /** A run with trials keeps a part of its budget to complete its choice, so that the places which it has compared are not lost. */
+  private boolean compares() {
+    return preference.compares && !(draft.table.runsTrials() && forComparing.isSpent());
   }
 
   private boolean mayBeBeaten(Move best, Move bound, boolean comparesTies) {
@@ -173,7 +189,7 @@ final class GreedyChoice {
       return null; // one trial instead of one for each unit
     }
     Move best = null;
-    for (Cover cover : Cover.find(draft, units, () -> draft.table.unseated(kind) < unseated)) {
+    for (Cover cover : Cover.find(draft, units, () -> draft.table.unseated(kind) < unseated, compares())) {
       int places = unseated == 1 ? 1 : unseated - unseatedWithout(cover.units(), kind);
       VictimPrice price = cover.price().withLoss(cover.price().loss().dividedBy(places));
       var move = new Move(node, cover.units(), places, preference.weight.applyAsDouble(cover) / places, withPriorityFloor(price));
@@ -237,7 +253,20 @@ final class GreedyChoice {
             .thenComparing(bound -> bound.move.units.get(0), PricedUnit.LEAST_IMPORTANT_FIRST).thenComparing(bound -> bound.move.node));
     private final Map<String, Integer> giverRanks = new LinkedHashMap<>();
 
+    /** The nodes whose domain must wait for others under a spread constraint. */
+    private final Map<String, Move> aside = new LinkedHashMap<>();
+
+    void setAside(Move move) {
+      aside.put(move.node, move);
+    }
+
+    void resumeUnless(Predicate<String> isAhead) {
+      draft.steps.read(aside.size());
+      aside.values().stream().filter(move -> !isAhead.test(move.node)).toList().forEach(this::put);
+    }
+
     void put(Move move) {
+      aside.remove(move.node);
       int giver = Integer.MAX_VALUE;
       for (PricedUnit unit : offer.rule.putsGiversFirst() ? open(offer.uncheckedOn(move.node)) : List.<PricedUnit>of()) {
         giver = Math.min(giver, giverRanks.computeIfAbsent(unit.queue(), unranked -> 0));

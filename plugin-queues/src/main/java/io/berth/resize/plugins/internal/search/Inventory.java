@@ -11,23 +11,23 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.Groups;
+import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
-import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
-import io.berth.resize.queues.QueueResource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,14 +47,15 @@ public final class Inventory {
   /** By the UID of a pod, the units of its job. */
   private final Map<String, List<PricedUnit>> jobs = new HashMap<>();
   private final Map<String, List<String>> paths = new HashMap<>();
-  private final Map<String, Double> freeGpus = new HashMap<>();
+  private final Map<String, List<GpuUse>> usedGpus = new HashMap<>();
   private final Map<PodInfo, Optional<PodRoom>> leaving = new HashMap<>();
   private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
   private final RunningJobs running;
+  private final Dependents dependents;
   private Groups groups;
 
   /** A pod on the node that it leaves, or that it has won. */
-  record PodRoom(PodInfo pod, QueueAmounts charge) {}
+  record PodRoom(PodInfo pod, List<GpuUse> gpus) {}
 
   /**
    * Creates an empty inventory.
@@ -72,6 +73,7 @@ public final class Inventory {
     this.steps = steps;
     groups = new Groups(handle, handle.runner().preemptionExtensions());
     running = new RunningJobs(queues, handle);
+    dependents = new Dependents(queues, handle, steps);
   }
 
   public Handle handle() {
@@ -146,18 +148,32 @@ public final class Inventory {
       leaders += rank.leader() ? 1 : 0;
       pods.add(pod);
     }
-    return new PricedUnit(unit, pods, leaders, price);
+    return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(lossOfDependents(unit))));
+  }
+
+  /** A leader is often the smallest pod of its job, and would otherwise be the cheapest victim. */
+  private Loss lossOfDependents(VictimUnit unit) {
+    Set<PodInfo> others = new LinkedHashSet<>();
+    unit.pods().forEach(pod -> others.addAll(dependentsOf(pod)));
+    Set<String> own = others.isEmpty() ? Set.of() : unit.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    return others.stream().filter(pod -> !own.contains(pod.uid()))
+        .map(pod -> LostWork.of(chargeOf(pod), LostWork.timeOf(pod, running), Loss.Effect.ENDS_JOB)).reduce(Loss.NONE, Loss::plus);
+  }
+
+  /** Returns the pods whose work is lost with this one, if lost work counts. */
+  public List<PodInfo> dependentsOf(PodInfo pod) {
+    return queues.savesWork() && queues.counted(pod) != null ? dependents.of(pod) : List.of();
   }
 
   private RunningPod read(PodInfo pod) {
     List<Budget> covering = budgets == null ? List.of() : budgets.covering(pod, purpose);
     if (budgets == null || covering.isEmpty()) {
-      return new RunningPod(pod, pathOf(pod), chargeOf(pod), List.of(), false);
+      return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpuUses(pod), List.of(), false);
     }
     DisruptionBudgets.Account alone = budgets.open(purpose);
     boolean overBudget = alone.take(pod) != null;
     List<Budget> charged = covering.stream().filter(budget -> alone.left(budget) < disruptionsLeft(budget)).toList();
-    return new RunningPod(pod, pathOf(pod), chargeOf(pod), charged, overBudget);
+    return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpuUses(pod), charged, overBudget);
   }
 
   int disruptionsLeft(Budget budget) {
@@ -190,21 +206,19 @@ public final class Inventory {
   }
 
   private PodRoom roomOf(PodInfo pod) {
-    return new PodRoom(pod, chargeOf(pod));
+    return new PodRoom(pod, queues.gpuUses(pod));
   }
 
-  private boolean isOnItsNode(PodInfo pod) {
+  boolean isOnItsNode(PodInfo pod) {
     NodeInfo node = snapshot.node(pod.nodeName());
     return node != null && node.pod(pod.uid()) != null;
   }
 
-  /** Returns the node's GPUs of any kind that no pod uses, together with all GPUs that are local to no node. */
-  double freeGpusOn(NodeInfo node) {
-    return freeGpus.computeIfAbsent(node.name(), name -> {
+  /** Returns the GPUs that the node's pods use. */
+  List<GpuUse> usedGpusOn(NodeInfo node) {
+    return usedGpus.computeIfAbsent(node.name(), name -> {
       steps.read(node.pods().size());
-      double used = node.pods().stream().mapToDouble(pod -> chargeOf(pod).get(QueueResource.GPU).doubleValue()).sum();
-      QueueAccounting accounting = queues.accounting();
-      return Math.max(0, accounting.gpusOf(name).add(accounting.gpusOf(GpuPool.NO_NODE)).doubleValue() - used);
+      return queues.gpuUses(node.pods());
     });
   }
 

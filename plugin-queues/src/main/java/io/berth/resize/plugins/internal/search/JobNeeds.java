@@ -3,7 +3,12 @@ package io.berth.resize.plugins.internal.search;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.model.HostPort;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -20,8 +25,10 @@ import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,29 +36,45 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The arithmetic of one job: what its members need, what each node has free, and by how much the job exceeds the limits of its queues.
  *
- * <p>Amounts are arrays with one column for each resource that a member requests. The last column has the GPUs as queues count them, so it
- * includes those of claims. What cannot be counted is taken to be plentiful, and is left to the trials.
+ * <p>Needs are lower bounds, and free room is an upper bound. What cannot be counted is taken to be plentiful, and is left to the trials. A
+ * queue's charge is no measure of room: it counts the largest alternative of a claim, and a shared claim once in each queue.
  */
 final class JobNeeds {
   private final Inventory inventory;
   private final WaitingJob job;
   private final List<ResourceName> resources;
+  /** The host ports of the members. Each node has each of them once, so two members with the same port never share a node. */
+  private final List<HostPort> ports;
+
+  private final int gpuColumn;
   private final boolean countsGpus;
+
+  /** The claims that each serve one member alone, and have no devices yet. Only they count as its need. */
+  private final Set<String> ownClaims;
   private final boolean mayNeedOtherPods;
   private final QueueResource scarce;
   private final List<Excess> excesses = new ArrayList<>();
-  /** By node, the room of leaving pods less that of the winners which are on their way. */
-  private final Map<String, double[]> changes = new HashMap<>();
+  /** By node, the pods that are leaving, and the winners that are on their way. */
+  private final Map<String, List<Inventory.PodRoom>> leaving = new HashMap<>();
+  private final Map<String, List<Inventory.PodRoom>> winners = new HashMap<>();
 
-  /** Members that need the same of a node. */
-  @SuppressWarnings("ArrayRecordComponent") // the array never changes, and kinds are not compared
-  record Kind(List<PodInfo> members, double[] need, Predicate<NodeInfo> mayUse) {
+  /**
+   * Members that need the same of a node.
+   *
+   * @param spread the limit that their spread constraints put on the places in each domain, or {@code null}
+   */
+  record Kind(List<PodInfo> members, NodeRoom.Need need, Predicate<NodeInfo> mayUse, @Nullable SpreadLimit spread) {
     Kind onlyOn(Predicate<String> nodes) {
-      return new Kind(members, need, node -> nodes.test(node.name()) && mayUse.test(node));
+      return new Kind(members, need, node -> nodes.test(node.name()) && mayUse.test(node), spread);
+    }
+
+    Kind limitedBy(@Nullable SpreadLimit limit) {
+      return new Kind(members, need, mayUse, limit);
     }
   }
 
@@ -66,31 +89,43 @@ final class JobNeeds {
     }
   }
 
-  private record KindKey(Resources requests, QueueAmounts charge, RequiredNodeAffinity affinity, TolerationSet tolerations,
-      List<String> claimTemplates, String node) {}
+  private record KindKey(Resources requests, QueueAmounts charge, List<Double> gpus, List<HostPort> ports,
+      RequiredNodeAffinity affinity,
+      TolerationSet tolerations, List<String> claimTemplates, String node) {}
 
   JobNeeds(Inventory inventory, WaitingJob job, Trials trials) {
     this.inventory = inventory;
     this.job = job;
     List<PodInfo> arriving = job.isResize() ? List.of() : job.pods();
     resources = arriving.stream().flatMap(pod -> pod.resources().incoming().names().stream()).distinct().toList();
+    ports = !RejectionKinds.of(inventory.handle).isChecked(RejectionKind.PORTS, job.head()) ? List.of()
+        : arriving.stream().flatMap(pod -> pod.hostPorts().stream()).distinct().toList();
+    gpuColumn = resources.size() + ports.size();
     boolean hasGpus = arriving.stream().anyMatch(pod -> gpus(inventory.chargeOf(pod)) > 0);
-    countsGpus = hasGpus && takeWholeGpusOfTheirOwn(arriving);
+    ownClaims = ownClaimsOf(arriving);
+    countsGpus = arriving.stream().flatMap(pod -> ownGpusOf(pod).stream()).anyMatch(use -> use.amount() > 0);
     mayNeedOtherPods =
         arriving.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty() || !pod.topologySpreadConstraints().isEmpty());
     scarce = hasGpus ? QueueResource.GPU : QueueResource.CPU;
     if (!job.isResize()) {
-      countChanges(trials);
-      countExcesses(trials.leaving());
+      findChanges(trials);
+      countExcesses(trials.leaving(), trials.view());
     }
   }
 
-  /** Returns false for fractions, for GPUs that members share, and for a claim that has its devices already. */
-  private boolean takeWholeGpusOfTheirOwn(List<PodInfo> members) {
-    List<Double> each = members.stream().map(member -> gpus(inventory.chargeOf(member))).toList();
-    return each.stream().allMatch(count -> count % 1 == 0)
-        && each.stream().mapToDouble(count -> count).sum() == gpus(inventory.queues.demandOf(members))
-        && members.stream().noneMatch(member -> namedClaims(member).anyMatch(name -> inventory.queues.isAllocated(member, name)));
+  private Set<String> ownClaimsOf(List<PodInfo> members) {
+    Map<String, Long> users = members.stream().flatMap(member -> gpusOfPending(member).stream().map(GpuUse::holder).distinct())
+        .collect(Collectors.groupingBy(holder -> holder, Collectors.counting()));
+    users.entrySet().removeIf(claim -> claim.getValue() > 1 || inventory.queues.isAllocated(claim.getKey()));
+    return users.keySet();
+  }
+
+  private List<GpuUse> gpusOfPending(PodInfo member) {
+    return inventory.queues.gpuUses(member.withNodeName(""));
+  }
+
+  private List<GpuUse> ownGpusOf(PodInfo member) {
+    return gpusOfPending(member).stream().filter(use -> ownClaims.contains(use.holder())).toList();
   }
 
   static Stream<String> namedClaims(PodInfo pod) {
@@ -105,24 +140,23 @@ final class JobNeeds {
     return amounts.get(QueueResource.GPU).doubleValue();
   }
 
-  private void countChanges(Trials trials) {
-    trials.leaving().forEach(pod -> inventory.roomOfLeaving(pod).ifPresent(room -> countChange(room, 1)));
+  private void findChanges(Trials trials) {
+    trials.leaving().forEach(pod -> inventory.roomOfLeaving(pod).ifPresent(room -> file(room, leaving)));
     Set<String> members = job.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     for (Reservation reservation : inventory.handle.room().reservations()) {
       for (Inventory.PodRoom winner : inventory.roomOfWinners(reservation)) {
         if (!members.contains(winner.pod().uid()) && trials.leavesRoomOf(winner.pod())) {
-          countChange(winner, -1);
+          file(winner, winners);
         }
       }
     }
   }
 
-  private void countChange(Inventory.PodRoom room, int sign) {
-    double[] change = changes.computeIfAbsent(room.pod().nodeName(), unused -> new double[resources.size() + 1]);
-    add(change, amounts(room.pod().resources().onNode(), room.charge()), sign);
+  private static void file(Inventory.PodRoom room, Map<String, List<Inventory.PodRoom>> byNode) {
+    byNode.computeIfAbsent(room.pod().nodeName(), unused -> new ArrayList<>(1)).add(room);
   }
 
-  private void countExcesses(List<PodInfo> leaving) {
+  private void countExcesses(List<PodInfo> gone, TrialView view) {
     SchedulerQueues queues = inventory.queues;
     List<PodInfo> uncharged =
         job.core().stream().filter(pod -> Stream.ofNullable(queues.counted(pod)).anyMatch(it -> !queues.planned().isReserved(it))).toList();
@@ -131,14 +165,20 @@ final class JobNeeds {
       QueuePod first = requireNonNull(queues.counted(uncharged.get(0)));
       QueueAmounts demand = job.isSingle() ? queues.planned().demandBesideWinners(first, "")
           : queues.demandOf(uncharged.stream().filter(isBelow).toList());
-      QueueAmounts released = leaving.stream().filter(isBelow).flatMap(pod -> inventory.roomOfLeaving(pod).stream())
-          .map(Inventory.PodRoom::charge).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-      QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name()))
+      QueueAmounts released =
+          gone.stream().filter(isBelow).filter(this::isCharged).map(inventory::chargeOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+      QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name(), view))
           .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
       for (Breach breach : Breach.ofPlacement(queue, used, demand, true)) {
         excesses.add(new Excess(queue.name(), breach.resource(), breach.used().add(breach.added()).subtract(breach.max())));
       }
     }
+  }
+
+  /** A pod on a deleted node frees no room on a node, but it does under a limit. */
+  private boolean isCharged(PodInfo pod) {
+    QueuePod counted = inventory.queues.counted(pod);
+    return counted != null && counted.placed();
   }
 
   /** Returns whether a member may fit beside some pods, and not without them. */
@@ -157,7 +197,7 @@ final class JobNeeds {
 
   /** Returns the amount of that resource in an array, or 0 if it is not counted. */
   double scarceIn(double[] amounts) {
-    int column = scarce == QueueResource.GPU ? resources.size() : resources.indexOf(ResourceName.CPU);
+    int column = scarce == QueueResource.GPU ? gpuColumn : resources.indexOf(ResourceName.CPU);
     return column < 0 ? 0 : amounts[column];
   }
 
@@ -166,17 +206,31 @@ final class JobNeeds {
     Map<KindKey, List<PodInfo>> byKey = new LinkedHashMap<>();
     for (PodInfo member : members) {
       List<String> templates = claims(member).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())).toList();
-      var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), member.requiredNodeAffinity(), member.tolerations(),
-          templates, member.nodeName());
+      List<Double> gpus = ownGpusOf(member).stream().flatMap(use -> Stream.of(use.amount(), use.eachDevice())).toList();
+      var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), gpus, member.hostPorts(),
+          member.requiredNodeAffinity(),
+          member.tolerations(), templates, member.nodeName());
       byKey.computeIfAbsent(key, unused -> new ArrayList<>()).add(job.isResize() ? member : member.withNodeName(""));
     }
     List<Kind> kinds = new ArrayList<>();
     byKey.forEach((key, equal) -> {
-      double[] need = amounts(key.requests, key.charge);
-      kinds.add(new Kind(equal, need, key.node.isEmpty() ? poolOf(equal.get(0)) : node -> node.name().equals(key.node)));
+      PodInfo first = equal.get(0);
+      kinds.add(new Kind(equal, needOf(first), key.node.isEmpty() ? poolOf(first) : node -> node.name().equals(key.node), null));
     });
-    kinds.sort(Comparator.comparingDouble(kind -> -scarceIn(kind.need)));
+    kinds.sort(Comparator.comparingDouble(kind -> -scarceIn(kind.need.amounts())));
     return kinds;
+  }
+
+  /** Of several requests for devices, the one with the largest devices is counted GPU by GPU. */
+  private NodeRoom.Need needOf(PodInfo member) {
+    List<GpuUse> gpus = ownGpusOf(member);
+    double[] amounts = amounts(member.resources().incoming());
+    for (int i = 0; i < ports.size(); i++) {
+      amounts[resources.size() + i] = member.hostPorts().contains(ports.get(i)) ? 1 : 0;
+    }
+    amounts[gpuColumn] = gpus.stream().mapToDouble(GpuUse::amount).sum();
+    return gpus.stream().max(Comparator.comparingDouble(GpuUse::eachDevice))
+        .map(largest -> new NodeRoom.Need(amounts, largest.eachDevice(), largest.devices())).orElse(new NodeRoom.Need(amounts, 0, 0));
   }
 
   private Predicate<NodeInfo> poolOf(PodInfo member) {
@@ -184,42 +238,62 @@ final class JobNeeds {
     return node -> pool == null || pool.allows(node.labels());
   }
 
-  /** Returns a new array with the node's free room. A resource that the node does not list may be provided by devices. */
-  double[] freeOn(NodeInfo node) {
-    double[] free = new double[resources.size() + 1];
+  /** Returns a new count of the node's free room. A resource that the node does not list may be provided by devices. */
+  NodeRoom roomOn(NodeInfo node) {
+    double[] free = new double[gpuColumn + 1];
     for (int i = 0; i < resources.size(); i++) {
       long allocatable = node.allocatable().get(resources.get(i));
       free[i] = allocatable == 0 ? Double.POSITIVE_INFINITY : (double) (allocatable - node.requested().get(resources.get(i)));
     }
-    free[resources.size()] = countsGpus ? inventory.freeGpusOn(node) : 0;
-    double[] change = changes.get(node.name());
-    if (change != null) {
-      add(free, change, 1);
+    Arrays.fill(free, resources.size(), gpuColumn, 1);
+    double gpus = countsGpus ? inventory.queues.gpusWithinReachOf(node.name()).doubleValue() : 0;
+    free[gpuColumn] = gpus;
+    var room = new NodeRoom(free, gpus);
+    List<GpuUse> used = countsGpus ? inventory.usedGpusOn(node) : List.of();
+    room.free(exceptOwnClaims(used), -1);
+    free[gpuColumn] = Math.max(0, free[gpuColumn]); // a device may have failed under its pod
+    leaving.getOrDefault(node.name(), List.of()).forEach(pod -> free(room, pod.pod(), pod.gpus(), 1));
+    takeRoomOfWinners(room, winners.getOrDefault(node.name(), List.of()), used);
+    return room;
+  }
+
+  /** A claim that a winner shares with a running pod, or with another winner, is taken already. */
+  private void takeRoomOfWinners(NodeRoom room, List<Inventory.PodRoom> arriving, List<GpuUse> used) {
+    Set<String> taken = arriving.isEmpty() ? Set.of() : used.stream().map(GpuUse::holder).collect(Collectors.toCollection(HashSet::new));
+    for (Inventory.PodRoom winner : arriving) {
+      free(room, winner.pod(), winner.gpus().stream().filter(use -> !taken.contains(use.holder())).toList(), -1);
+      winner.gpus().forEach(use -> taken.add(use.holder()));
     }
-    return free;
+  }
+
+  /** Frees the room of a pod, or with a negative sign takes it. */
+  void free(NodeRoom room, PodInfo pod, List<GpuUse> gpus, int sign) {
+    room.free(amounts(pod.resources().onNode()), sign);
+    if (countsGpus) {
+      room.free(exceptOwnClaims(gpus), sign);
+    }
+  }
+
+  /** Another pod may have a member's claim before that is allocated. It then counts as the member's need, and not twice. */
+  private List<GpuUse> exceptOwnClaims(List<GpuUse> uses) {
+    for (GpuUse use : uses) {
+      if (ownClaims.contains(use.holder())) {
+        return uses.stream().filter(other -> !ownClaims.contains(other.holder())).toList();
+      }
+    }
+    return uses;
   }
 
   /** Returns whether pods are leaving the node or arriving there. */
   boolean isChanging(String node) {
-    return changes.containsKey(node);
+    return leaving.containsKey(node) || winners.containsKey(node);
   }
 
-  double[] freedBy(RunningPod victim) {
-    return amounts(victim.info().resources().onNode(), victim.charge());
-  }
-
-  private double[] amounts(Resources requests, QueueAmounts charge) {
-    double[] amounts = new double[resources.size() + 1];
+  private double[] amounts(Resources requests) {
+    double[] amounts = new double[gpuColumn + 1];
     for (int i = 0; i < resources.size(); i++) {
       amounts[i] = (double) requests.get(resources.get(i));
     }
-    amounts[resources.size()] = countsGpus ? gpus(charge) : 0;
     return amounts;
-  }
-
-  static void add(double[] sum, double[] amounts, int times) {
-    for (int i = 0; i < sum.length; i++) {
-      sum[i] += times * amounts[i];
-    }
   }
 }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +23,9 @@ import org.jspecify.annotations.Nullable;
  * touches only the rows of the victim's nodes.
  *
  * <p>For example, members need four GPUs, and a node has three free. It has no place, one without a victim of one GPU, and two without
- * victims of five. Unequal members take their places kind by kind, the largest first.
+ * victims of five. Unequal members take their places kind by kind, the largest first. A {@link SpreadLimit} may leave some places unused.
  */
 final class NodeTable {
-  /** Keeps fractions of GPUs that add up to a whole one from being rounded down. */
-  private static final double TOLERANCE = 1e-12;
 
   private final JobNeeds needs;
   private final @Nullable Trials filters;
@@ -36,11 +35,11 @@ final class NodeTable {
 
   private static final class Row {
     final String node;
-    final double[] free;
+    final NodeRoom free;
     final List<PricedUnit> victims = new ArrayList<>(0);
     final List<Cell> cells = new ArrayList<>(1);
 
-    Row(String node, double[] free) {
+    Row(String node, NodeRoom free) {
       this.node = node;
       this.free = free;
     }
@@ -52,6 +51,9 @@ final class NodeTable {
     final List<Cell> cells = new ArrayList<>();
     final BitSet outdated = new BitSet();
     final BitSet withPlaces = new BitSet();
+
+    /** The victims that the spread constraints of the kind count. */
+    final List<PodInfo> countedVictims = new ArrayList<>(0);
     int places;
 
     Column(JobNeeds.Kind kind) {
@@ -99,7 +101,7 @@ final class NodeTable {
       columns.add(column);
       for (NodeInfo node : nodes) {
         if (kind.mayUse().test(node)) {
-          var cell = new Cell(column, rows.computeIfAbsent(node.name(), name -> new Row(name, needs.freeOn(node))));
+          var cell = new Cell(column, rows.computeIfAbsent(node.name(), name -> new Row(name, needs.roomOn(node))));
           column.cells.add(cell);
           cell.row.cells.add(cell);
           cell.set(0, true);
@@ -129,7 +131,10 @@ final class NodeTable {
     for (RunningPod pod : pods) {
       Row row = rows.get(pod.info().nodeName());
       if (row != null) {
-        JobNeeds.add(row.free, needs.freedBy(pod), sign);
+        needs.free(row.free, pod.info(), pod.gpus(), sign);
+      }
+      for (Column column : columns) {
+        countForSpread(column, pod.info(), sign);
       }
     }
     for (String node : unit.nodes()) {
@@ -145,17 +150,49 @@ final class NodeTable {
     }
   }
 
+  private static void countForSpread(Column column, PodInfo victim, int sign) {
+    SpreadLimit spread = column.kind.spread();
+    if (spread != null && sign > 0 && spread.counts(victim)) {
+      column.countedVictims.add(victim);
+    } else if (sign < 0) {
+      column.countedVictims.remove(victim);
+    }
+  }
+
+  /** Returns a test for the nodes on which a further place is of no use just now, because their domain is ahead of another. */
+  Predicate<String> aheadOfOthers(int kind) {
+    Column column = columns.get(kind);
+    SpreadLimit spread = column.kind.spread();
+    return spread == null ? node -> false : seatsOf(column, spread)::isFull;
+  }
+
+  /** Returns whether the unit has a pod that the spread constraints of a kind count. Its eviction may help in any domain. */
+  boolean lowersSpread(int kind, PricedUnit unit) {
+    SpreadLimit spread = columns.get(kind).kind.spread();
+    return spread != null && unit.pods().stream().map(RunningPod::info).anyMatch(spread::counts);
+  }
+
+  private SpreadLimit.Seats seatsOf(Column column, SpreadLimit spread) {
+    while (!column.outdated.isEmpty()) {
+      recount(column.cells.get(column.outdated.nextSetBit(0)));
+    }
+    Map<String, Integer> places = new LinkedHashMap<>();
+    column.withPlaces.stream().mapToObj(column.cells::get).forEach(cell -> places.put(cell.row.node, cell.places));
+    steps.read(places.size());
+    return spread.seats(places, column.countedVictims);
+  }
+
   /** Returns how much of the scarce resource a node lacks for one more place. */
   double lackingOn(String node, int kind) {
-    double need = needs.scarceIn(columns.get(kind).kind.need());
-    double free = needs.scarceIn(requireNonNull(rows.get(node)).free);
+    double need = needs.scarceIn(columns.get(kind).kind.need().amounts());
+    double free = needs.scarceIn(requireNonNull(rows.get(node)).free.amounts());
     return need == 0 || Double.isInfinite(free) || (runsTrials() && free >= need) ? 0 : need - free % need;
   }
 
   /** Returns how much of the scarce resource all nodes together lack for the job. */
   double lackingInAll() {
-    double needed = columns.stream().mapToDouble(column -> column.members() * needs.scarceIn(column.kind.need())).sum();
-    return needed - rows.values().stream().mapToDouble(row -> Math.max(0, needs.scarceIn(row.free))).sum();
+    double needed = columns.stream().mapToDouble(column -> column.members() * needs.scarceIn(column.kind.need().amounts())).sum();
+    return needed - rows.values().stream().mapToDouble(row -> Math.max(0, needs.scarceIn(row.free.amounts()))).sum();
   }
 
   /** Returns whether each kind would have its places if it were the only one. No placement can do with less. */
@@ -174,7 +211,7 @@ final class NodeTable {
 
   /** Returns the first kind that lacks places, or -1. */
   int firstUnseatedKind() {
-    Map<Row, double[]> left = new HashMap<>();
+    Map<Row, NodeRoom> left = new HashMap<>();
     for (int kind = 0; kind < columns.size(); kind++) {
       if (seat(columns.get(kind), left).size() < columns.get(kind).members()) {
         return kind;
@@ -189,12 +226,12 @@ final class NodeTable {
     if (kind == 0 || count(column, 1) == 0) {
       return Math.max(0, column.members() - count(column, column.members()));
     }
-    Map<Row, double[]> left = new LinkedHashMap<>();
+    Map<Row, NodeRoom> left = new LinkedHashMap<>();
     columns.subList(0, kind).forEach(earlier -> seat(earlier, left));
     int lostToEarlier = 0;
-    for (Map.Entry<Row, double[]> shared : left.entrySet()) {
+    for (Map.Entry<Row, NodeRoom> shared : left.entrySet()) {
       for (Cell cell : shared.getKey().cells) {
-        lostToEarlier += cell.column.equals(column) ? placesIn(cell) - places(shared.getValue(), column.kind.need(), cell.places) : 0;
+        lostToEarlier += cell.column.equals(column) ? placesIn(cell) - shared.getValue().places(column.kind.need(), cell.places) : 0;
       }
     }
     int needed = column.members() + lostToEarlier;
@@ -203,7 +240,7 @@ final class NodeTable {
 
   /** Returns the members with their nodes. Equal members take the nodes of their victims first, and leave idle nodes to others. */
   List<PodInfo> placement() {
-    Map<Row, double[]> left = new HashMap<>();
+    Map<Row, NodeRoom> left = new HashMap<>();
     List<PodInfo> placed = new ArrayList<>();
     for (Column column : columns) {
       Stream<Cell> cells = column.cells.stream().sorted(Comparator.comparing(cell -> columns.size() == 1 && cell.row.victims.isEmpty()));
@@ -213,30 +250,44 @@ final class NodeTable {
     return placed;
   }
 
-  private List<String> seat(Column column, Map<Row, double[]> left) {
+  private List<String> seat(Column column, Map<Row, NodeRoom> left) {
     var open = (BitSet) column.withPlaces.clone();
     open.or(column.outdated);
     return seat(column, open.stream().mapToObj(column.cells::get).iterator(), left);
   }
 
   /** Returns a node for as many members as possible, and takes their room from what earlier kinds have left. */
-  private List<String> seat(Column column, Iterator<Cell> cells, Map<Row, double[]> left) {
-    List<String> seats = new ArrayList<>();
-    while (seats.size() < column.members() && cells.hasNext()) {
+  private List<String> seat(Column column, Iterator<Cell> cells, Map<Row, NodeRoom> left) {
+    SpreadLimit spread = column.kind.spread();
+    Map<String, Integer> places = new LinkedHashMap<>();
+    int missing = column.members();
+    while (missing > 0 && cells.hasNext()) {
       Cell cell = cells.next();
       if (placesIn(cell) > 0) {
-        double[] free = left.computeIfAbsent(cell.row, row -> row.free.clone());
-        int taken = places(free, column.kind.need(), Math.min(cell.places, column.members() - seats.size()));
-        JobNeeds.add(free, column.kind.need(), -taken);
-        seats.addAll(Collections.nCopies(taken, cell.row.node));
+        int here = left.getOrDefault(cell.row, cell.row.free).places(column.kind.need(), Math.min(cell.places, missing));
+        places.put(cell.row.node, here);
+        missing -= spread == null ? here : 0; // a spread constraint chooses among all places
       }
     }
+    List<String> seats = new ArrayList<>();
+    if (spread == null) {
+      places.forEach((node, count) -> seats.addAll(Collections.nCopies(count, node)));
+    } else {
+      seats.addAll(spread.seats(places, column.countedVictims).take(column.members()));
+      steps.read(seats.size() * places.size());
+    }
+    seats.forEach(
+        node -> left.computeIfAbsent(requireNonNull(rows.get(node)), row -> row.free.copy()).free(column.kind.need().amounts(), -1));
     steps.read(seats.size() / 2);
     return seats;
   }
 
   /** Counts outdated cells until the column has enough places. */
   private int count(Column column, int enough) {
+    SpreadLimit spread = column.kind.spread();
+    if (spread != null) {
+      return seatsOf(column, spread).count();
+    }
     while (column.places < enough && !column.outdated.isEmpty()) {
       recount(column.cells.get(column.outdated.nextSetBit(0)));
     }
@@ -252,7 +303,7 @@ final class NodeTable {
 
   private void recount(Cell cell) {
     JobNeeds.Kind kind = cell.column.kind;
-    int counted = places(cell.row.free, kind.need(), kind.members().size());
+    int counted = cell.row.free.places(kind.need(), kind.members().size());
     Trials trials = filters;
     if (trials == null || counted == 0) {
       cell.set(counted, false);
@@ -260,13 +311,5 @@ final class NodeTable {
       cell.set(cell.tried.computeIfAbsent(Set.copyOf(cell.row.victims),
           unused -> trials.placesOn(cell.row.node, kind.members().subList(0, counted), PricedUnit.podsOf(cell.row.victims))), false);
     }
-  }
-
-  private static int places(double[] free, double[] need, int most) {
-    double places = most;
-    for (int i = 0; i < need.length; i++) {
-      places = need[i] > 0 ? Math.min(places, free[i] / need[i] + TOLERANCE) : places;
-    }
-    return (int) Math.max(0, places);
   }
 }

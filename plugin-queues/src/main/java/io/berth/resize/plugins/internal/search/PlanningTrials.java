@@ -1,47 +1,69 @@
 package io.berth.resize.plugins.internal.search;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Code;
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Planning;
-import io.berth.framework.planning.Trial;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** Answers the questions of a search in the trials of {@link Planning}. */
 public final class PlanningTrials implements Trials {
-  private static final Set<String> ABOUT_ONE_NODE = Set.of("NodeResourcesFit", "NodePorts", "DynamicResources");
 
+  private final Inventory inventory;
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Snapshot snapshot;
   private final WaitingJob job;
   private final List<PodInfo> leaving;
   private final Map<String, List<PodInfo>> leavingByNode;
+  private final TrialView view;
   private final StepBudget steps;
+  private final SpreadWinners earlier;
+  private final Refusers refusers;
+  private final Map<String, PodInfo> unspread = new HashMap<>();
   private final Map<String, Map<String, Status>> statuses = new HashMap<>();
 
-  public PlanningTrials(Inventory inventory, WaitingJob job, List<PodInfo> leaving, StepBudget steps) {
+  /** Creates the trials of a job. The view says which holds count, and has no pods that are gone. */
+  public PlanningTrials(Inventory inventory, WaitingJob job, TrialView view, List<PodInfo> leaving, Refusers refusers, StepBudget steps) {
+    this.inventory = inventory;
     this.handle = inventory.handle;
     this.queues = inventory.queues;
     this.snapshot = inventory.snapshot;
     this.job = job;
     this.leaving = leaving;
     this.leavingByNode = leaving.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
+    this.view = view.chargedTo(steps);
     this.steps = steps;
+    this.refusers = refusers;
+    this.earlier = SpreadWinners.before(handle, job.pods());
     steps.read(leaving.size());
+  }
+
+  @Override
+  public TrialView view() {
+    return view;
   }
 
   @Override
@@ -50,35 +72,63 @@ public final class PlanningTrials implements Trials {
   }
 
   @Override
+  public SpreadWinners earlierWinners() {
+    return earlier;
+  }
+
+  @Override
+  public Refusers refusers() {
+    return refusers;
+  }
+
+  @Override
+  public Trials forCheck(StepBudget own) {
+    return new PlanningTrials(inventory, job, view.assuming(Assumption.ONLY_A_CHECK), leaving, new Refusers(handle), own);
+  }
+
+  @Override
   public boolean leavesRoomOf(PodInfo winner) {
-    return !job.head().isSystemCritical() && !HeldRoom.of(handle).yieldsTo(winner, job.head());
+    boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, job.head());
+    return !job.head().isSystemCritical() && !yields;
+  }
+
+  /** A resize allocates no devices, so its node is never undecided. */
+  @Override
+  public boolean needsVictims() {
+    List<PodInfo> pods = job.gang() == null ? job.core() : job.pods();
+    return job.isResize() || StartCheck.withoutVictims(handle, pods, job.gang(), withoutLeavingPods()).isRejected();
   }
 
   /** Returns the member's status on each node, with all pods in place. */
   public Map<String, Status> statusesOf(PodInfo member) {
     return statuses.computeIfAbsent(member.uid(), unused -> {
       List<String> nodes = job.isResize() ? List.of(member.nodeName()) : snapshot.nodes().stream().map(NodeInfo::name).toList();
-      steps.spend(StepBudget.TO_PLACE_IN_TRIAL + (long) nodes.size());
-      return queues.nodeTrial(trial -> trial.fits(member, nodes));
+      return view.assuming(Assumption.NO_BOUNDS).without(queues.ended().all()).trial(handle, trial -> trial.fits(member, nodes));
     });
   }
 
   @Override
   public Predicate<String> usableNodes(PodInfo member) {
     Map<String, Status> byNode = statusesOf(member);
+    byNode.forEach((node, status) -> {
+      if (UndecidedNodes.isUndecided(status)) { // the statuses may be older than the search
+        UndecidedNodes.of(handle).record(node, status);
+      }
+    });
+    byNode.values().forEach(refusers::addFilter);
     return node -> byNode.containsKey(node) && byNode.get(node).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
   }
 
   @Override
   public int placesOn(String node, List<PodInfo> members, List<PodInfo> victims) {
-    return queues.nodeTrialOn(node, trial -> {
-      vacate(trial, leavingByNode.getOrDefault(node, List.of()));
-      vacate(trial, victims);
+    return besideEarlierWinners(node).without(victims).assuming(Assumption.NO_BOUNDS).trial(handle, trial -> {
       int places = 0;
       for (PodInfo member : members) {
-        steps.spend(StepBudget.TO_PLACE_IN_TRIAL);
-        Status status = places + 1 == members.size() ? trial.fits(member, node) : trial.place(member, node);
+        Status status = places + 1 == members.size() ? trial.fits(unspread(member), node) : trial.place(unspread(member), node);
         if (!status.isSuccess()) {
+          if (places == 0 && !victims.isEmpty()) {
+            refusers.addFilterWithoutVictims(status);
+          }
           break;
         }
         places++;
@@ -87,28 +137,58 @@ public final class PlanningTrials implements Trials {
     });
   }
 
+  /** The table applies the spread constraints, so the winners of other nodes need not be placed. They only must not close the domain. */
+  private TrialView besideEarlierWinners(String node) {
+    Map<Boolean, List<PodInfo>> byNearness =
+        earlier.placed().stream().collect(Collectors.partitioningBy(pod -> pod.nodeName().equals(node)));
+    return withoutLeavingPodsOn(node).without(earlier.victims().stream().filter(pod -> pod.nodeName().equals(node)).toList())
+        .without(requireNonNull(byNearness.get(false)))
+        .withStarted(requireNonNull(byNearness.get(true)).stream().map(pod -> unspread(pod).withNodeName(node)).toList());
+  }
+
+  /** Returns the pod without the constraints of its {@link SpreadLimit}. They would judge one node as if the others got no member. */
+  private PodInfo unspread(PodInfo pod) {
+    List<String> keys = SpreadLimit.constraintsOf(pod, handle).stream().map(SpreadConstraint::topologyKey).toList();
+    return keys.isEmpty() ? pod : unspread.computeIfAbsent(pod.uid(), unused -> {
+      Pod copy = pod.pod().edit().editSpec()
+          .removeMatchingFromTopologySpreadConstraints(constraint -> keys.contains(constraint.getTopologyKey())).endSpec().build();
+      return PodInfo.of(copy, handle.effectiveRequests());
+    });
+  }
+
   @Override
   public List<PodInfo> confirm(List<PodInfo> proposed, List<PodInfo> victims) {
-    Set<String> nodes = proposed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
-    if (!job.isSingle()) {
-      return handle.planning().trial(trial -> search(trial, victims, node -> nodes.contains(node) ? 0 : 1));
+    if (!job.isSingle() || proposed.isEmpty()) {
+      return withoutLeavingPods().without(victims).trial(handle, trial -> job.placeAsNamed(trial, proposed));
     }
     // Many pods may be leaving, and those of other nodes matter only under a limit or a rule about other pods.
     String node = proposed.get(0).nodeName();
-    List<PodInfo> here = leavingByNode.getOrDefault(node, List.of());
-    Status status = fits(node, victims, here, queues.ended().onNodesOf(proposed));
-    if (!status.isSuccess() && !ABOUT_ONE_NODE.contains(String.valueOf(status.plugin()))) {
-      status = fits(node, victims, leaving, queues.ended().all());
+    Status status = fits(node, earlier.startedIn(withoutLeavingPodsOn(node)).without(victims));
+    if (!status.isSuccess() && mayDependOnOtherNodes(status)) {
+      status = fits(node, withoutLeavingPods().without(victims));
     }
     return status.isSuccess() ? proposed : List.of();
   }
 
-  private Status fits(String node, List<PodInfo> victims, List<PodInfo> left, List<PodInfo> ended) {
-    steps.spend(StepBudget.TO_PLACE_IN_TRIAL);
-    return handle.planning().trial(trial -> {
-      List.of(ended, left, victims).forEach(pods -> vacate(trial, pods));
-      return trial.fits(job.head(), node);
-    });
+  /** One such search may use a quarter of the remaining budget for backtracking, since the next choice may be the one that fits. */
+  @Override
+  public List<PodInfo> confirmNear(List<PodInfo> proposed, List<PodInfo> victims) {
+    List<PodInfo> asProposed = confirm(proposed, victims);
+    if (!asProposed.isEmpty() || job.isSingle()) {
+      return asProposed;
+    }
+    Set<String> nodes = proposed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    return job.placeIn(handle, withoutLeavingPods().without(victims).chargedTo(steps.quarterOfRest()),
+        node -> nodes.contains(node) ? 0 : 1);
+  }
+
+  private Status fits(String node, TrialView withoutVictims) {
+    return withoutVictims.trial(handle, trial -> trial.fits(job.head(), node));
+  }
+
+  private boolean mayDependOnOtherNodes(Status rejection) {
+    RejectionKind kind = RejectionKinds.of(handle).kindOf(rejection);
+    return kind == RejectionKind.DEVICES ? queues.accounting().gpusOf(GpuPool.NO_NODE).signum() > 0 : !kind.isAboutOneNode();
   }
 
   /**
@@ -121,20 +201,16 @@ public final class PlanningTrials implements Trials {
       return confirm(job.core(), victims);
     }
     String own = queues.job(job.head()).membership().queue();
-    Function<Trial, List<PodInfo>> search = trial -> search(trial, victims, nodeCost);
-    return victims.stream().anyMatch(victim -> queues.job(victim).membership().queue().equals(own))
-        ? handle.planning().trial(search)
-        : queues.nodeTrial(search);
+    boolean hasOwnVictims = victims.stream().anyMatch(victim -> queues.job(victim).membership().queue().equals(own));
+    TrialView emptied = withoutLeavingPods().without(victims);
+    return job.placeIn(handle, hasOwnVictims ? emptied : emptied.assuming(Assumption.NO_BOUNDS), nodeCost);
   }
 
-  private List<PodInfo> search(Trial trial, List<PodInfo> victims, ToLongFunction<String> nodeCost) {
-    steps.spend((long) StepBudget.TO_PLACE_IN_TRIAL * job.core().size() + snapshot.nodes().size());
-    List.of(queues.ended().all(), leaving, victims).forEach(pods -> vacate(trial, pods));
-    return job.search(trial, nodeCost);
+  private TrialView withoutLeavingPods() {
+    return earlier.startedIn(view.without(queues.ended().all()).without(leaving));
   }
 
-  private void vacate(Trial trial, List<PodInfo> pods) {
-    steps.spend((long) StepBudget.TO_REMOVE_IN_TRIAL * pods.size());
-    StartCheck.vacate(handle, trial, pods);
+  private TrialView withoutLeavingPodsOn(String node) {
+    return view.without(queues.nodeView(node).gone()).without(leavingByNode.getOrDefault(node, List.of()));
   }
 }

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -138,6 +139,8 @@ public final class PricedUnit {
 
   @Override
   public String toString() {
-    return unit.pods() + " at " + price;
+    String pods = firstPod().key() + (this.pods.size() == 1 ? "" : " with " + (this.pods.size() - 1) + " more");
+    return String.format(Locale.ROOT, "%s (queue %s, priority %d, %.2f GPU-hours, %.2f CPU-hours)", pods, queue(), price.highestPriority(),
+        price.loss().gpuSeconds() / 3600, price.loss().cpuSeconds() / 3600);
   }
 }

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.disruption.Budget;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.QueueAmounts;
 import java.util.List;
@@ -10,10 +11,12 @@ import java.util.List;
  *
  * @param path the pod's queue and then its ancestors; only {@link #NO_QUEUE} for a pod without one
  * @param charge the pod's part of the usage of those queues
+ * @param gpus the most that its node gets back, which is less if another pod shares its claim
  * @param budgets the disruption budgets that its eviction counts against
  * @param overBudget whether a budget protects the pod even if it is the only victim
  */
-public record RunningPod(PodInfo info, List<String> path, QueueAmounts charge, List<Budget> budgets, boolean overBudget) {
+public record RunningPod(PodInfo info, List<String> path, QueueAmounts charge, List<GpuUse> gpus, List<Budget> budgets,
+    boolean overBudget) {
   public static final String NO_QUEUE = "";
 
   public String queue() {

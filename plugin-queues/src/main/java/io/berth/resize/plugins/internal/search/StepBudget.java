@@ -1,15 +1,14 @@
 package io.berth.resize.plugins.internal.search;
 
+import io.berth.framework.disruption.internal.TrialBudget;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 
 /**
  * The work that searches may do, in counted steps, so that the same input gives the same decision on any machine. A step is about one pod
  * added to a set of victims, or one node filtered. The budget of a task grows with the cluster.
  */
-public final class StepBudget {
+public final class StepBudget implements TrialBudget {
   static final int TO_PRICE_A_POD = 2;
-  public static final int TO_REMOVE_IN_TRIAL = 5;
-  public static final int TO_PLACE_IN_TRIAL = 20;
   /** The number of entries of a list that one step reads. */
   private static final int READS_IN_A_STEP = 8;
   private static final int FOR_ANY_CLUSTER = 40_000;
@@ -32,7 +31,12 @@ public final class StepBudget {
 
   /** Returns the budget of one task. Once it is spent, the task leaves its other jobs to a later task. */
   public static StepBudget ofTask(SchedulerQueues queues) {
-    return new StepBudget(Math.min(MOST, FOR_ANY_CLUSTER + (long) FOR_EACH_RUNNING_POD * queues.placed().size()), new Counter());
+    return forPods(queues.placed().size());
+  }
+
+  /** Returns the same for a cluster that runs so many pods of queues. */
+  public static StepBudget forPods(int running) {
+    return new StepBudget(Math.min(MOST, FOR_ANY_CLUSTER + (long) FOR_EACH_RUNNING_POD * running), new Counter());
   }
 
   /** Returns a whole budget for one job, whose result must not depend on the jobs before it. Its steps count for this budget too. */
@@ -41,7 +45,7 @@ public final class StepBudget {
   }
 
   /** Returns a quarter of what is left, for work that a result can do without. */
-  StepBudget quarterOfRest() {
+  public StepBudget quarterOfRest() {
     return new StepBudget((start + size - counter.steps) / 4, counter);
   }
 
@@ -50,6 +54,7 @@ public final class StepBudget {
     return new StepBudget((start + size - counter.steps) * 3 / 4, counter);
   }
 
+  @Override
   public void spend(long steps) {
     counter.steps += steps;
   }
@@ -62,6 +67,7 @@ public final class StepBudget {
     return counter.steps - start;
   }
 
+  @Override
   public boolean isSpent() {
     return spent() >= size;
   }

@@ -5,23 +5,31 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.internal.Prefixes;
 import io.berth.framework.disruption.internal.RunningSearch;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The search for the victims of a queue's job: for a reclaim, a preemption in the queue and a preemption at a limit, and for a pod, a gang or
@@ -37,10 +45,12 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a gang needs three nodes. Two jobs of one node lose 10 and 20 GPU-hours, and a job of two nodes loses 50. The table takes
  * all three in this order. It then has four nodes, and spares the job that loses 20.
  *
- * <p>The table knows only amounts. If the trial refuses its choice, the search asks the plugins more and more: first for each place on each
- * node, then for the nodes of a gang, and at last for the victims themselves.
+ * <p>The table knows amounts, spread constraints and the domains of an affinity. If the trial refuses its choice, the search asks the
+ * plugins more and more: first for each place on each node, then for the nodes of a gang, and at last for the victims themselves.
  */
 public final class VictimSearch {
+  private static final Logger LOG = LoggerFactory.getLogger(VictimSearch.class);
+  private static final int MOST_LOGGED_UNITS = 50;
   /** A choice of up to this many units is also spared in trials, in case the table has asked for too much. */
   private static final int MOST_SPARED_IN_TRIALS = 16;
   /** Each kind of member costs one pass of the filters over all nodes. */
@@ -54,6 +64,7 @@ public final class VictimSearch {
   private final List<JobNeeds.Kind> kinds;
   private final List<List<NodeInfo>> domains;
   private boolean gaveUp;
+  private String whyNone = "the plugins accept no allowed choice";
 
   /**
    * The end of a search.
@@ -75,25 +86,93 @@ public final class VictimSearch {
   /** Returns the cheapest choice that it finds among the units. It changes nothing. */
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
-    return RunningSearch.of(inventory.handle).run("the search for the victims of " + job.name(), () -> {
+    Supplier<Result> once = () -> RunningSearch.of(inventory.handle).run("the search for the victims of " + job.name(), () -> {
       var search = new VictimSearch(inventory, job, units, rule, trials, steps);
+      search.logCandidates(units);
       Choice choice = search.run();
+      search.logResult(choice);
+      ShortcutCheck check = ShortcutCheck.of(inventory.handle);
+      if (check.isOn()) {
+        check.audit();
+        StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
+        check
+            .run(() -> new VictimSearch(inventory, job, units, VictimRule.PREEMPTION, trials.forCheck(own), own).checkTables(units, check));
+      }
       return new Result(choice, choice == null && search.gaveUp);
     });
+    Result result = UndecidedNodes.of(inventory.handle)
+        .avoidedBy(once, found -> found.choice != null && (found.choice.victims().isEmpty() || trials.needsVictims()));
+    return result != null ? result : new Result(null, true);
+  }
+
+  private void logCandidates(List<PricedUnit> units) {
+    if (LOG.isDebugEnabled()) {
+      LOG.debug("{} searches among {} candidates, the cheapest first: {}", job.name(), units.size(),
+          units.stream().sorted(PricedUnit.CHEAPEST_FIRST).limit(MOST_LOGGED_UNITS).toList());
+    }
+  }
+
+  private void logResult(@Nullable Choice choice) {
+    if (choice == null) {
+      LOG.debug("{} finds no victims in {} steps, because {}; refused by {}", job.name(), steps.spent(),
+          gaveUp ? "the search has given up" : whyNone, trials.refusers());
+    } else if (LOG.isDebugEnabled()) {
+      LOG.debug("{} chooses the nodes {} and the victims {} in {} steps", job.name(),
+          choice.placed().stream().map(PodInfo::nodeName).distinct().toList(), choice.units(), steps.spent());
+    }
+  }
+
+  /** Checks both tables whose "no" can end a search. */
+  private void checkTables(List<PricedUnit> units, ShortcutCheck check) {
+    var tables = new TableCheck(check, job, offer, trials, steps);
+    tables.run(kinds, domains, units, !hasOtherCores());
+    if (isEachMemberLikeTheFirst()) {
+      tables.run(kinds.stream().map(this::withConstraints).toList(), splitByAffinity(), units, true);
+    }
   }
 
   private @Nullable Choice run() {
     if (isHopeless()) {
+      whyNone = "it would lack room, or exceed a limit, even without all candidates that may be evicted";
       return null;
     }
-    List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds
-        : kinds.stream().map(kind -> kind.onlyOn(trials.usableNodes(kind.members().get(0)))).toList();
-    Choice counted = searchTables(usable, domains, null);
+    List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
+    List<List<NodeInfo>> tables = splitByAffinity();
+    Choice counted = searchTables(usable, tables, null);
     if (counted == null && isEachMemberLikeTheFirst()) {
+      whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
       return null;
     }
     Choice confirmed = confirm(counted);
-    return confirmed != null ? confirmed : searchWithPlugins(usable);
+    return confirmed != null ? confirmed : searchWithPlugins(usable, tables);
+  }
+
+  private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {
+    PodInfo first = kind.members().get(0);
+    return kind.onlyOn(trials.usableNodes(first))
+        .limitedBy(SpreadLimit.of(first, inventory, trials.leaving(), trials.earlierWinners(), steps));
+  }
+
+  /** Members that all require each other's company stay in one domain of that affinity, as if it were their gang's topology. */
+  private List<List<NodeInfo>> splitByAffinity() {
+    List<String> keys = job.head().requiredAffinityTerms().stream().filter(this::tiesAllMembers).map(AffinityTerm::topologyKey).toList();
+    if (keys.isEmpty() || job.isSingle()) {
+      return domains;
+    }
+    return domains.stream().flatMap(nodes -> nodes.stream().filter(node -> node.labels().keySet().containsAll(keys))
+        .collect(Collectors.groupingBy(node -> keys.stream().map(node.labels()::get).toList(), LinkedHashMap::new, Collectors.toList()))
+        .values().stream()).toList();
+  }
+
+  private boolean tiesAllMembers(AffinityTerm term) {
+    return job.core().stream().allMatch(member -> member.requiredAffinityTerms().contains(term) && term.selector().matches(member.labels()))
+        && !isMetInSeveralDomains(term);
+  }
+
+  private boolean isMetInSeveralDomains(AffinityTerm term) {
+    steps.read(inventory.queues.placed().size());
+    return inventory.snapshot.nodes().stream().filter(node -> node.pods().stream().anyMatch(pod -> term.selector().matches(pod.labels())))
+        .map(node -> node.labels().get(term.topologyKey())).distinct().limit(2).count() > 1;
   }
 
   private List<List<NodeInfo>> findDomains() {
@@ -119,20 +198,33 @@ public final class VictimSearch {
     return placed.stream().map(PodInfo::nodeName).distinct().flatMap(name -> Stream.ofNullable(inventory.snapshot.node(name))).toList();
   }
 
-  /** A gang that can choose among unequal members may fit although its smallest core does not. */
   private boolean isHopeless() {
-    boolean hasOtherCores = job.pods().size() > job.core().size() && offer.needs.kindsOf(job.pods()).size() > 1;
-    return !hasOtherCores
+    return !hasOtherCores()
         && (!offer.canEaseLimits() || domains.stream().allMatch(nodes -> new DomainSearch(offer, kinds, nodes, null, steps).isHopeless()));
   }
 
-  /** Returns whether the table has seen every node that a member may use. Volumes, claims and affinities differ from member to member. */
+  /** A gang that can choose among unequal members may fit although its smallest core does not. */
+  private boolean hasOtherCores() {
+    return job.pods().size() > job.core().size() && offer.needs.kindsOf(job.pods()).size() > 1;
+  }
+
+  /**
+   * Returns whether the table has seen every node that a member may use. Volumes, claims and affinities may differ from member to member.
+   */
   private boolean isEachMemberLikeTheFirst() {
-    PodInfo first = job.head();
-    boolean hasVolumes = Stream.ofNullable(first.pod().getSpec().getVolumes()).flatMap(List::stream)
-        .anyMatch(volume -> volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null);
-    return job.isSingle() || (offer.needs.kindsOf(job.pods()).size() == 1 && !hasVolumes && JobNeeds.namedClaims(first).findAny().isEmpty()
-        && job.pods().stream().allMatch(member -> member.requiredAffinityTerms().isEmpty()));
+    return job.isSingle() || (offer.needs.kindsOf(job.pods()).size() == 1 && job.pods().stream().allMatch(this::hasConstraintsOfFirst));
+  }
+
+  private boolean hasConstraintsOfFirst(PodInfo member) {
+    List<Volume> volumes = claimedVolumes(member);
+    return volumes.equals(claimedVolumes(job.head())) && volumes.stream().allMatch(volume -> volume.getEphemeral() == null)
+        && JobNeeds.namedClaims(member).findAny().isEmpty() && member.requiredAffinityTerms().isEmpty()
+        && SpreadLimit.constraintsOf(member, inventory.handle).isEmpty();
+  }
+
+  private static List<Volume> claimedVolumes(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getVolumes()).flatMap(List::stream)
+        .filter(volume -> volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null).toList();
   }
 
   /** Returns the cheapest choice of any domain. The domains are ranked by a guess, so that stopping early costs little. */
@@ -163,22 +255,23 @@ public final class VictimSearch {
   }
 
   private @Nullable Choice confirm(@Nullable Choice choice) {
-    List<PodInfo> placed = choice == null ? List.of() : trials.confirm(choice.placed(), choice.victims());
+    List<PodInfo> placed = choice == null ? List.of() : trials.confirmNear(choice.placed(), choice.victims());
     if (choice == null || placed.isEmpty()) {
       return null;
     }
     var confirmed = new Choice(placed, choice.units(), choice.price());
-    Choice spared = choice.units().size() <= MOST_SPARED_IN_TRIALS ? spareInTrials(confirmed) : confirmed;
+    Choice spared = choice.units().size() <= MOST_SPARED_IN_TRIALS ? spareInTrials(confirmed, trials::confirm) : confirmed;
     return spared.equals(confirmed) || offer.rule.holdsAfterRestarts(spared) ? spared : confirmed;
   }
 
   /** Returns a confirmed choice without the victims that trials can do without, as far as the budget and the rule allow. */
-  private Choice spareInTrials(Choice choice) {
+  private Choice spareInTrials(Choice choice, BinaryOperator<List<PodInfo>> confirm) {
     Draft draft = newDraftWithoutTable();
     choice.units().forEach(draft::add);
-    Supplier<List<PodInfo>> trial = () -> trials.confirm(choice.placed(), PricedUnit.podsOf(draft.victims.units()));
+    Supplier<List<PodInfo>> trial = () -> confirm.apply(choice.placed(), PricedUnit.podsOf(draft.victims.units()));
     draft.spare(() -> !steps.isSpent() && !trial.get().isEmpty());
-    return draft.victims.units().size() < choice.units().size() && draft.isAllowed() ? draft.toChoice(trial.get()) : choice;
+    List<PodInfo> placed = draft.victims.units().size() < choice.units().size() && draft.isAllowed() ? trial.get() : List.of();
+    return placed.isEmpty() ? choice : draft.toChoice(placed);
   }
 
   private Draft newDraftWithoutTable() {
@@ -186,15 +279,15 @@ public final class VictimSearch {
   }
 
   /** Searches for a job that more than amounts keep out: a port, a certain device, held room, the topology of a subgroup, or a plugin. */
-  private @Nullable Choice searchWithPlugins(List<JobNeeds.Kind> usable) {
-    Choice byNode = confirm(searchTables(usable, domains, trials));
+  private @Nullable Choice searchWithPlugins(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
+    Choice byNode = confirm(searchTables(usable, tables, trials));
     if (byNode != null || (!gaveUp && !mayNeedVictimsOnOtherNodes())) {
       return byNode;
     }
     Set<PricedUnit> gone = new LinkedHashSet<>(offer.where(any -> true));
     ToLongFunction<String> nodeCost = rankNodesByPrice();
     List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(gone), nodeCost);
-    gaveUp &= !placed.isEmpty();
+    gaveUp = placed.isEmpty() ? steps.isSpent() : gaveUp;
     while (!placed.isEmpty()) {
       Choice counted = confirm(searchTables(offer.needs.kindsOf(placed), List.of(nodesOf(placed)), null));
       Choice found = counted != null ? counted : searchInTrials(placed, gone);
@@ -241,18 +334,20 @@ public final class VictimSearch {
         .thenComparing(unit -> unit.pods().get(0).overBudget()).thenComparing(PricedUnit.CHEAPEST_FIRST);
     Draft draft = newDraftWithoutTable();
     (mayNeedVictimsOnOtherNodes() ? all.stream() : unitsNear(placed).stream()).sorted(order).forEach(draft::tryToAdd);
-    List<PricedUnit> enough =
-        Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent() && !trials.confirm(placed, PricedUnit.podsOf(some)).isEmpty());
+    Map<Integer, List<PodInfo>> byLength = new HashMap<>();
+    List<PricedUnit> enough = Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent()
+        && !byLength.computeIfAbsent(some.size(), unused -> trials.confirmNear(placed, PricedUnit.podsOf(some))).isEmpty());
     if (enough == null) {
       gaveUp |= steps.isSpent();
       return null;
     }
     draft.clear();
     enough.forEach(draft::add);
-    Choice spared = spareInTrials(draft.toChoice(trials.confirm(placed, PricedUnit.podsOf(enough))));
+    List<PodInfo> confirmed = byLength.getOrDefault(enough.size(), List.of());
+    Choice spared = spareInTrials(draft.toChoice(confirmed), trials::confirmNear);
     draft.clear();
     spared.units().forEach(draft::add);
     gaveUp |= steps.isSpent(); // no table has spared these victims, so an unfinished result is of no use
-    return !steps.isSpent() && draft.isAllowed() && offer.rule.holdsAfterRestarts(spared) ? spared : null;
+    return !steps.isSpent() && !spared.placed().isEmpty() && draft.isAllowed() && offer.rule.holdsAfterRestarts(spared) ? spared : null;
   }
 }

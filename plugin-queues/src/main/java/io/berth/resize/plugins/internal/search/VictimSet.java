@@ -172,6 +172,12 @@ public final class VictimSet {
     return podsOverBudget;
   }
 
+  /** Returns whether a victim that names this queue breaks a disruption budget. */
+  public boolean breaksBudgetIn(String queue) {
+    return podsOverBudget > 0 && units.stream().flatMap(unit -> unit.pods().stream()).filter(pod -> pod.queue().equals(queue))
+        .anyMatch(pod -> pod.overBudget() || pod.budgets().stream().anyMatch(budget -> disruptionsLeft.getOrDefault(budget, 0) < 0));
+  }
+
   VictimPrice price() {
     return priceOf(units, podsOverBudget);
   }

@@ -2,11 +2,13 @@ package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
@@ -89,7 +91,17 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
         gang != null ? name : PodShape.of(head().pod()));
   }
 
-  /** Returns the job's pods on the cheapest nodes that a trial has room on, or none. */
+  /** Returns the job's pods on the first nodes that have room in a view, or none. */
+  public List<PodInfo> placeIn(Handle handle, TrialView view) {
+    return placeIn(handle, view, node -> 0);
+  }
+
+  /** Returns the job's pods on the cheapest nodes that have room in a view, or none. */
+  public List<PodInfo> placeIn(Handle handle, TrialView view, ToLongFunction<String> nodeCost) {
+    return view.trial(handle, trial -> search(trial, nodeCost));
+  }
+
+  /** As {@link #placeIn}, in a trial that is running. The trial is left as it is. */
   public List<PodInfo> search(Trial trial, ToLongFunction<String> nodeCost) {
     if (gang != null) {
       PodGroupFit fit = gang.search(trial, pods, nodeCost);
@@ -106,6 +118,18 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
     }
     placed.forEach(trial::remove);
     return placed.size() == core.size() ? placed : List.of();
+  }
+
+  /** Returns the pods in the order in which a trial has placed them if each fits the node that it names, or else none. */
+  List<PodInfo> placeAsNamed(Trial trial, List<PodInfo> proposed) {
+    if (proposed.size() < core.size()) {
+      return List.of();
+    }
+    if (gang instanceof IndexedGroup group) {
+      PodGroupFit fit = group.placeAsNamed(trial, proposed);
+      return fit.status().isSuccess() ? fit.placed() : List.of();
+    }
+    return proposed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess()) ? proposed : List.of();
   }
 
   private static Optional<String> cheapestNode(PodInfo pod, Trial trial, ToLongFunction<String> nodeCost) {

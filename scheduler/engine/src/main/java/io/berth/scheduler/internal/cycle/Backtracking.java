@@ -58,6 +58,9 @@ final class Backtracking {
   private int stepsInAll;
   private boolean gaveUp;
 
+  /** False for a check of the bounds. */
+  boolean usesBounds = true;
+
   /** The waiting members of a leaf that the default plugins treat alike. */
   private static final class Kind {
     final PodGroupInfo leaf;
@@ -127,14 +130,14 @@ final class Backtracking {
   /** Seats members until a node of the tree has its minimum within the domain. Returns false, and seats none, if it finds no way. */
   boolean reachMinimum(PodGroupInfo top, Domain domain) {
     var bound = new RoomBound(trial.snapshot());
-    if (isTooFullToCompareMembers(top, domain, bound)) {
+    if (usesBounds && isTooFullToCompareMembers(top, domain, bound)) {
       return false;
     }
     findKinds(top, domain);
     int mark = seating.size();
-    return bound.allows(List.of(demand(top, domain, fewestMissing(top))))
-        && bound.allows(neededLeaves(top).map(leaf -> demand(leaf, domain, missing(leaf))).toList())
-        && layWithin(top, domain, false, () -> seatLayout(top, mark));
+    boolean mayFit = !usesBounds || (bound.allows(List.of(demand(top, domain, fewestMissing(top))))
+        && bound.allows(neededLeaves(top).map(leaf -> demand(leaf, domain, missing(leaf))).toList()));
+    return mayFit && layWithin(top, domain, false, () -> seatLayout(top, mark));
   }
 
   private void findKinds(PodGroupInfo top, Domain domain) {
@@ -196,8 +199,10 @@ final class Backtracking {
     return new RoomBound.Demand(count, requests, nodes);
   }
 
+  /** A search for victims runs many trials, so its budget may end the backtracking before the limit of one trial does. */
   private boolean spend(int steps) {
-    stepsInAll -= steps;
+    trial.budget().spend(steps);
+    stepsInAll = trial.budget().isSpent() ? -1 : stepsInAll - steps;
     gaveUp |= stepsInAll < 0;
     return stepsInAll >= 0;
   }
@@ -255,7 +260,7 @@ final class Backtracking {
   /** Returns whether each domain of the layout that overlaps this one may hold the leaves that lie in it. */
   private boolean mayFit(Domain changed) {
     var bound = new RoomBound(trial.snapshot());
-    return layout.values().stream().distinct().filter(domain -> domain.bits().intersects(changed.bits()))
+    return !usesBounds || layout.values().stream().distinct().filter(domain -> domain.bits().intersects(changed.bits()))
         .allMatch(domain -> bound.allows(layout.entrySet().stream()
             .filter(entry -> entry.getKey().children().isEmpty() && domain.includes(entry.getValue()))
             .map(entry -> demand(entry.getKey(), entry.getValue(), missing(entry.getKey()))).toList()));

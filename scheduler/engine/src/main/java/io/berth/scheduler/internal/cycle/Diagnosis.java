@@ -7,6 +7,7 @@ import io.berth.scheduler.internal.queue.Rejection;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Why a pod found no node.
@@ -20,6 +21,7 @@ final class Diagnosis {
   private boolean rejectedByPreFilter;
   private String preFilterMessage = "";
   private String postFilterMessage = "";
+  private @Nullable Status undecided;
 
   Diagnosis(ClusterSnapshot snapshot) {
     this.nodes = new NodeStatuses(snapshot);
@@ -27,6 +29,16 @@ final class Diagnosis {
 
   NodeStatuses nodes() {
     return nodes;
+  }
+
+  /** Records a node that is neither accepted nor rejected, because a plugin has run out of time. */
+  void addUndecided(Status status) {
+    undecided = undecided == null ? status : undecided;
+  }
+
+  /** Returns the status of the first undecided node, or {@code null}. */
+  @Nullable Status undecided() {
+    return undecided;
   }
 
   /** The events of these plugins may help: they narrowed the nodes down, or keep the pod from preempting. */

@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.cycle;
 import io.berth.framework.Code;
 import io.berth.framework.CycleState;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
@@ -13,6 +14,7 @@ import io.berth.scheduler.internal.runtime.PreFilterOutcome;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -146,7 +148,10 @@ final class NodeFinder {
       return new NodeSearch(status, feasible, diagnosis);
     }
 
-    /** Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. */
+    /**
+     * Looks at all nodes, or at those with the given places in the snapshot; an error ends it early, as enough nodes do. An undecided node
+     * is the result only if no node fits.
+     */
     private Status filter(int @Nullable [] only, int count, FeasibleNodes feasible, @Nullable NodeResultCache cache) {
       long start = profile.startFilter();
       NodeFilter filter = null;
@@ -179,12 +184,18 @@ final class NodeFinder {
         Status status = filter == null ? profile.filterNode(state, pod, node) : filter.test(index, node);
         if (status.isSuccess()) {
           feasible.found(index);
+        } else if (UndecidedNodes.isUndecided(status)) {
+          diagnosis.addUndecided(status);
+          unreported++;
         } else if (status.isError()) {
           result = status;
           break;
         } else {
           diagnosis.nodes().set(index, status);
         }
+      }
+      if (feasible.isEmpty() && result.isSuccess()) {
+        result = Objects.requireNonNullElse(diagnosis.undecided(), result);
       }
       if (filter != null && only == null && feasible.isEmpty() && result.isSuccess()) {
         filter.rememberRejections(index -> diagnosis.nodes().table()[index]);

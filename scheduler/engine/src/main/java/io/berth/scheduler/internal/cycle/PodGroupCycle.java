@@ -12,6 +12,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Histogram;
@@ -187,7 +188,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
       parts.cycle.pinningSnapshot(() -> commit(group, seats, attempts, seats.size() < result.seats().size()));
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
-      Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure) : new Verdict(failure, false);
+      Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure)
+          : new Verdict(failure, UndecidedNodes.isUndecided(failure.asStatus()));
       Object signature = verdict.provisional ? null : signatureOf(group, members, failure.rejection(), verdict.failure);
       attempts.values()
           .forEach(
@@ -295,18 +297,20 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   @Override
-  public Status fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
+  public PodGroupFit fits(IndexedGroup group, Trial trial, List<PodInfo> members) {
     Map<String, String> nodes = members.stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
     List<PodInfo> pending = group.pending().stream().filter(pod -> nodes.containsKey(pod.uid())).toList();
     if (pending.isEmpty() || pending.size() < members.size()) {
-      return Status.unresolvable("not all of the pods are pending members of " + group.root());
+      return new PodGroupFit(Status.unresolvable("not all of the pods are pending members of " + group.root()), List.of(), "");
     }
     SearchTrial own = own(trial);
     PodGroupFit fit = new PodGroupSearch(own, group, pending, settings(own, new NodeFinder(100, null), new Random(0), nodes, null))
         .onPreferredNodesOnly().run().asFit();
-    return !fit.status().isSuccess() || fit.placed().size() == members.size()
-        ? fit.status()
-        : Status.unschedulable("only " + fit.placed().size() + " of " + members.size() + " members of " + group.root() + " fit");
+    if (!fit.status().isSuccess() || fit.placed().size() == members.size()) {
+      return fit;
+    }
+    String tooFew = "only " + fit.placed().size() + " of " + members.size() + " members of " + group.root() + " fit";
+    return new PodGroupFit(Status.unschedulable(tooFew), fit.placed(), fit.placement());
   }
 
   /** Returns what a cycle would find for all pending members of the pod's group, or {@code null} if it has none. Leaves no trace. */

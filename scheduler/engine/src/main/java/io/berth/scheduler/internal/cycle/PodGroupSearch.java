@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.TrialBudget;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source of the first pass: pkg/scheduler/algorithm_podgroup.go, v1.38.0-rc.0.
  */
 final class PodGroupSearch {
+  private static final int MOST_CHECKED_MEMBERS = 8;
+
   private final SearchTrial trial;
   private final IndexedGroup group;
   private final PodGroupInfo root;
@@ -138,6 +142,12 @@ final class PodGroupSearch {
     if (found) {
       return new Result(seating.since(0), rootPlacement, null);
     }
+    if (seating.undecided != null) { // the group may fit with that node, so it must not preempt
+      return new Result(List.of(), "", CycleFailure.error(seating.undecided));
+    }
+    if (!backtracking.gaveUp() && members.size() <= MOST_CHECKED_MEMBERS && trial.budget().equals(TrialBudget.UNLIMITED)) {
+      trial.shortcutCheck().run(this::checkWithoutBounds);
+    }
     Result best = requireNonNull(bestFailure);
     CycleFailure failure = requireNonNull(best.failure);
     Rejection rejection = failure.rejection();
@@ -149,6 +159,17 @@ final class PodGroupSearch {
         ? failure.message()
         : failure.message().replaceFirst("\\.$", "") + "; the search has reached its limit of steps, so a placement may exist";
     return new Result(best.seats, best.placement, new CycleFailure(true, message, rejection, null));
+  }
+
+  /** Repeats a failed search with all choices, also those that a {@link RoomBound} or equal members have ruled out. */
+  private void checkWithoutBounds() {
+    var own = new Settings(settings.cluster, settings.finder, new Random(0), settings.preferredNodes, node -> 0);
+    var again = new PodGroupSearch(trial, group, members, own);
+    again.seating.pinned = seating.pinned;
+    again.backtracking.usesBounds = false;
+    if (again.run().failure == null) {
+      trial.shortcutCheck().fail("the search has ruled out " + root + ", but it fits");
+    }
   }
 
   private boolean runPasses() {
@@ -164,7 +185,7 @@ final class PodGroupSearch {
     }
     seating.asUpstream = false;
     return (members.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty()) && runPass(Pass.BY_AFFINITY))
-        || (seating.choicesMatter() && runPass(Pass.BACKTRACKING));
+        || ((seating.choicesMatter() || !backtracking.usesBounds) && runPass(Pass.BACKTRACKING));
   }
 
   private boolean runPass(Pass next) {

@@ -250,8 +250,9 @@ public final class Rehearsal {
 
   /** A running scheduler tries a reclaim from other queues before a preemption. A pod that is asked about is no victim. */
   private Proposal propose(Supplier<String> postFilter) {
-    List<RoomRequest> requests = new ArrayList<>();
-    String refusal = room.rehearse(requests::add, postFilter);
+    room.takeRehearsed(); // a question that was cancelled may have left some
+    String refusal = postFilter.get();
+    List<RoomRequest> requests = room.takeRehearsed();
     RoomRequest first = requests.stream()
         .filter(request -> request.victims().stream().noneMatch(victim -> asked.contains(victim.pod().uid())))
         .min(Comparator.comparing(request -> request.cause() != EvictionCause.RECLAIM)).orElse(null);

@@ -8,6 +8,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.QueuedPod;
@@ -161,7 +162,9 @@ public final class SchedulingCycle {
     }
     NodeSearch search = finder.find(profile, attempt.state(), attempt.pod(), snapshot);
     if (!search.status().isSuccess()) {
-      fail(attempt, CycleFailure.error(search.status()), NominatingInfo.CLEAR);
+      // A time-out on one node must not cost a preemptor the room that its victims are leaving on another.
+      NominatingInfo nominating = UndecidedNodes.isUndecided(search.status()) ? NominatingInfo.NOOP : NominatingInfo.CLEAR;
+      fail(attempt, CycleFailure.error(search.status()), nominating);
     } else if (!search.feasible().isEmpty()) {
       pick(attempt, search);
     } else if (profile.hasPostFilterPlugins()) {

@@ -2,7 +2,10 @@ package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialBudget;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
@@ -20,6 +23,13 @@ public interface SearchTrial extends StartCheck.EngineTrial {
 
   /** Puts the pod on the node that it names, which has passed Filter with this state. Changes nothing if Reserve fails. */
   Status reserve(CycleState state, PodInfo placed);
+
+  /** Returns the budget of the trial's view. The trial charges its own steps, and a search charges the filters that it runs itself. */
+  TrialBudget budget();
+
+  ShortcutCheck shortcutCheck();
+
+  RejectionKinds kinds();
 
   /** Returns a mark for the changes so far. */
   int mark();

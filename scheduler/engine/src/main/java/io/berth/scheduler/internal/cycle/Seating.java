@@ -6,6 +6,10 @@ import io.berth.framework.CycleState;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.SpreadWinners;
+import io.berth.framework.disruption.internal.TrialBudget;
+import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -37,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The members that a search has put on nodes of its trial, as a stack. It places one member at a time, and notes what stops one. */
 final class Seating {
-  /** The plugins whose rejection of a node another member can lift. */
-  private static final Set<String> LIFTED_BY_OTHERS = Set.of("InterPodAffinity", "PodTopologySpread");
 
   private final SearchTrial trial;
   private final IndexedGroup group;
@@ -64,6 +66,8 @@ final class Seating {
   @Nullable Function<Set<String>, Comparator<String>> ranking;
   /** The latest member that found no node, or {@code null}. */
   @Nullable Obstacle obstacle;
+  /** The status of the first node that a plugin could not decide in time for a member, or {@code null}. */
+  @Nullable Status undecided;
 
   /**
    * A member on its node.
@@ -99,18 +103,13 @@ final class Seating {
   private static Stream<Selector> requiredSelectors(PodInfo pod) {
     return Stream.concat(
         Stream.concat(pod.requiredAffinityTerms().stream(), pod.requiredAntiAffinityTerms().stream()).map(AffinityTerm::selector),
-        hardSpread(pod).map(SpreadConstraint::mergedSelector));
-  }
-
-  private static Stream<SpreadConstraint> hardSpread(PodInfo pod) {
-    return pod.topologySpreadConstraints().stream().filter(rule -> rule.whenUnsatisfiable().equals(SpreadConstraint.DO_NOT_SCHEDULE));
+        SpreadWinners.hardConstraints(pod).map(SpreadConstraint::mergedSelector));
   }
 
   /** Returns the selectors of the pods whose placement may make a node fit this pod. */
   static List<Selector> awaitedBy(PodInfo pod) {
-    return Stream
-        .concat(pod.requiredAffinityTerms().stream().map(AffinityTerm::selector), hardSpread(pod).map(SpreadConstraint::mergedSelector))
-        .toList();
+    return Stream.concat(pod.requiredAffinityTerms().stream().map(AffinityTerm::selector),
+        SpreadWinners.hardConstraints(pod).map(SpreadConstraint::mergedSelector)).toList();
   }
 
   /** Returns a value that is equal for pods which the default plugins treat alike, given the selectors of all members. */
@@ -137,10 +136,21 @@ final class Seating {
     return requireNonNull(shapes.get(pod.uid()));
   }
 
-  /** Returns whether it can matter which node a member takes. Equal members with one rule about other pods fill nodes in any order. */
+  /**
+   * Returns whether it can matter which node a member takes. Equal members with one rule about other pods fill nodes in any order. So do
+   * those whose volumes or shared claims have not kept any of them off a node, as with a data set that all nodes reach.
+   */
   boolean choicesMatter() {
+    List<RejectionKind> met = rejectors.stream().map(trial.kinds()::kindOf).toList();
     return hasUnequalMembers() || pending.size() > 1 || pending.values().stream().filter(pods -> pods.size() > 1).map(pods -> pods.get(0))
-        .anyMatch(pod -> volumes(pod).findAny().isPresent() || requiredSelectors(pod).count() > 1);
+        .anyMatch(pod -> met.contains(RejectionKind.VOLUMES) || (met.contains(RejectionKind.DEVICES) && namesAClaim(pod))
+            || requiredSelectors(pod).count() > 1);
+  }
+
+  /** The first member that is placed allocates a claim which all of them name, and so chooses the node for the others. */
+  private static boolean namesAClaim(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
+        .anyMatch(claim -> claim.getResourceClaimName() != null);
   }
 
   /** Returns the topology keys of the required affinities that tie the waiting members of a leaf together, or several leaves. */
@@ -273,7 +283,7 @@ final class Seating {
     search.feasible().forEach(node -> nodes.set(snapshot.indexOf(node.name())));
     for (int index : awaitedBy(pod).isEmpty() ? new int[0] : domain.nodes) {
       Status status = search.diagnosis().nodes().get(snapshot.nodes().get(index).name());
-      if (status != null && LIFTED_BY_OTHERS.contains(String.valueOf(status.plugin()))) {
+      if (status != null && trial.kinds().kindOf(status).isLiftedByOtherPods()) {
         nodes.set(index);
       }
     }
@@ -368,7 +378,11 @@ final class Seating {
     ProfileRunner runner = trial.runnerOf(pod);
     throwOnError(trial.readiness(runner));
     NodeSearch search = finder.find(runner, state, pod, snapshot, pinned ? pin(pod, scope) : scope);
-    throwOnError(search.status());
+    if (!UndecidedNodes.isUndecided(search.status())) {
+      throwOnError(search.status());
+    }
+    undecided = undecided == null ? search.diagnosis().undecided() : undecided;
+    trial.budget().spend((long) TrialBudget.TO_PLACE + search.feasible().size() + search.diagnosis().nodes().size());
     rejectors.addAll(search.diagnosis().rejection().unschedulablePlugins());
     return search;
   }

@@ -32,6 +32,7 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
   private final EventMeter meter;
   private final Map<String, NodeInfo> known = new HashMap<>();
   private Consumer<String> onDeleted = name -> {};
+  private Consumer<String> onChanged = name -> {};
 
   /** Tells these. */
   public NodeHandler(SchedulerCache cache, SchedulingQueue queue, NodeChanges changes, Stores stores, EventMeter meter) {
@@ -45,6 +46,11 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
   /** Sets a callback for the name of each node that the cache has lost. */
   public void onDeleted(Consumer<String> callback) {
     onDeleted = callback;
+  }
+
+  /** Sets a callback for the name of each node that is updated or deleted. */
+  public void onChanged(Consumer<String> callback) {
+    onChanged = callback;
   }
 
   @Override
@@ -74,6 +80,7 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
       meter.handled(ADD, start);
       return;
     }
+    onChanged.accept(after.name());
     for (ClusterEvent<NodeInfo> event : changes.between(before, after)) {
       queue.moveAllToActiveOrBackoffQueue(event, before, after, null);
       queue.roomMayHaveGrown();
@@ -95,6 +102,7 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
     }
     cache.removeNode(name(last));
     onDeleted.accept(name(last));
+    onChanged.accept(name(last));
     meter.handled(DELETE, start);
   }
 

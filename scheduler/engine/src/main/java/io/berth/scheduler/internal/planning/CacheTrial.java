@@ -7,8 +7,11 @@ import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialBudget;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -28,7 +31,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,6 @@ final class CacheTrial implements SearchTrial {
   private final List<Step> steps = new ArrayList<>();
   private final List<PodInfo> released = new ArrayList<>();
   private Runnable checkpoint = () -> {};
-  private boolean hosting;
   private boolean over;
 
   /**
@@ -70,18 +71,18 @@ final class CacheTrial implements SearchTrial {
   }
 
   @Override
-  public <T> T host(Supplier<T> search) {
-    boolean before = hosting;
-    hosting = true;
-    try {
-      return search.get();
-    } finally {
-      hosting = before;
-    }
+  public TrialBudget budget() {
+    return parts.held().view().budget();
   }
 
-  boolean isHosting() {
-    return hosting;
+  @Override
+  public ShortcutCheck shortcutCheck() {
+    return parts.held().shortcutCheck();
+  }
+
+  @Override
+  public RejectionKinds kinds() {
+    return parts.kinds();
   }
 
   static Status unknownNode(String name) {
@@ -100,6 +101,7 @@ final class CacheTrial implements SearchTrial {
     PodInfo placed = placed(pod);
     Consumer<TrialExtensions> announce = placed == null ? null : plugin -> plugin.removedInTrial(placed);
     if (placed != null && announce != null) {
+      budget().spend(TrialBudget.TO_REMOVE);
       draft.remove(placed);
       tellPlugins(announce); // a plugin that fails goes on counting the pod, which is safe
     }
@@ -110,6 +112,7 @@ final class CacheTrial implements SearchTrial {
   public void release(PodInfo departed) {
     checkOpen();
     if (placed(departed) == null) {
+      budget().spend(TrialBudget.TO_REMOVE);
       released.add(departed);
       announceRelease(departed);
     } else {
@@ -160,6 +163,7 @@ final class CacheTrial implements SearchTrial {
   public Map<String, Status> fits(PodInfo pod, Collection<String> nodeNames) {
     boolean resize = pod.resizeDeferred() && placed(pod) != null;
     Function<String, Status> filter = prepare(new CycleState(), resize ? pod : pending(pod));
+    budget().spend(nodeNames.size());
     Map<String, Status> statuses = new LinkedHashMap<>();
     nodeNames.forEach(name -> statuses.put(name, filter.apply(name)));
     return statuses;
@@ -237,6 +241,7 @@ final class CacheTrial implements SearchTrial {
         parts.usage().put(step.before);
       }
     }
+    budget().spend((long) steps.size() + released.size());
     discardInPlugins();
     released.forEach(this::announceRelease);
     steps.stream().map(Step::announce).filter(Objects::nonNull).forEach(this::tellPlugins);
@@ -258,6 +263,7 @@ final class CacheTrial implements SearchTrial {
 
   /** Runs PreFilter, and returns the function that filters a node by its name. */
   private Function<String, Status> prepare(CycleState state, PodInfo pod) {
+    budget().spend(TrialBudget.TO_PLACE);
     Snapshot snapshot = snapshot();
     ProfileRunner runner = runnerOf(pod);
     Status readiness = parts.readiness(runner);

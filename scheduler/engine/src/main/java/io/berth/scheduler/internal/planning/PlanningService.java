@@ -3,6 +3,10 @@ package io.berth.scheduler.internal.planning;
 import io.berth.framework.CycleState;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
 import io.berth.framework.planning.Trial;
@@ -49,6 +53,8 @@ public final class PlanningService implements PodGroupCycle.Trials {
       UsageFeed usage,
       Map<String, ProfileRunner> profiles,
       Map<String, RequiredKinds> requiredKinds,
+      HeldRoom held,
+      RejectionKinds kinds,
       RunnerServices quiet) {
     /** Returns the pod's profile; the first profile stands in for other schedulers. */
     ProfileRunner profileOf(PodInfo pod) {
@@ -99,13 +105,13 @@ public final class PlanningService implements PodGroupCycle.Trials {
   }
 
   /** Implements {@link Planning#trial}. */
-  public <T> T trial(Function<Trial, T> steps) {
-    return inTrial(trialRunners, steps::apply);
+  public <T> T trial(TrialView view, Function<Trial, T> steps) {
+    return inTrial(trialRunners, view, steps::apply);
   }
 
   @Override
   public <T> T groupTrial(Function<SearchTrial, T> steps) {
-    return inTrial(groupRunners, steps::apply);
+    return inTrial(groupRunners, TrialView.REAL, steps::apply);
   }
 
   /**
@@ -115,23 +121,34 @@ public final class PlanningService implements PodGroupCycle.Trials {
    * @param checkpoint runs before each step, and ends the trial by throwing
    */
   public <T> T hostTrial(Runnable checkpoint, Function<SearchTrial, T> steps) {
-    return inTrial(groupRunners, trial -> {
+    return inTrial(groupRunners, TrialView.REAL.assuming(Assumption.HOSTS_SEARCHES), trial -> {
       trial.beforeEachStep(checkpoint);
-      return trial.host(() -> steps.apply(trial));
+      return steps.apply(trial);
     });
   }
 
-  private <T> T inTrial(TrialRunners runners, Function<CacheTrial, T> steps) {
+  /** The view also holds during the rollback, so that a plugin which has not followed the steps does not follow their undoing. */
+  private <T> T inTrial(TrialRunners runners, TrialView view, Function<CacheTrial, T> steps) {
     checkAvailable();
     CacheTrial outer = host();
-    if (outer == null) {
-      CacheTrial trial = new CacheTrial(parts, runners);
-      current = trial;
-      return temporarily(() -> steps.apply(trial), () -> {
-        current = null;
-        trial.rollBack();
-      });
+    if (outer != null) {
+      return parts.held().under(view, () -> continueTrial(outer, steps));
     }
+    return deferringQueueChanges(() -> parts.held().under(view, () -> beginTrial(runners, steps)));
+  }
+
+  private <T> T beginTrial(TrialRunners runners, Function<CacheTrial, T> steps) {
+    var trial = new CacheTrial(parts, runners);
+    current = trial;
+    try {
+      return steps.apply(trial);
+    } finally {
+      current = null;
+      trial.rollBack();
+    }
+  }
+
+  private static <T> T continueTrial(CacheTrial outer, Function<CacheTrial, T> steps) {
     int mark = outer.mark();
     try {
       return steps.apply(outer);
@@ -141,7 +158,7 @@ public final class PlanningService implements PodGroupCycle.Trials {
   }
 
   private @Nullable CacheTrial host() {
-    return current != null && current.isHosting() ? current : null;
+    return parts.held().view().assumes(Assumption.HOSTS_SEARCHES) ? current : null;
   }
 
   @Override
@@ -157,20 +174,21 @@ public final class PlanningService implements PodGroupCycle.Trials {
 
   /** Answers a question while usage books count the pod as pending. */
   public <T> T whilePending(PodInfo pod, Supplier<T> question) {
-    return temporarily(
-        () -> {
-          parts.usage().put(pod.withNodeName(""));
-          return question.get();
-        },
-        () -> parts.usage().refresh(pod));
+    return deferringQueueChanges(() -> {
+      try {
+        parts.usage().put(pod.withNodeName(""));
+        return question.get();
+      } finally {
+        parts.usage().refresh(pod);
+      }
+    });
   }
 
-  private <T> T temporarily(Supplier<T> changes, Runnable rollBack) {
+  private <T> T deferringQueueChanges(Supplier<T> trial) {
     inTrial = true;
     try {
-      return changes.get();
+      return trial.get();
     } finally {
-      rollBack.run();
       inTrial = false;
       while (!deferred.isEmpty()) {
         deferred.remove().run();

@@ -16,6 +16,8 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Source of the gate: pkg/scheduler/framework/plugins/gangscheduling/gangscheduling.go, v1.38.0-rc.0.
  */
-public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions, FailureSigner {
+public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions, PreemptionExtensions, FailureSigner, RejectionSource {
   private static final PreemptionEligibility SIBLING = PreemptionEligibility.notEligible("pods belong to the same gang");
   private static final PreemptionEligibility.NotEligible NEEDED =
       new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM, PodGroupSource.GANG_SCHEDULING);
@@ -57,6 +59,11 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
   @Override
   public String name() {
     return PodGroupSource.GANG_SCHEDULING;
+  }
+
+  @Override
+  public RejectionKind rejectionKind() {
+    return RejectionKind.PRECEDENCE;
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.RelevancePlugin;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
@@ -15,6 +16,7 @@ import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +37,7 @@ final class Gatekeeper {
   private final SchedulerMetrics metrics;
   private final Holds holds;
   private BiConsumer<PodInfo, Boolean> onGate = (pod, closed) -> {};
+  private @Nullable ShortcutCheck check;
   private int runs;
 
   Gatekeeper(Map<String, List<PreEnqueuePlugin>> plugins, Timers timers, SchedulerMetrics metrics, Holds holds) {
@@ -110,6 +113,10 @@ final class Gatekeeper {
     pod.ungate();
   }
 
+  void checkWith(ShortcutCheck shortcuts) {
+    check = shortcuts;
+  }
+
   private Status ask(PreEnqueuePlugin plugin, QueuedPod pod, boolean sampled) {
     if (pod.isResize() && !RelevancePlugin.runsForResize(plugin)) {
       return Status.SUCCESS;
@@ -120,6 +127,9 @@ final class Gatekeeper {
       status = PluginFailure.answer(plugin.preEnqueue(pod.pod()));
       if (status.isError()) {
         LOG.warn("PreEnqueue of {} failed for pod {}: {}", plugin.name(), pod.pod().key(), status.message(), status.cause());
+      } else if (check != null && check.isOn()) {
+        check.expectSame("PreEnqueue of " + plugin.name() + " for pod " + pod.pod().key(), status,
+            () -> PluginFailure.answer(plugin.preEnqueue(pod.pod())));
       }
     } catch (Exception e) {
       status = PluginFailure.of(plugin.name(), e);

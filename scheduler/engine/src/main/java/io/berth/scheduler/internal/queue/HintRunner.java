@@ -6,6 +6,7 @@ import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
+import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -64,14 +65,14 @@ final class HintRunner {
     return best;
   }
 
-  private QueueingHint ask(
+  QueueingHint ask(
       Hint<?> hint, PodInfo pod, ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject) {
     boolean measure = metrics != SchedulerMetrics.NONE;
     long start = measure ? timers.nanoTime() : 0;
     QueueingHint answer;
     String label;
     try {
-      answer = hint.ask(pod, oldObject, newObject);
+      answer = PluginFailure.answer(hint.ask(pod, oldObject, newObject));
       label = answer == QueueingHint.QUEUE ? "Queue" : "QueueSkip";
     } catch (Exception e) {
       PluginExceptions.report(hint.plugin(), "a queueing hint", e);

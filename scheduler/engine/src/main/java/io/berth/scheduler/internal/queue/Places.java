@@ -44,7 +44,7 @@ final class Places {
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
-  private final Gatekeeper gatekeeper;
+  final Gatekeeper gatekeeper;
   private final Holds holds;
   private final QueueMetrics metrics;
   private final SchedulingObserver observer;

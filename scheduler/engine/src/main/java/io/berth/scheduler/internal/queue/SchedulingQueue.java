@@ -6,7 +6,10 @@ import io.berth.framework.NominationLoss;
 import io.berth.framework.PodActivator;
 import io.berth.framework.QueueOrder;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.AwaitedEvents;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -52,6 +56,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   private final WakeUp backoffEnds;
   private final WakeUp stayEnds;
   private @Nullable PodAges ages;
+  private @Nullable AwaitedEvents awaited;
   /** True if the attempt of the last popped pod is {@linkplain QueuedPod#extraAttempt extra}; those of its siblings then are too. */
   private boolean headIsExtra;
   private boolean closed;
@@ -139,6 +144,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     nominator.updateNominatedPod(oldPod, newPod);
     if (places.pool.contains(pod)) {
       requeueByStrongestHint(pod, oldPod, events);
+      events.forEach(event -> wakeRefusedSearches(event, oldPod, newPod, pod));
     }
     settle();
   }
@@ -406,8 +412,46 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
         }
       }
     }
+    wakeRefusedSearches(event, oldObject, newObject, null);
     places.inFlight.record(event, oldObject, newObject);
     settle();
+  }
+
+  /** Sets the pods that also wait for the events of plugins which have not rejected them in a cycle. */
+  public void alsoWake(AwaitedEvents pods) {
+    awaited = pods;
+  }
+
+  public void checkWith(ShortcutCheck check) {
+    places.gatekeeper.checkWith(check);
+  }
+
+  /**
+   * A gated pod passes PreEnqueue again, which repeats its search. A pod that is in line keeps its entry, but must not be spared its cycle.
+   *
+   * @param target the one pod that the event is about, or {@code null} for all
+   */
+  private void wakeRefusedSearches(
+      ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject, @Nullable QueuedPod target) {
+    AwaitedEvents refused = awaited;
+    if (refused == null || refused.isEmpty() || event.isWildcard()) {
+      return;
+    }
+    hints.interestIn(event).byProfile().forEach((profile, ofProfile) -> ofProfile.forEach(hint -> {
+      Set<String> uids = refused.podsOf(hint.plugin());
+      for (String uid : target == null ? List.copyOf(uids) : List.of(target.uid())) {
+        QueuedPod pod = uids.contains(uid) ? places.known.find(uid) : null;
+        if (pod != null && !pod.isFollower() && pod.pod().schedulerName().equals(profile)
+            && hintRunner.ask(hint, pod.pod(), event, oldObject, newObject) == QueueingHint.QUEUE) {
+          places.byDepartures.remove(uid);
+          if (places.pool.contains(pod)) {
+            refused.remove(uid);
+            places.pool.remove(pod);
+            places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, event.label());
+          }
+        }
+      }
+    }));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.berth.framework.Status;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,10 +71,7 @@ final class BindRunner {
   }
 
   private static Status status(String plugin, @Nullable Status answer, @Nullable Throwable thrown) {
-    if (thrown != null) {
-      return PluginFailure.of(plugin, thrown);
-    }
-    return answer == null ? Status.error("the Bind plugin's stage completed without a status") : answer;
+    return thrown == null ? Objects.requireNonNull(answer) : PluginFailure.of(plugin, thrown);
   }
 
   /** Tells all plugins that the pod is bound; nothing depends on how they take it. */

@@ -13,12 +13,16 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reports plugins that occupy the scheduler's thread for long. It samples the thread from a timer, so plugin calls are not timed and a
  * call that never returns is reported too. One sample runs at a time.
+ *
+ * <p>A plugin's first calls load classes and run interpreted, which takes seconds in a throttled process. That happens whenever the plugin
+ * is first used, for example when a standby is elected. So a plugin that computes is not blamed for a minute after it is first seen in a
+ * slow task. A plugin that sleeps, or waits for a lock or the network, is blamed at once. So is one in a task of ten
+ * seconds, since the liveness probe is then about to end the process.
  */
 public final class BlockedThreadWatchdog {
   private static final Duration PERIOD = Duration.ofMillis(250);
@@ -28,7 +32,9 @@ public final class BlockedThreadWatchdog {
 
   private static final int STACKS_FOR_OTHER_CODE = 19;
   private static final Pattern CLASS_LOADING = Pattern.compile("<clinit>|loadClass|linkCallSite");
+  private static final Pattern NETWORK = Pattern.compile("(sun\\.nio\\.ch|java\\.net)\\..*");
 
+  private static final Duration WARM_UP = Duration.ofMinutes(1);
   private static final Duration QUIET_TIME = Duration.ofMinutes(1);
   private static final Duration STUCK_AFTER = Duration.ofSeconds(10);
   private static final String ADVICE = " Read from a lister, or move the slow call into handle.blocking(...) in Permit or PreBind";
@@ -39,6 +45,7 @@ public final class BlockedThreadWatchdog {
   private final PluginClasses plugins;
   private final RunningSearch search;
   private final Map<String, Instant> quietUntil = new HashMap<>();
+  private final Map<String, Instant> warmFrom = new HashMap<>();
   private final Map<String, Integer> stacksInTask = new HashMap<>();
   private long task;
   private int samples;
@@ -78,9 +85,11 @@ public final class BlockedThreadWatchdog {
       return Optional.empty();
     }
     String running = search.name();
+    List<StackTraceElement> stack = List.of(busy.getStackTrace());
     String culprit = !running.isEmpty() ? "; it is stuck in " + running
-        : Stream.of(busy.getStackTrace()).map(plugins::pluginOf).filter(name -> !name.isEmpty()).findFirst()
-            .map(name -> "; it is stuck in plugin " + name).orElse("");
+        : loadsClasses(stack) ? "; it is loading classes"
+            : stack.stream().map(plugins::pluginOf).filter(name -> !name.isEmpty()).findFirst()
+                .map(name -> "; it is stuck in plugin " + name).orElse("");
     return Optional.of("the scheduler's thread has not answered for " + time.toSeconds() + " s" + culprit);
   }
 
@@ -93,16 +102,29 @@ public final class BlockedThreadWatchdog {
       stacksInTask.clear();
     } else if (busy != null) {
       List<StackTraceElement> stack = List.of(busy.getStackTrace());
-      // The first cycles of a throttled process spend seconds loading classes.
-      if (thread.tasksStarted() == current && stack.stream().noneMatch(frame -> CLASS_LOADING.matcher(frame.getMethodName()).matches())) {
-        inspect(stack);
+      if (thread.tasksStarted() == current && !loadsClasses(stack)) {
+        inspect(stack, busy.getState() != Thread.State.RUNNABLE || waitsForNetwork(stack));
       }
     }
     start();
   }
 
+  private static boolean loadsClasses(List<StackTraceElement> stack) {
+    return stack.stream().anyMatch(frame -> CLASS_LOADING.matcher(frame.getMethodName()).matches());
+  }
+
+  /** Java reports such a thread as runnable. */
+  private static boolean waitsForNetwork(List<StackTraceElement> stack) {
+    return !stack.isEmpty() && stack.get(0).isNativeMethod() && NETWORK.matcher(stack.get(0).getClassName()).matches();
+  }
+
+  private boolean isWarm(String plugin) {
+    Instant now = timers.now();
+    return !now.isBefore(warmFrom.computeIfAbsent(plugin, unused -> now.plus(WARM_UP)));
+  }
+
   /** Blames a search, which calls many plugins, or else the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */
-  private void inspect(List<StackTraceElement> stack) {
+  private void inspect(List<StackTraceElement> stack, boolean waits) {
     String running = search.name();
     if (!running.isEmpty()) {
       report(running, STACKS_FOR_A_PLUGIN, "", stack);
@@ -111,7 +133,9 @@ public final class BlockedThreadWatchdog {
     for (int i = 0; i < stack.size(); i++) {
       String plugin = plugins.pluginOf(stack.get(i));
       if (!plugin.isEmpty()) {
-        report("plugin " + plugin, STACKS_FOR_A_PLUGIN, ADVICE, stack.subList(0, i + 1));
+        if (isWarm(plugin) || waits || PERIOD.multipliedBy(samples).compareTo(STUCK_AFTER) >= 0) {
+          report("plugin " + plugin, STACKS_FOR_A_PLUGIN, ADVICE, stack.subList(0, i + 1));
+        }
         return;
       }
     }

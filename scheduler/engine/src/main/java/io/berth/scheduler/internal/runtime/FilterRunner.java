@@ -6,6 +6,8 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.PodNominator;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -28,6 +30,7 @@ final class FilterRunner {
   private final RoomFilter room;
   private final JobHoldFilter jobHolds;
   private final Meter meter;
+  private final ShortcutCheck check;
   private final long[] evaluations;
 
   FilterRunner(List<FilterPlugin> plugins, PreFilterExtensionsRunner extensions, PodNominator nominator, RoomFilter room, Meter meter) {
@@ -38,6 +41,7 @@ final class FilterRunner {
     this.nominator = nominator;
     this.jobHolds = new JobHoldFilter(room, extensions, nominator);
     this.meter = meter;
+    this.check = room.held().shortcutCheck();
     this.evaluations = new long[names.length];
   }
 
@@ -49,8 +53,8 @@ final class FilterRunner {
     return nominator.nominatedNode(pod.uid());
   }
 
-  boolean isAnyRoomHeld() {
-    return room.isAnyHeld();
+  boolean isAnyRoomHeld(PodInfo pod) {
+    return room.isAnyHeld(pod);
   }
 
   /** Returns how often the plugin at a position has been called since the last report, or 0 beyond the last position. */
@@ -105,6 +109,10 @@ final class FilterRunner {
     if (measured) {
       meter.plugin(names[index], POINT, status.code(), start);
     }
+    if (check.isOn() && !status.isError()) {
+      check.expectSame("Filter of " + names[index] + " for pod " + pod.key() + " on node " + node.name(), status,
+          () -> guarded(selection.plugins()[position], state, pod, node));
+    }
     return status.isSuccess() ? Status.SUCCESS : objection(names[index], status);
   }
 
@@ -128,6 +136,20 @@ final class FilterRunner {
    * whatever their priority.
    */
   Status runWithNominatedPods(
+      Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
+    if (!check.isOn()) {
+      return runBothPasses(selection, state, pod, node, measured);
+    }
+    // A plugin may hand a result of the first pass to the second, so the check repeats them together.
+    Status status = check.unchecked(() -> runBothPasses(selection, state, pod, node, measured));
+    if (!status.isError()) {
+      check.expectSame("Filter for pod " + pod.key() + " on node " + node.name(), status,
+          () -> uncounted(() -> runBothPasses(selection, state, pod, node, false)));
+    }
+    return status;
+  }
+
+  private Status runBothPasses(
       Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
     // The nodes of a large reclaim are full until its victims are gone, and each victim's replacement visits all of them.
     Status alone = room.held().isExclusiveOn(node.name()) ? run(selection, state, pod, node) : Status.SUCCESS;
@@ -189,6 +211,7 @@ final class FilterRunner {
       if (!status.isSuccess()) {
         return status;
       }
+      SpreadWinners.uncountIfLater(room.held(), stateBeside, pod, other, edit.view());
     }
     return run(selection, stateBeside, pod, edit.view());
   }

@@ -52,7 +52,7 @@ public final class NodeFilter {
     this.signatures = new CycleSignatures(selection, state, pod);
     this.prefetch = new NodePrefetch(cache.nodes());
     this.count = selection.plugins().length;
-    this.anyHeld = runner.isAnyRoomHeld();
+    this.anyHeld = runner.isAnyRoomHeld(pod);
     this.jobHolds = runner.hasJobHoldsAgainst(pod);
     this.nominatedNode = cache.indexOf(runner.nominatedNode(pod));
     Object key = signatures.ofPure();

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -117,7 +116,7 @@ public final class NominationRunner {
     for (Plugin plugin : plugins) {
       PreemptionEligibility eligibility;
       try {
-        eligibility = Objects.requireNonNull(ask(plugin, pod, nodeName), PluginFailure.NO_ANSWER.message());
+        eligibility = PluginFailure.answer(ask(plugin, pod, nodeName));
       } catch (Exception e) {
         eligibility = PreemptionEligibility.notEligible("plugin " + plugin.name() + " failed: " + PluginFailure.of(plugin.name(), e).message());
       }

@@ -64,8 +64,7 @@ final class PermitRunner {
 
   private static PermitDecision guarded(PermitPlugin plugin, CycleState state, PodInfo pod, String nodeName) {
     try {
-      PermitDecision decision = plugin.permit(state, pod, nodeName);
-      return decision == null ? new PermitDecision.Reject(PluginFailure.NO_ANSWER) : decision;
+      return PluginFailure.answer(plugin.permit(state, pod, nodeName));
     } catch (Exception e) {
       return new PermitDecision.Reject(PluginFailure.of(plugin.name(), e));
     }

@@ -43,7 +43,7 @@ public final class PluginByPlugin {
     for (PreFilterPlugin plugin : plugins.preFilter) {
       PreFilterDecision decision;
       try {
-        decision = PreFilterRunner.answer(plugin.preFilter(state, pod, snapshot));
+        decision = PluginFailure.answer(plugin.preFilter(state, pod, snapshot));
       } catch (Exception e) {
         decision = PreFilterDecision.reject(PluginFailure.of(plugin.name(), e));
       }

@@ -5,6 +5,7 @@ import io.berth.framework.PluginFailedException;
 import io.berth.framework.Status;
 import io.berth.framework.internal.PluginExceptions;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -12,17 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The one place where a plugin's exception becomes a status, and where an error gets its context. */
 public final class PluginFailure {
-  /** A plugin that gives no answer has failed, and has not agreed. */
-  static final Status NO_ANSWER = Status.error("it returned null");
-
   private static final String READ_ONLY =
       "probably from changing a borrowed object: pods, nodes and the objects of listers are read-only, so change a copy";
 
   private PluginFailure() {}
 
-  /** What a plugin answered. */
-  public static Status answer(@Nullable Status status) {
-    return status == null ? NO_ANSWER : status;
+  /** Returns a plugin's answer. In Go {@code nil} means success; here it throws, so that the caller reports the plugin's failure. */
+  public static <T> T answer(@Nullable T answer) {
+    return Objects.requireNonNull(answer, "it returned null");
   }
 
   /** The error status for what a plugin threw, or completed a stage with. */

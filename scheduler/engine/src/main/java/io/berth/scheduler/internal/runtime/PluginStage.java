@@ -1,6 +1,5 @@
 package io.berth.scheduler.internal.runtime;
 
-import io.berth.framework.PluginFailedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -9,11 +8,10 @@ import java.util.function.Supplier;
 final class PluginStage {
   private PluginStage() {}
 
-  /** The plugin's stage, or one that has failed with what the plugin threw, or since it gave none. */
+  /** The plugin's stage, or one that has failed with what the plugin threw, or since it or its stage gave {@code null}. */
   static <T> CompletionStage<T> call(Supplier<CompletionStage<T>> plugin) {
     try {
-      CompletionStage<T> stage = plugin.get();
-      return stage == null ? CompletableFuture.failedFuture(new PluginFailedException(PluginFailure.NO_ANSWER)) : stage;
+      return PluginFailure.answer(plugin.get()).thenApply(PluginFailure::answer);
     } catch (Exception e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -11,6 +11,7 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -120,10 +121,10 @@ final class PostFilterRunner {
   }
 
   private static PostFilterResult answer(String plugin, @Nullable PostFilterResult result, @Nullable Throwable thrown) {
-    if (thrown == null && result != null) {
-      return result;
+    if (thrown == null) {
+      return Objects.requireNonNull(result);
     }
-    Status status = thrown == null ? Status.error("its stage completed without a result") : PluginFailure.of(plugin, thrown);
+    Status status = PluginFailure.of(plugin, thrown);
     return new PostFilterResult(PluginFailure.wrap(PluginFailure.running(POINT, plugin), status), NominatingInfo.NOOP);
   }
 }

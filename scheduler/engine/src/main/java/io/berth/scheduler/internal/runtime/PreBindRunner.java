@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +82,7 @@ final class PreBindRunner {
 
   private static PreFlightDecision guarded(PreBindPlugin plugin, CycleState state, PodInfo pod, String nodeName) {
     try {
-      PreFlightDecision decision = plugin.preBindPreFlight(state, pod, nodeName);
-      return decision == null ? new PreFlightDecision.Fail(PluginFailure.NO_ANSWER) : decision;
+      return PluginFailure.answer(plugin.preBindPreFlight(state, pod, nodeName));
     } catch (Exception e) {
       return new PreFlightDecision.Fail(PluginFailure.of(plugin.name(), e));
     }
@@ -140,7 +140,7 @@ final class PreBindRunner {
       thread.whenDone(
           PluginStage.call(() -> plugins[index].preBind(call.state(), call.pod(), call.nodeName(), cancellation)),
           (answer, thrown) -> {
-            Status status = thrown != null ? PluginFailure.of(names[index], thrown) : answer != null ? answer : Status.error("no status");
+            Status status = thrown != null ? PluginFailure.of(names[index], thrown) : Objects.requireNonNull(answer);
             if (call.state().recordPluginMetrics()) {
               meter.plugin(names[index], POINT, status.code(), start);
             }

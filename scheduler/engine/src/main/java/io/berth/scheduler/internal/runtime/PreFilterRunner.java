@@ -96,15 +96,10 @@ final class PreFilterRunner {
 
   private PreFilterDecision guarded(int i, CycleState state, PodInfo pod, Snapshot snapshot) {
     try {
-      return answer(plugins[i].preFilter(state, pod, snapshot));
+      return PluginFailure.answer(plugins[i].preFilter(state, pod, snapshot));
     } catch (Exception e) {
       return new PreFilterDecision.Reject(PluginFailure.of(names[i], e));
     }
-  }
-
-  /** What a plugin decided. */
-  static PreFilterDecision answer(@Nullable PreFilterDecision decision) {
-    return decision == null ? new PreFilterDecision.Reject(PluginFailure.NO_ANSWER) : decision;
   }
 
   private static Code code(PreFilterDecision decision) {

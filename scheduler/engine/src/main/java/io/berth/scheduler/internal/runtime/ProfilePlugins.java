@@ -21,6 +21,7 @@ import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.internal.CustomLimits;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import java.util.ArrayList;
@@ -177,6 +178,11 @@ public final class ProfilePlugins {
   /** Registers the plugins that can refuse a pod as those of the named profile. */
   public void addTo(CustomLimits limits, String profile) {
     limits.addProfile(profile, preEnqueue, preFilter, filter);
+  }
+
+  /** Passes on the plugins that explain their rejections. */
+  public void addTo(RejectionKinds kinds, String profile) {
+    kinds.addProfile(profile, all(), filter);
   }
 
   /** The one that orders the queue. */

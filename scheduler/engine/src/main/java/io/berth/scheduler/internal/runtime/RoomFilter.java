@@ -10,6 +10,7 @@ import io.berth.framework.disruption.internal.HeldDomains;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
@@ -64,9 +65,9 @@ public final class RoomFilter {
     return changedInTrial != null || held.exceedsNominations();
   }
 
-  /** Returns whether any reclaim or plan holds room. */
-  boolean isAnyHeld() {
-    return held.exceedsNominations();
+  /** Returns whether any request may hold more against the pod than its nominations do. */
+  boolean isAnyHeld(PodInfo pod) {
+    return held.exceedsNominations() || held.mayCloseDomainsTo(pod);
   }
 
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
@@ -100,7 +101,7 @@ public final class RoomFilter {
     }
     HeldDomains domains = state.find(DOMAINS);
     if (domains == null) {
-      domains = new HeldDomains(held, pod, snapshot.get(), isSearching(), this::isIgnored);
+      domains = new HeldDomains(held, pod, snapshot.get(), this::isIgnored);
       state.write(DOMAINS, domains);
     }
     return domains.holdOf(node);
@@ -119,7 +120,10 @@ public final class RoomFilter {
   }
 
   private void retryLater(List<? extends RoomHold> holds, PodInfo pod) {
-    // A job's hold lasts long, and may be all that stands in the way of a search for victims.
-    holds.stream().filter(hold -> retries || held.isSearchingByPriority() || hold instanceof JobRoom).forEach(hold -> hold.retryLater(pod));
+    if (!held.view().assumes(Assumption.ONLY_A_CHECK)) {
+      // A job's hold lasts long, and may be all that stands in the way of a search for victims.
+      boolean all = retries || held.view().assumes(Assumption.LOWER_PREEMPTORS_YIELD);
+      holds.stream().filter(hold -> all || hold instanceof JobRoom).forEach(hold -> hold.retryLater(pod));
+    }
   }
 }

@@ -10,6 +10,7 @@ import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 /** Fake time passes inside the plugin's call, so the watchdog samples a real stack without a second thread. */
@@ -25,16 +26,50 @@ class BlockedThreadWatchdogTest {
     void callService(Duration duration) {
       time.advance(duration);
     }
+
+    void await(Semaphore answer) {
+      answer.acquireUninterruptibly();
+    }
   }
 
   @Test
-  void blockingPluginIsNamedWithItsStackOnceAMinute() {
+  void aPluginThatWaitsIsNamedInItsFirstCall() throws InterruptedException {
+    var answer = new Semaphore(0);
+    var caller = new Thread(() -> thread.execute(() -> plugin.await(answer)));
     watchdog.start();
+    caller.start();
+    while (caller.getState() != Thread.State.WAITING) {
+      Thread.onSpinWait();
+    }
+    time.advance(ofSeconds(1));
+    answer.release();
+    caller.join();
+
+    assertThat(log).singleElement().asString().contains("plugin Inventory is blocking", "Slow.await");
+  }
+
+  @Test
+  void aPluginThatComputesIsNamedWithItsStackOnceAMinuteAfterItsWarmUp() {
+    watchdog.start();
+    time.advance(Duration.ofHours(1)); // a standby
+    thread.execute(() -> plugin.callService(ofSeconds(8)));
+    thread.execute(() -> plugin.callService(ofSeconds(2)));
+    assertThat(log).isEmpty();
+
+    time.advance(ofSeconds(60));
     thread.execute(() -> plugin.callService(ofSeconds(1)));
     assertThat(log).singleElement().asString().contains("plugin Inventory is blocking", "about 1s", "handle.blocking", "Slow.callService");
 
     thread.execute(() -> plugin.callService(ofSeconds(90)));
     assertThat(log).hasSize(2);
+  }
+
+  @Test
+  void aPluginThatIsStuckInItsFirstCallIsNamedBeforeTheLivenessProbeEndsTheProcess() {
+    watchdog.start();
+    thread.execute(() -> plugin.callService(ofSeconds(11)));
+
+    assertThat(log).singleElement().asString().contains("plugin Inventory is blocking");
   }
 
   @Test

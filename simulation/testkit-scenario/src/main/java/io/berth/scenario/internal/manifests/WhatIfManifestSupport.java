@@ -7,7 +7,7 @@ import io.berth.framework.Profile;
 import io.berth.scenario.WorldSettings;
 import io.berth.scenario.internal.ManifestCluster;
 import io.berth.scenario.internal.ManifestSupport;
-import io.berth.scheduler.SchedulerOptions;
+import io.berth.scheduler.SchedulerSettings;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.input.WorkloadNames;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -34,15 +34,12 @@ public final class WhatIfManifestSupport implements ManifestSupport {
   }
 
   @Override
-  public List<Profile> readConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins,
-      SchedulerOptions.Builder options, Consumer<String> warnings) {
+  public SchedulerSettings readConfiguration(Path file, Map<String, Function<Map<String, ?>, PluginFactory>> plugins,
+      Consumer<String> warnings) {
     PluginRegistry registry = PluginRegistry.builtIn();
     for (var plugin : plugins.entrySet()) {
       registry = registry.with(plugin.getKey(), plugin.getValue());
     }
-    SchedulerConfiguration read = SchedulerConfiguration.load(file, registry, warnings);
-    options.percentageOfNodesToScore(read.percentageOfNodesToScore()).podInitialBackoff(read.podInitialBackoff())
-        .podMaxBackoff(read.podMaxBackoff());
-    return read.profiles();
+    return SchedulerConfiguration.load(file, registry, warnings);
   }
 }

@@ -5,6 +5,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.internal.AdminAccess;
+import io.berth.app.manifest.internal.HelmHooks;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
@@ -148,9 +149,7 @@ public final class Applier {
   /** Helm runs a hook anew in each upgrade, and does not change its earlier Job or pod. Here the new run gets a name of its own. */
   private Manifest asNewRun(Manifest manifest) {
     HasMetadata object = manifest.object();
-    String hook =
-        Objects.requireNonNullElse(object.getMetadata().getAnnotations(), Map.<String, String>of()).getOrDefault("helm.sh/hook", "");
-    if (!hook.contains("upgrade") || !(object instanceof Job || object instanceof Pod) || object.getMetadata().getName() == null
+    if (!HelmHooks.runsInUpgrades(object) || !(object instanceof Job || object instanceof Pod) || object.getMetadata().getName() == null
         || cluster.get(object) == null) {
       return manifest;
     }

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,14 @@ public final class RunTimes {
   /** Returns whether the pod has the annotation. */
   public static boolean isGiven(Pod pod) {
     return pod.getMetadata().getAnnotations().containsKey(ANNOTATION);
+  }
+
+  /** Returns a pod or a workload whose pods end a second after their start, unless it has a run time of its own. */
+  public static HasMetadata shortestUnlessGiven(HasMetadata object) {
+    String path = object instanceof Pod ? "metadata.annotations" : TEMPLATE;
+    Map<Object, Object> annotations = new LinkedHashMap<>(Fields.get(object, path) instanceof Map<?, ?> given ? given : Map.of());
+    annotations.putIfAbsent(ANNOTATION, SHORTEST.toSeconds() + "s");
+    return Fields.with(object, path, annotations);
   }
 
   /** Returns the pod's run time, or {@code null} if it has none or an invalid one. */

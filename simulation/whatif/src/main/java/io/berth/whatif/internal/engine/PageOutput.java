@@ -10,7 +10,9 @@ import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimelineText;
 import io.berth.app.timeline.internal.Timeline;
+import io.berth.whatif.internal.report.Guesses;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -43,7 +45,7 @@ public final class PageOutput {
     if (file == null) {
       return true;
     }
-    String reason = IoReason.againstReplacingInput(file, read);
+    String reason = IoReason.againstWritingPage(file, read);
     if (reason != null) {
       problems.error(unwritable(file, reason));
     }
@@ -67,12 +69,18 @@ public final class PageOutput {
   }
 
   /** Writes the page after {@link #end}; reports if it cannot be written. */
-  public void write(String title, Problems problems) {
-    write(file, HtmlPage.of(title, Objects.requireNonNull(timeline), explanations), problems);
+  public void write(String title, PrintWriter standardOutput, Problems problems) {
+    String page = HtmlPage.of(title, Objects.requireNonNull(timeline), explanations, new Guesses(problems.guesses()).html());
+    write(file, page, standardOutput, problems);
   }
 
   /** Writes any page; reports if it cannot be written. */
-  public static void write(Path file, String page, Problems problems) {
+  public static void write(Path file, String page, PrintWriter standardOutput, Problems problems) {
+    if (OutputFile.isStandardOutput(file)) {
+      standardOutput.print(page);
+      standardOutput.flush();
+      return;
+    }
     try {
       OutputFile.write(file, page);
     } catch (IOException e) {

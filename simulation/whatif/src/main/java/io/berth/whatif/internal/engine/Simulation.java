@@ -1,7 +1,9 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.internal.HelmHooks;
 import io.berth.app.script.Script;
 import io.berth.app.script.ScriptPlayer;
 import io.berth.app.workload.internal.Applier;
@@ -9,6 +11,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.JobShortfalls;
 import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.RunTimes;
 import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
@@ -42,6 +45,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +74,7 @@ public final class Simulation {
   private @Nullable Map<Replica, Pod> baseline;
   /** The workloads that were incomplete before the input's changes. */
   private Set<String> incompleteBefore = Set.of();
+  private boolean hookStalled;
   private Runnable afterSettling = () -> {};
 
   private Simulation(SimulationInput input, World world, ControlPlane plane, Progress progress, Problems problems) {
@@ -169,7 +174,57 @@ public final class Simulation {
       incompleteBefore = plane.shortfalls().stream().filter(shortfall -> !input.leftOut().contains(shortfall))
           .map(Shortfall::workload).collect(Collectors.toSet());
       plan.steps().accept("apply " + TableReport.names(input.changes().stream().map(Manifest::subject).toList()));
-      apply(input.changes());
+      applyChanges(plan.isTimed());
+    }
+  }
+
+  /** In a timed run the clock belongs to the script, so a hook only gets its node before the next stage, and ends later. */
+  private void applyChanges(boolean timed) {
+    for (HelmStages.Stage stage : HelmStages.of(input.changes(), world.cluster())) {
+      if (!stage.isHook()) {
+        apply(stage.manifests());
+      } else if (timed) {
+        world.runDue(this::showProgress);
+        apply(stage.manifests());
+        world.runDue(this::showProgress);
+        noteIfOvertaken(stage.manifests().get(0));
+      } else {
+        runToItsEnd(stage.manifests().get(0));
+      }
+    }
+  }
+
+  private void runToItsEnd(Manifest hook) {
+    settle();
+    Set<String> earlier = podsOfHooks().map(Workloads::key).collect(Collectors.toSet());
+    Supplier<Stream<Pod>> own = () -> podsOfHooks().filter(pod -> !earlier.contains(Workloads.key(pod)));
+    apply(List.of(hook));
+    settle();
+    while (own.get().anyMatch(pod -> PodStates.phase(pod).equals("Running")) && plane.nextPodEnd().isPresent()) {
+      world.goTo(plane.nextPodEnd().orElseThrow());
+      settle();
+    }
+    if (own.get().anyMatch(pod -> !PodStates.isBound(pod))) {
+      noteStalled(hook);
+    }
+  }
+
+  private Stream<Pod> podsOfHooks() {
+    return world.cluster().list(ResourceKind.PODS).stream()
+        .filter(pod -> RunTimes.isGiven(pod) && PodStates.isActive(pod) && HelmHooks.isHook(Workloads.root(pod, world.cluster())));
+  }
+
+  private void noteStalled(Manifest hook) {
+    hookStalled = true;
+    String what = "this hook does not fit on the present nodes, where Helm would wait for it and then fail";
+    problems.guess("stalled hook", new Problem(hook.origin(), hook.subject(), "", what,
+        "the other objects are applied all the same, so a number of nodes includes room for both at once"));
+  }
+
+  private void noteIfOvertaken(Manifest hook) {
+    if (podsOfHooks().anyMatch(pod -> !PodStates.isBound(pod))) {
+      String what = "in a run with --until or --script, the rest of the chart does not wait for this hook";
+      problems.guess("timed hook", new Problem(hook.origin(), hook.subject(), "", what, "run --apply alone to see whether the chart fits"));
     }
   }
 
@@ -229,7 +284,7 @@ public final class Simulation {
       return input.leftOut().isEmpty();
     }
     Set<PodChange.Kind> losses = Set.of(PodChange.Kind.DOES_NOT_FIT, PodChange.Kind.NO_LONGER_FITS);
-    return pending().stream().flatMap(plane::owners).noneMatch(applied::containsKey)
+    return !hookStalled && pending().stream().flatMap(plane::owners).noneMatch(applied::containsKey)
         && differences().entries().stream().noneMatch(change -> losses.contains(change.kind()))
         && plane.shortfalls().stream().map(Shortfall::workload)
             .allMatch(workload -> incompleteBefore.contains(workload) && !applied.containsKey(workload));

@@ -7,6 +7,7 @@ import io.berth.app.manifest.ManifestSink;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
+import io.berth.app.manifest.internal.HelmHooks;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.defaults.internal.ExtendedResourceToleration;
 import io.berth.framework.cluster.ResourceKind;
@@ -101,11 +102,30 @@ public final class InputReader {
       changes.add(later); // a manifest over an object of a dump, as if it were given with --apply
       return earlier;
     });
-    readInto(inventory, sources, "default", kinds, progress, problems);
+    readInto(new WithoutEndedHooks(inventory, problems), sources, "default", kinds, progress, problems);
     if (!problems.hasErrors() && inventory.manifests().isEmpty()) {
       problems.error(new Problem(null, "", "", "nothing in the input is used by a simulation", "give it nodes and pods, or workloads"));
     }
     return inventory;
+  }
+
+  /** A chart in the input stands for its installed state, in which its hooks have ended. */
+  private record WithoutEndedHooks(Inventory inventory, Problems problems) implements ManifestSink {
+    @Override
+    public void accept(Manifest manifest) {
+      if (HelmHooks.isAwaited(manifest.object())) {
+        problems.warning("ended hook", new Problem(manifest.origin(), manifest.subject(), "",
+            "is left out, since this hook has ended once Helm has installed the chart",
+            "to see whether it fits, give the chart with --apply"));
+      } else {
+        inventory.accept(manifest);
+      }
+    }
+
+    @Override
+    public void broken(Manifest manifest) {
+      inventory.broken(manifest);
+    }
   }
 
   /** Reads the manifests of {@code --apply}. Those without a namespace take the request's. */

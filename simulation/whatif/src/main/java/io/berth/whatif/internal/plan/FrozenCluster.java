@@ -4,6 +4,7 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.manifest.internal.HelmHooks;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Workloads;
@@ -21,6 +22,7 @@ import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
+import io.berth.whatif.internal.questions.StartingNodesQuestion;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Devices;
 import io.berth.whatif.internal.report.Renderer;
@@ -81,7 +83,7 @@ public final class FrozenCluster implements AutoCloseable {
     var frozen = new FrozenCluster(input, world, progress, renderer);
     input = input.unordered(); // no pod becomes ready here
     ControlPlane plane = world.load(input, problems);
-    plane.apply(input.changes(), Applier.Mode.APPLY);
+    plane.apply(input.changes().stream().filter(change -> !HelmHooks.isAwaited(change.object())).toList(), Applier.Mode.APPLY);
     if (problems.hasErrors()) {
       return null;
     }
@@ -124,6 +126,15 @@ public final class FrozenCluster implements AutoCloseable {
   public Map<String, Object> drain(List<String> nodes, SchedulerConfiguration configuration) {
     return Inquiry.ask(new DrainQuestion(nodes), input, configuration, RecordingPlayer.SEED, progress, new Problems(), renderer)
         .map(Answer::toMap).orElse(Map.of());
+  }
+
+  /** Returns the starting nodes that pending pods would use, with the reason to keep each. */
+  Map<String, String> awaitedNodes(SchedulerConfiguration configuration) {
+    if (!StartingNodesQuestion.arisesIn(world.cluster())) {
+      return Map.of();
+    }
+    return Inquiry.ask(new StartingNodesQuestion(), input, configuration, RecordingPlayer.SEED, progress, new Problems(), renderer)
+        .orElseThrow();
   }
 
   /** Returns what the function finds in a new simulation of the input, in which the scheduler has done what it can despite cordons. */

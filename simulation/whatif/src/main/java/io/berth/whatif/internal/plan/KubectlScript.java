@@ -61,7 +61,7 @@ final class KubectlScript {
     givenUids = report.given().stream().flatMap(pod -> Stream.ofNullable(pod.getMetadata().getUid())).collect(Collectors.toSet());
     Set<String> keys = report.given().stream().map(Workloads::key).collect(Collectors.toSet());
     report.snapshot().pods().stream().map(SnapshotPod::info).filter(pod -> keys.contains(pod.key()))
-        .forEach(pod -> givenControllers.computeIfAbsent(PlanCosts.workload(pod), workload -> new TreeSet<>()).add(controller(pod)));
+        .forEach(pod -> givenControllers.computeIfAbsent(Pods.rootWorkload(pod), workload -> new TreeSet<>()).add(controller(pod)));
   }
 
   /** Every call of kubectl gets the options, which choose the cluster. */
@@ -133,7 +133,7 @@ final class KubectlScript {
 
   /** Returns the namespace, the {@code Kind/name} by which the pod is counted, and the ReplicaSets to leave out of a Deployment. */
   private List<String> owner(SnapshotPod pod) {
-    String workload = PlanCosts.workload(pod.info());
+    String workload = Pods.rootWorkload(pod.info());
     Set<String> known = givenControllers.getOrDefault(workload, Set.of());
     return workload.startsWith("Deployment/") && !known.contains(controller(pod.info()))
         ? List.of(pod.info().namespace(), withoutNamespace(workload), String.join(" ", known))

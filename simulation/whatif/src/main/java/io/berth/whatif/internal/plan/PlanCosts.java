@@ -11,7 +11,6 @@ import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.whatif.result.PlanCost;
 import io.berth.whatif.result.PlanCost.Kind;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.LinkedHashSet;
@@ -49,11 +48,10 @@ final class PlanCosts {
     return List.copyOf(comparison.costs);
   }
 
-  /** Pods of a Deployment count together, since a rollout spreads them over several ReplicaSets. */
   private void addDowntime(List<SnapshotPod> running) {
     running.stream()
         .filter(pod -> isReady(pod.info()))
-        .collect(Collectors.groupingBy(pod -> workload(pod.info()), TreeMap::new, Collectors.toList()))
+        .collect(Collectors.groupingBy(pod -> Pods.rootWorkload(pod.info()), TreeMap::new, Collectors.toList()))
         .forEach((workload, pods) -> {
           if (pods.stream().allMatch(changes::containsKey)) {
             boolean returns = pods.stream().anyMatch(pod -> node(pod, true) != null);
@@ -66,14 +64,6 @@ final class PlanCosts {
   private static boolean isReady(PodInfo pod) {
     var status = pod.pod().getStatus();
     return status == null || status.getConditions().stream().noneMatch(c -> "Ready".equals(c.getType()) && !"True".equals(c.getStatus()));
-  }
-
-  static String workload(PodInfo pod) {
-    String owner = Objects.requireNonNullElse(Pods.workload(pod), pod.key());
-    String suffix = "-" + pod.labels().get("pod-template-hash");
-    return owner.startsWith("ReplicaSet/") && owner.endsWith(suffix)
-        ? "Deployment" + owner.substring("ReplicaSet".length(), owner.length() - suffix.length())
-        : owner;
   }
 
   private void addRulesOf(SnapshotPod pod) {
@@ -111,7 +101,7 @@ final class PlanCosts {
     if (skew > Math.max(constraint.maxSkew(), skew(pod, constraint, false))) {
       Kind kind = constraint.whenUnsatisfiable().equals(SpreadConstraint.DO_NOT_SCHEDULE) ? Kind.BROKEN_RULE : Kind.LOST_PREFERENCE;
       String text = "ends with a skew of " + skew + " over " + constraint.topologyKey() + ", where maxSkew is " + constraint.maxSkew();
-      costs.add(new PlanCost(kind, workload(pod), text));
+      costs.add(new PlanCost(kind, Pods.rootWorkload(pod), text));
     }
   }
 

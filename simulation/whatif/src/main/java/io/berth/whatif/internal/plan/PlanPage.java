@@ -8,6 +8,7 @@ import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.whatif.internal.report.Guesses;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,15 +37,16 @@ public final class PlanPage {
     report.snapshot().pods().forEach(pod -> resources.addAll(pod.info().resources().incoming().names()));
   }
 
-  public static String of(String title, PlanReport report) {
+  public static String of(String title, PlanReport report, Guesses guesses) {
     var page = new PlanPage(report);
-    page.body();
+    page.body(guesses);
     return Markup.fill("plan.html", Map.of("title", Markup.escaped(title), "body", page.html.toString()));
   }
 
-  private void body() {
+  private void body(Guesses guesses) {
     element("h1", report.headline());
     report.notes().forEach(note -> element("p", note));
+    html.append(guesses.html());
     report.tables().forEach(this::table);
     Set<String> touched = report.played().nodes();
     Predicate<SnapshotNode> affected = node -> touched.contains(node.name()) || emptied.contains(node);

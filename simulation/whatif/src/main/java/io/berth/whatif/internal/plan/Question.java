@@ -87,20 +87,22 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     }
     try (cluster) {
       inspect.accept(cluster.input());
-      Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probes.get(0), problems));
       SchedulerConfiguration ordinary = configuration.without(SnapshotReader.PLUGIN);
+      Map<String, String> awaitedNodes = goal.choosesNodes() ? cluster.awaitedNodes(ordinary) : Map.of();
+      Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probes.get(0), awaitedNodes, problems));
       return found.map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems))).orElse(null);
     }
   }
 
-  private Optional<Found> find(FrozenCluster cluster, Probe probe, Problems problems) {
+  private Optional<Found> find(FrozenCluster cluster, Probe probe, Map<String, String> awaitedNodes, Problems problems) {
     VirtualTime time = cluster.time();
     Executor schedulerThread = probe.handle().schedulingExecutor();
     CompletableFuture<Void> bound = CompletableFuture.runAsync(
         () -> ProtectedPods.bind(probe.handle(), goal).forEach(pod -> probe.presumed().put(pod.key(), pod)), schedulerThread);
     time.advance(Duration.ofSeconds(1));
     var awaited = new AwaitedSolver(solver, time);
-    CompletableFuture<Optional<Found>> found = bound.thenComposeAsync(done -> search(probe, awaited, problems), schedulerThread);
+    CompletableFuture<Optional<Found>> found =
+        bound.thenComposeAsync(done -> search(probe, awaited, awaitedNodes, problems), schedulerThread);
     awaited.runUntilDone(found);
     return found.join();
   }
@@ -159,8 +161,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     return given.withProfiles(profiles).withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
   }
 
-  private CompletionStage<Optional<Found>> search(Probe probe, Solver awaited, Problems problems) {
-    PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle()));
+  private CompletionStage<Optional<Found>> search(Probe probe, Solver awaited, Map<String, String> awaitedNodes, Problems problems) {
+    PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle())).keeping(awaitedNodes);
     goal.nodes().stream().filter(name -> snapshot.node(name) == null).forEach(name -> problems
         .error(ofFile("--empty " + name, "the input has no node of this name", "use the names that kubectl get nodes prints")));
     Goal valued = savings == null

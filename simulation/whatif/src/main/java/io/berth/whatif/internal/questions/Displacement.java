@@ -134,6 +134,7 @@ final class Displacement {
     long wanted = Math.min(before, Workloads.replicas(Workloads.root(gone.get(0).pod(), plane.cluster())));
     Map<Boolean, List<Replica>> counted = replicas.stream()
         .filter(replica -> !replica.isGone() && PodStates.isActive(replica.pod()))
+        .filter(replica -> running.containsKey(replica) || !isOnNodes(replica.pod()))
         .collect(Collectors.partitioningBy(replica -> running.containsKey(replica) || PodStates.isBound(replica.pod())));
     long lacking = Math.max(0, wanted - counted.getOrDefault(true, List.of()).size());
     List<Pod> waiting = counted.getOrDefault(false, List.of()).stream().limit(lacking).map(Replica::pod).toList();

@@ -10,6 +10,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
+import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
 import io.berth.whatif.internal.report.Rendering;
@@ -28,6 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -98,10 +101,25 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
           }
         }
         unproven.clear();
+        List<String> arrivals = podsLeftOn(order.subList(0, drained.size()), simulation);
+        if (!arrivals.isEmpty()) {
+          return new Drain(node, false, arrivals);
+        }
       }
     }
     drained.forEach(displaced -> displaced.warnOfGangs(inquiry.problems()));
     return null;
+  }
+
+  /** Names the pods that are on drained nodes now. A pod that tolerates the cordon can arrive there during any later drain. */
+  private static List<String> podsLeftOn(List<String> drained, Simulation simulation) {
+    Set<String> names = Set.copyOf(drained);
+    Map<String, List<String>> byNode = simulation.world().cluster().list(ResourceKind.PODS).stream()
+        .filter(pod -> names.contains(PodStates.node(pod)) && PodStates.isActive(pod) && !NodeTemplate.isNodeAgent(pod))
+        .collect(Collectors.groupingBy(PodStates::node, TreeMap::new, Collectors.mapping(Workloads::key, Collectors.toList())));
+    return byNode.entrySet().stream()
+        .map(each -> TableReport.names(each.getValue()) + " would end on the drained node " + each.getKey() + ", despite its cordon")
+        .toList();
   }
 
   /**

@@ -138,7 +138,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
     tree.put("pending", ReportTree.pending(others, run));
     tree.put("waiting", ReportTree.pending(pending, run));
     Rendering rendering =
-        renderer.report(() -> (report.text(causes) + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
+        renderer.answer(() -> (report.text(causes) + "\n" + TableReport.pending(others)).stripTrailing() + "\n", () -> tree);
     Map<String, QueueUsage> usage = new TreeMap<>();
     report.after().tree().queues().forEach(queue -> usage.put(queue.name(), report.after().tree().usage(queue.name())));
     return new Result(Collections.unmodifiableMap(new TreeMap<>(report.shares())), Collections.unmodifiableMap(usage),

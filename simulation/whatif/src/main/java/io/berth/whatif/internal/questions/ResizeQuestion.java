@@ -39,7 +39,7 @@ public record ResizeQuestion(Input resized, @Nullable ResizePolicy policy) {
         .map(review -> {
           List<String> warnings = problems.warnings();
           Verdict verdict = Objects.requireNonNull(review.verdict());
-          Rendering rendering = renderer.report(review::text, () -> review.tree(warnings));
+          Rendering rendering = renderer.answer(review::text, () -> review.tree(warnings));
           return new Result(verdict.allowed(), verdict.message(), verdict.decision(), rendering);
         });
   }

@@ -93,7 +93,7 @@ public final class JobLogReport {
   private List<String> lines() {
     List<String> lines = new ArrayList<>(List.of(use.sentence(), use.period()));
     if (!neverRan.isEmpty()) {
-      lines.add("Never ran, and left out of the figures: " + TableReport.count(neverRan.size(), "row"));
+      lines.add("Not played, and left out of the figures: " + TableReport.count(neverRan.size(), "row"));
     }
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     neverRan.forEach((line, reason) -> byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(line.toString()));

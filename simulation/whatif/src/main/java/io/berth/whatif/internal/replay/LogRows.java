@@ -5,6 +5,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodLimit;
 import io.berth.simulator.internal.LoggedJobs;
+import io.berth.simulator.internal.LoggedJobs.Allocation;
 import io.berth.simulator.trace.JobLog;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -40,15 +41,13 @@ public final class LogRows {
     this.problems = problems;
     log = JobLog.read(file, content, columns, problem -> problems.error(Traces.told(problem)));
     log.doubts().forEach(this::warn);
-    for (LoggedJobs.Row row : log.jobs()) {
-      if (row.runTime().compareTo(SHORTEST) < 0) {
-        neverRan.put(row.line(), "no run time in the log");
-        problems.guess("job without run time", problem(row, "run_time", "is less than a second, or missing", "the job is left out"));
-      } else if (row.gpus() == 0) {
-        neverRan.put(row.line(), "no GPUs in the log");
-        problems.guess("job without GPUs", problem(row, "gpus", "is 0, or missing", "the job is left out"));
-      }
+    boolean lacksGpus = log.jobs().stream().noneMatch(row -> row.gpus() > 0 || row.allocation() == Allocation.SHARED_GPU);
+    if (lacksGpus && log.jobs().stream().anyMatch(row -> row.allocation() == Allocation.CPUS_ONLY) && !problems.hasErrors()) {
+      refuse("has no job with gres/gpu in " + log.titles().get("gpus"),
+          "Slurm records GPUs only if slurm.conf has gres/gpu in AccountingStorageTRES; add it, and export a period after that change");
+      return;
     }
+    log.jobs().stream().filter(row -> !isJob(row)).forEach(this::leaveOutIncomplete);
     if (neverRan.size() == log.jobs().size() && !problems.hasErrors()) {
       refuse("has no jobs", "give a row for each job, with its GPUs and run time");
     }
@@ -58,6 +57,28 @@ public final class LogRows {
     if ("AllocTRES".equalsIgnoreCase(log.titles().get("gpus")) && !log.titles().containsKey("job_id")) {
       problems.guess("steps",
           Problem.ofFile(file.toString(), "has no column JobID, so any steps count as jobs", "add it to sacct's format"));
+    }
+  }
+
+  /** It is a guess unless the export shows that the job used no GPU. */
+  private void leaveOutIncomplete(LoggedJobs.Row row) {
+    switch (row.allocation()) {
+      case CPUS_ONLY -> neverRan.put(row.line(), "no GPUs in the log, so it is a CPU job");
+      case NONE -> neverRan.put(row.line(), "no run time in the log, since it was cancelled before its start");
+      case SHARED_GPU -> {
+        neverRan.put(row.line(), "it shares a GPU");
+        problems.guess("job with a shared GPU", problem(row, "gpus", "the job shares a GPU by gres/shard or gres/mps, and is left out",
+            "the GPUs that such jobs use count as free"));
+      }
+      case PLAIN -> {
+        if (row.runTime().compareTo(SHORTEST) < 0) {
+          neverRan.put(row.line(), "no run time in the log");
+          problems.guess("job without run time", problem(row, "run_time", "is less than a second, or missing", "the job is left out"));
+        } else {
+          neverRan.put(row.line(), "no GPUs in the log");
+          problems.guess("job without GPUs", problem(row, "gpus", "is 0, or missing", "the job is left out"));
+        }
+      }
     }
   }
 

@@ -50,6 +50,10 @@ final class RecordingParts implements AutoCloseable {
     return reader.hasNextPart();
   }
 
+  boolean endsEarly() {
+    return reader.endsEarly();
+  }
+
   Recording next() throws IOException, UnreadableRecordingException {
     Recording part = reader.nextPart();
     anonymised = part.anonymised();

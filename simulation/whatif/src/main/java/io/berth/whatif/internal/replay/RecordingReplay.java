@@ -78,12 +78,14 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
     var replay = new RecordingReplay(mode, world, progress);
     try (var parts = new RecordingParts(file, world.pluginInputs())) {
       if (!RecordingParts.isIntact(file)) {
-        while (parts.hasNext()) { // fails where the damage is, without the wait for a replay
-          parts.next();
-        }
-        throw new IOException("it changed while it was read");
+        readThrough(file, world);
       }
-      return replay.play(parts, problems);
+      ReplayReport report = replay.play(parts, problems);
+      if (report != null && parts.endsEarly()) {
+        problems.guess("cut recording", Problem.ofFile(file.toString(), "breaks off, and is played only up to its last whole change",
+            "berth record was killed or is still running, or the file was not copied whole"));
+      }
+      return report;
     } catch (UnreadableRecordingException e) {
       problems.error(Problem.ofFile(file.toString(), String.valueOf(e.getMessage()), ""));
     } catch (IOException e) {
@@ -92,6 +94,15 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
       replay.progress.clear();
     }
     return null;
+  }
+
+  /** Fails where the damage is, without the wait for a replay. */
+  private static void readThrough(Path file, World world) throws IOException, UnreadableRecordingException {
+    try (var parts = new RecordingParts(file, world.pluginInputs())) {
+      while (parts.hasNext()) {
+        parts.next();
+      }
+    }
   }
 
   private @Nullable ReplayReport play(RecordingParts parts, Problems problems) throws IOException, UnreadableRecordingException {

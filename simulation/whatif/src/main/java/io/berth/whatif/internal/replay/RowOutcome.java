@@ -77,12 +77,12 @@ final class RowOutcome {
     return tree;
   }
 
-  /** Returns the lines for {@code --explain}, given the reason why the row never ran, if it did not. */
+  /** Returns the lines for {@code --explain}, given the reason why the row was not played, if it was not. */
   List<String> explanation(LogDates dates, @Nullable String neverRan) {
     String title = "Job " + (row.id().isEmpty() ? job : row.id()) + ": line " + row.line() + ", " + TableReport.count(row.gpus(), "GPU")
         + " for " + row.team() + (job.isEmpty() || row.id().isEmpty() ? "" : ", played as " + job);
     if (neverRan != null) {
-      return List.of(title, "  never ran: " + neverRan);
+      return List.of(title, "  not played: " + neverRan);
     }
     List<String> lines = new ArrayList<>(List.of(title, "  submitted at " + dates.text(row.submission())));
     if (!lastReason.isEmpty()) {

@@ -53,7 +53,7 @@ public final class Caveats {
     }
   }
 
-  /** Warns of ignored device pools and of claims that a quota refuses; the pods' own reasons show neither. */
+  /** Repeats the events about devices that the pods' own reasons do not show, such as an ignored pool or a refused claim. */
   public static void tellIgnoredDevices(List<RecordedEvent> events, Problems problems) {
     for (RecordedEvent event : events) {
       if (event.reason().equals("ResourcePoolIgnored") || event.reason().equals("ResourceSliceIgnored")) {
@@ -61,6 +61,8 @@ public final class Caveats {
       } else if (event.reason().equals("NodeResourcesIgnored")) {
         problems.guess(event.note(),
             new Problem(null, "ResourceSlice " + event.regarding(), "", event.note(), "let the pods request them"));
+      } else if (event.reason().matches("GpuReservationUnused|GpusOfferedTwice")) {
+        problems.warning(event.reason(), new Problem(null, "", "", event.note(), ""));
       } else if (event.reason().matches("FailedResourceClaimCreation|FailedBinding") && event.note().contains("exceeded quota")) {
         problems.warning("claim quota", new Problem(null, "Pod " + event.regarding(), "", event.note(), "the pod waits for its claim"));
       }

@@ -51,14 +51,14 @@ public final class Renderer {
     return "the answer may be wrong: " + PluginExceptions.describe(plugin, exception);
   }
 
-  /** Returns the forms of a report, whose text ends with its summary. The command prints the warnings, but a failed test shows only that. */
-  public Rendering report(Supplier<String> text, Supplier<Map<String, Object>> tree) {
+  /** Returns the forms of a run, whose text has the guesses before its summary. A failed test shows plugins' exceptions first. */
+  Rendering report(Supplier<String> text, Supplier<Map<String, Object>> tree) {
     String doubts = wording == Wording.COMMAND ? "" : firstByPlugin.entrySet().stream()
         .map(first -> "Warning: " + Printable.line(doubt(first.getKey(), first.getValue())) + "\n\n").collect(Collectors.joining());
     return render(() -> doubts + text.get(), tree);
   }
 
-  /** Returns the forms of the answer to a capacity question or of a plan, whose text ends with the guesses. */
+  /** Returns the forms of an answer that has no summary line, and whose text ends with the guesses. */
   public Rendering answer(Supplier<String> text, Supplier<Map<String, Object>> tree) {
     String end = guessed();
     return render(() -> text.get() + end, tree);
@@ -66,23 +66,15 @@ public final class Renderer {
 
   /** Returns the section with the guesses so far, which begins with an empty line; empty if there are none. */
   String guessed() {
-    List<String> guesses = problems.guesses();
-    String points = guesses.size() == 1 ? "this point" : "these " + guesses.size() + " points";
-    String closing = "The answer rests on " + points + ", and may be wrong.";
-    return guesses.isEmpty()
-        ? ""
-        : guesses.stream().map(guess -> "- " + guess + "\n").collect(Collectors.joining("", "\nGuessed or left out\n", closing + "\n"));
+    return new Guesses(problems.guesses()).text();
   }
 
   private Rendering render(Supplier<String> text, Supplier<Map<String, Object>> tree) {
     List<String> guesses = wording.of(problems.guesses());
     List<String> warnings = wording.of(problems.warnings());
     Supplier<Map<String, Object>> withGuesses = () -> {
-      Map<String, Object> fields = new LinkedHashMap<>(tree.get());
+      Map<String, Object> fields = new Guesses(guesses).addTo(tree.get());
       fields.replace("warnings", warnings);
-      if (!guesses.isEmpty()) {
-        fields.put("guesses", guesses);
-      }
       return fields;
     };
     return new Rendering(() -> wording.of(text.get()), withGuesses, warnings, guesses, List.copyOf(firstByPlugin.values()), wording);

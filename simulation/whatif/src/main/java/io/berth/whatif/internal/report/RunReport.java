@@ -32,15 +32,16 @@ public record RunReport(Report report, boolean leavesJobsWaiting, Rendering rend
 
   private static RunReport rendered(Report report, boolean leavesJobsWaiting, Supplier<String> text, Map<String, Object> fields,
       Renderer renderer) {
-    String doubts = report.controllers().differences() == null ? "" : doubts(report, renderer);
+    String doubts = doubts(report, renderer);
     return new RunReport(report, leavesJobsWaiting, renderer.report(
         () -> beforeLastLine(text.get(), doubts),
         () -> new Section("", ReportTree.of(report)).and(new Section("", fields)).fields()));
   }
 
-  /** Returns what a reader of a change's summary must know, since "0 pending" alone would look like a yes. */
+  /** Returns what a reader of the summary must know, since "0 pending" alone would look like a yes. */
   private static String doubts(Report report, Renderer renderer) {
-    List<String> incomplete = List.copyOf(report.controllers().incomplete().keySet());
+    List<String> incomplete =
+        report.controllers().differences() == null ? List.of() : List.copyOf(report.controllers().incomplete().keySet());
     String text = renderer.guessed()
         + (incomplete.isEmpty() ? "" : "\nIncomplete, see above: " + Printable.line(TableReport.names(incomplete)) + "\n");
     return text.isEmpty() ? "" : text.substring(1) + "\n";

@@ -1,4 +1,4 @@
-package io.berth.app;
+package io.berth.app.config;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;

@@ -1,4 +1,4 @@
-package io.berth.app;
+package io.berth.app.config;
 
 import io.berth.app.manifest.internal.TreeBinder;
 import io.berth.framework.config.ArgsReader;

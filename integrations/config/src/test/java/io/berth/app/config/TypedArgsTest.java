@@ -1,4 +1,4 @@
-package io.berth.app;
+package io.berth.app.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,6 +10,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.type.TypeReference;
@@ -84,9 +85,15 @@ final class TypedArgsTest {
     assertThat(problems("{'pools': [{}, {'size': -1}]}")).containsExactly("pools[1]: size -1 is negative");
   }
 
+  record Required(List<String> nodes) {
+    Required {
+      Objects.requireNonNull(nodes, "nodes");
+    }
+  }
+
   @Test
   void aMisspeltRequiredFieldIsReportedAsUnknown() {
-    assertThatThrownBy(() -> read("{'node': ['a']}", OwnPluginsScenarioTest.Avoid.Args.class))
+    assertThatThrownBy(() -> read("{'node': ['a']}", Required.class))
         .hasMessageContaining("node: unknown field; known: nodes");
   }
 

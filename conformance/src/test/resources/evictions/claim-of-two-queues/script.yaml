@@ -1,0 +1,8 @@
+- {at: 1m, create: {apiVersion: batch/v1, kind: Job, metadata: {name: loan, labels: {kai.scheduler/queue: c}}, spec: {parallelism: 1,
+        completions: 1, backoffLimit: 100, template: {spec: {schedulerName: berth, priorityClassName: train, restartPolicy: Never,
+            containers: [{name: main, image: work, resources: {requests: {cpu: 4}, claims: [{name: gpus}]}}], resourceClaims: [{
+                name: gpus, resourceClaimTemplateName: four}]}}}}}
+- {at: 10m, create: {apiVersion: batch/v1, kind: Job, metadata: {name: owner, labels: {kai.scheduler/queue: b}}, spec: {parallelism: 1,
+        completions: 1, backoffLimit: 100, template: {spec: {schedulerName: berth, priorityClassName: train, restartPolicy: Never,
+            containers: [{name: main, image: work, resources: {requests: {cpu: 4}, claims: [{name: gpus}]}}], resourceClaims: [{
+                name: gpus, resourceClaimTemplateName: six}]}}}}}

@@ -1,0 +1,124 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.Code;
+import io.berth.framework.Handle;
+import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or
+ * not ready, or its devices are missing. It is <em>lost</em> once it has been away for a minute, or at once if it is deleted. A request
+ * that has evicted no pod has nothing to save, and loses such a node at once too.
+ *
+ * <p>For example, a GPU driver restarts while the victim is stopping, and publishes no devices for eight seconds. The winner keeps its
+ * room, and no second victim is chosen.
+ */
+public final class AwayNodes {
+  /** How long a node may be away. It covers the restart of a driver, a device plugin or a kubelet. */
+  public static final Duration TIME_TO_RETURN = Duration.ofMinutes(1);
+
+  /** A member is tried without its siblings, so an affinity to one of them says nothing about the node. */
+  private static final Set<RejectionKind> NOT_ABOUT_THE_NODE =
+      Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN, RejectionKind.POD_AFFINITY);
+  private static final TrialView ONLY_NODES =
+      TrialView.PREEMPTING.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
+
+  private final RoomTracker room;
+  private final OpenReservation reservation;
+  private final Handle handle;
+  private final Set<OpenReservation.Slot> changed = new LinkedHashSet<>();
+  private final Map<OpenReservation.Slot, Absence> away = new LinkedHashMap<>();
+
+  /** The absence of a winner's node, with the words of the filter that rejects it. */
+  record Absence(OpenReservation.Slot slot, Instant lostAt, String cause) {}
+
+  AwayNodes(RoomTracker room, OpenReservation reservation, Handle handle) {
+    this.room = room;
+    this.reservation = reservation;
+    this.handle = handle;
+  }
+
+  /** Returns the pod's status on the node that it names, if that were empty. Devices that are in use would make it look unsuitable. */
+  public static Status statusOf(Handle handle, PodInfo placed, List<PodInfo> departed) {
+    NodeInfo node = handle.planning().currentSnapshot().node(placed.nodeName());
+    if (node == null) {
+      return Status.unresolvable("the node was deleted");
+    }
+    List<PodInfo> unreleased =
+        RoomTracker.of(handle).unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name())).toList();
+    return ONLY_NODES.without(departed).without(unreleased).without(List.copyOf(node.pods()))
+        .trial(handle, trial -> trial.fits(placed.withNodeName(""), node.name()));
+  }
+
+  /** Returns whether a node with this status is away. */
+  public static boolean isAway(Handle handle, Status status) {
+    return status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !NOT_ABOUT_THE_NODE.contains(RejectionKinds.of(handle).kindOf(status));
+  }
+
+  void nodeChanged(OpenReservation.Slot slot) {
+    changed.add(slot);
+  }
+
+  /** Judges the nodes that have changed or whose time is up, each by itself. Returns whether one has returned. */
+  boolean judge() {
+    Instant now = handle.timers().now();
+    away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || !isWaiting(absence.slot))
+        .forEach(absence -> changed.add(absence.slot));
+    boolean hasReturned = false;
+    for (OpenReservation.Slot slot : List.copyOf(changed)) {
+      Status status = isWaiting(slot)
+          ? statusOf(handle, slot.current.withNodeName(slot.placement.node()), reservation.leavingFrom(slot)) : Status.SUCCESS;
+      if (isAway(handle, status)) {
+        noteAbsence(slot, status, handle.planning().currentSnapshot());
+      } else {
+        hasReturned |= away.remove(slot) != null;
+      }
+    }
+    changed.clear();
+    return hasReturned;
+  }
+
+  private boolean isWaiting(OpenReservation.Slot slot) {
+    return slot.equals(room.slotOf(slot.pod())) && !slot.isResize() && reservation.isWaiting(slot);
+  }
+
+  /** Returns false if the node was judged after its last change, and is not away. A cycle that rejects it then has another reason. */
+  boolean isInDoubt(OpenReservation.Slot slot) {
+    return changed.contains(slot) || away.containsKey(slot);
+  }
+
+  void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot) {
+    Instant now = handle.timers().now();
+    Absence known = away.get(slot);
+    boolean isLost = !reservation.hasEvicted() || snapshot.node(slot.placement.node()) == null;
+    away.put(slot, new Absence(slot, isLost ? now : known == null ? now.plus(TIME_TO_RETURN) : known.lostAt, status.message()));
+  }
+
+  /** Returns the absence that ends first. */
+  Optional<Absence> first() {
+    return away.values().stream().min(Comparator.comparing(Absence::lostAt));
+  }
+
+  boolean contains(OpenReservation.Slot slot) {
+    return away.containsKey(slot);
+  }
+
+  /** Returns whether nodes are away, and each of them may still return. */
+  boolean mayReturn() {
+    return first().filter(absence -> absence.lostAt.isAfter(handle.timers().now())).isPresent();
+  }
+}

@@ -1,0 +1,75 @@
+package io.berth.framework.internal;
+
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Handle;
+import io.berth.framework.Plugin;
+import io.berth.framework.PreFilterPlugin;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link RejectionSource} behind each plugin's name. A handle without an engine knows none, so all its rejections are unknown. */
+public final class RejectionKinds {
+  private final Map<String, RejectionSource> byName = new HashMap<>();
+  private final Map<String, PreFilterPlugin> spreadByProfile = new HashMap<>();
+  private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
+
+  private RejectionKinds() {}
+
+  /** Returns those of the handle's scheduler. */
+  public static RejectionKinds of(Handle handle) {
+    return handle.shared(RejectionKinds.class, RejectionKinds::new);
+  }
+
+  /** Must be called by the engine with all plugins of a profile, and with those that run at Filter. */
+  public void addProfile(String profile, List<? extends Plugin> all, List<FilterPlugin> filters) {
+    for (Plugin plugin : all) {
+      if (plugin instanceof RejectionSource source) {
+        byName.put(plugin.name(), source);
+        if (filters.contains(plugin)) {
+          filtersByProfile.computeIfAbsent(profile, unused -> new HashSet<>()).add(source.rejectionKind());
+        }
+        if (source.rejectionKind() == RejectionKind.SPREAD && filters.contains(plugin) && plugin instanceof PreFilterPlugin spread) {
+          spreadByProfile.put(profile, spread);
+        }
+      }
+    }
+  }
+
+  public RejectionKind kindOf(@Nullable String plugin) {
+    RejectionSource source = byName.get(plugin);
+    return source == null ? RejectionKind.UNKNOWN : source.rejectionKind();
+  }
+
+  public RejectionKind kindOf(Status rejection) {
+    return kindOf(rejection.plugin());
+  }
+
+  /** As {@link RejectionSource#holdsWithAnyPods}, for any status. */
+  public boolean holdsWithAnyPods(Status status) {
+    RejectionSource source = byName.get(status.plugin());
+    return source != null && status.isRejected() && source.holdsWithAnyPods(status);
+  }
+
+  /** As {@link RejectionSource#missingIn}, for any rejection. */
+  public List<String> missingIn(Status rejection) {
+    RejectionSource source = byName.get(rejection.plugin());
+    return source == null ? List.of() : source.missingIn(rejection);
+  }
+
+  /** Returns whether the pod's profile has a filter of this kind. */
+  public boolean isChecked(RejectionKind kind, PodInfo pod) {
+    return filtersByProfile.getOrDefault(pod.schedulerName(), Set.of()).contains(kind);
+  }
+
+  /** Returns the plugin that enforces the pod's spread constraints, unless its profile has none. */
+  public Optional<PreFilterPlugin> spreadPluginOf(PodInfo pod) {
+    return Optional.ofNullable(spreadByProfile.get(pod.schedulerName()));
+  }
+}

@@ -1,0 +1,20 @@
+package io.berth.framework.internal;
+
+import io.berth.framework.Plugin;
+import io.berth.framework.Status;
+import java.util.List;
+
+/** A built-in plugin that explains its own rejections. A {@link Status} cannot carry that, because it is a released record. */
+public interface RejectionSource extends Plugin {
+  RejectionKind rejectionKind();
+
+  /** Returns whether one of its rejections, given while all devices are free, would stand whichever pods came or left. */
+  default boolean holdsWithAnyPods(Status rejection) {
+    return false;
+  }
+
+  /** Returns the resources or device classes whose lack one of its rejections states. */
+  default List<String> missingIn(Status rejection) {
+    return List.of();
+  }
+}

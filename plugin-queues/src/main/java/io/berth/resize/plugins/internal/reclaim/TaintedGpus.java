@@ -1,0 +1,85 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.SharedWatches;
+import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.resize.plugins.internal.accounting.ObjectChanges;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import io.fabric8.kubernetes.api.model.resource.v1.Device;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaint;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintSelector;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The GPUs that taints close to new pods, in a driver's slices or by a DeviceTaintRule. Like a cordoned node, such a GPU is no part of any
+ * share. Otherwise a team could be within its share, and still find nothing to reclaim from one that has taken all usable GPUs.
+ */
+final class TaintedGpus {
+  private final QueueAccounting accounting;
+
+  /** The selectors of the rules whose taints close devices, by the name of the rule. */
+  private final Map<String, DeviceTaintSelector> selectors = new TreeMap<>();
+
+  /** Follows the rules, and calls back when the count of any node may have changed. */
+  TaintedGpus(Handle handle, QueueAccounting accounting, Runnable onChange) {
+    this.accounting = accounting;
+    SharedWatches.of(handle).ifWatched(ResourceKind.DEVICE_TAINT_RULES, rules -> ObjectChanges.follow(rules, (before, after) -> {
+      if (ruleChanged(requireNonNull(after == null ? before : after).getMetadata().getName(), after)) {
+        onChange.run();
+      }
+    }));
+  }
+
+  private boolean ruleChanged(String name, @Nullable DeviceTaintRule rule) {
+    boolean closes = rule != null && rule.getSpec() != null && closes(rule.getSpec().getTaint());
+    DeviceTaintSelector selector = closes ? requireNonNull(rule).getSpec().getDeviceSelector() : null;
+    return !Objects.equals(selector, selector == null ? selectors.remove(name) : selectors.put(name, selector));
+  }
+
+  private static boolean closes(@Nullable DeviceTaint taint) {
+    return taint != null && ("NoSchedule".equals(taint.getEffect()) || "NoExecute".equals(taint.getEffect()));
+  }
+
+  /** Returns the node's GPUs without those of which every device is closed. */
+  BigDecimal openOn(String node) {
+    return accounting.gpusOf(node).subtract(BigDecimal.valueOf(closedOn(node).size())).max(BigDecimal.ZERO);
+  }
+
+  private List<String> closedOn(String node) {
+    return accounting.gpuPoolsOn(node).stream().flatMap(pool -> pool.gpusWithOnly(device -> isClosed(device, pool), node).stream())
+        .toList();
+  }
+
+  /** Returns the GPUs of these pods' claims, without the closed ones. Those are no part of the total anyway. */
+  BigDecimal openClaimedBy(List<QueuePod> pods) {
+    Map<String, List<String>> closedByNode = new HashMap<>();
+    double closed = pods.stream().flatMap(pod -> accounting.gpuUses(pod).stream()
+        .filter(use -> !use.gpu().isEmpty() && closedByNode.computeIfAbsent(pod.node(), this::closedOn).contains(use.gpu())))
+        .distinct().mapToDouble(GpuUse::amount).sum();
+    return accounting.claimedGpus(pods).subtract(BigDecimal.valueOf(closed).setScale(6, RoundingMode.HALF_UP).stripTrailingZeros());
+  }
+
+  private boolean isClosed(Device device, GpuPool pool) {
+    return Stream.ofNullable(device.getTaints()).flatMap(List::stream).anyMatch(TaintedGpus::closes)
+        || selectors.values().stream().anyMatch(selector -> selects(selector.getDriver(), pool.driver())
+            && selects(selector.getPool(), pool.name()) && selects(selector.getDevice(), device.getName()));
+  }
+
+  private static boolean selects(@Nullable String wanted, String name) {
+    return wanted == null || wanted.equals(name);
+  }
+}
