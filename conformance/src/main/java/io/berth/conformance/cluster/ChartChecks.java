@@ -34,6 +34,8 @@ import tools.jackson.databind.json.JsonMapper;
 /** The command behind {@code conformance/cluster --chart}: installs, upgrades and uninstalls the chart with Helm. */
 public final class ChartChecks {
   private static final Pattern METRIC = Pattern.compile("([a-z]\\w+)\\{");
+  /** The series that Prometheus itself adds for each target, so no scrape holds it. */
+  private static final String SCRAPE_SUCCEEDED = "up";
   private static final String MONITORING_CRD = """
       apiVersion: apiextensions.k8s.io/v1
       kind: CustomResourceDefinition
@@ -242,6 +244,7 @@ public final class ChartChecks {
       expect(!source.findValuesAsString("expr").isEmpty(), "no expression in " + source);
       source.findValuesAsString("expr").forEach(query -> METRIC.matcher(query).results().forEach(name -> names.add(name.group(1))));
     }
+    names.remove(SCRAPE_SUCCEEDED);
     names.removeIf(name -> Pattern.compile("(?m)^" + name + "[{ ]").matcher(scrapes).find());
     expectEquals(Set.of(), names, "missing metrics");
     String series = "apiserver_admission_webhook_fail_open_count{name=\"podresize.berth-webhook.berth-system.svc\"";
