@@ -15,7 +15,7 @@ class ReadmeTest {
 
   @Test
   void theFirstCommandPlacesPodsAndSaysWhyOneWaits() throws IOException {
-    assertThat(ROOT.resolve("README.md")).content().contains("./berth simulate examples/manifests/shop ");
+    assertThat(ROOT.resolve("README.md")).content().contains("./berth simulate examples/manifests/shop\n");
     Ran ran = Ran.berth("simulate", ROOT.resolve("examples/manifests/shop").toString());
     assertThat(ran.status()).isZero();
     assertThat(ran.err()).isEmpty();
@@ -30,10 +30,10 @@ class ReadmeTest {
   }
 
   @Test
-  void theThreeDesignsPrintWhatIsShown() throws IOException {
+  void theCommandPrintsWhatIsShown() throws IOException {
     List<SimulateDocTest.Block> blocks = SimulateDocTest.blocks(Files.readString(ROOT.resolve("README.md")));
     List<Ran> runs = blocks.stream().map(SimulateDocTest::run).toList();
-    assertThat(runs).extracting(Ran::status).containsExactly(0, 4, 0);
+    assertThat(runs).extracting(Ran::status).containsExactly(0);
     assertThat(runs).extracting(Ran::err).containsOnly("");
   }
 }
