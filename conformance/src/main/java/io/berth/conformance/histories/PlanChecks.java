@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
@@ -222,8 +223,16 @@ final class PlanChecks implements WorldObserver {
     for (Step step : justReleased) {
       boolean nominated =
           world.nominations().stream().anyMatch(pod -> pod.uid().equals(step.pod().uid()) && pod.nodeName().equals(step.to()));
-      check(!nominated, "I6", "pod " + step.pod() + " keeps its nomination");
+      check(!nominated || waitsForCordon(step, here.known()), "I6", "pod " + step.pod() + " keeps its nomination");
     }
+  }
+
+  /** The room has passed from the plan to a request of its own, whose time {@link EvictionChecks} bounds. */
+  private boolean waitsForCordon(Step step, KnownCluster known) {
+    boolean isCordoned = known.all(ResourceKind.NODES).stream()
+        .anyMatch(node -> node.getMetadata().getName().equals(step.to()) && Boolean.TRUE.equals(node.getSpec().getUnschedulable()));
+    return isCordoned && evictions.held().stream().filter(promise -> promise.reservation.request().isResumed())
+        .flatMap(promise -> promise.room.winners().stream()).anyMatch(winner -> winner.uid().equals(step.pod().uid()));
   }
 
   private void checkDeadline() {

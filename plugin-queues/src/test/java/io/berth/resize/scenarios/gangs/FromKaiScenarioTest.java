@@ -148,6 +148,17 @@ class FromKaiScenarioTest {
   }
 
   @Test
+  void aQueueThatIsReplacedAgainAndAgainHasNoSecondWriter() {
+    Scenario scenario = cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).arrives(pod("p").cpu("1")).after(SETTLE);
+    for (int i = 0; i < 6; i++) {
+      scenario.when("the queue is replaced", stage -> stage.cluster().updateStatus(KaiQueue.KIND, queue(stage).withStatus(null)))
+          .after(SECOND.multipliedBy(2))
+          .then(stage -> assertThat(queue(stage).getStatus()).isNotNull());
+    }
+    scenario.then(stage -> assertThat(warnings(stage, "StatusHasOtherWriter")).isEmpty()).run();
+  }
+
+  @Test
   void singleEditsOfTheStatusAreCorrectedAndOwnWritesAreNoSecondWriter() {
     Scenario scenario = cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).after(SETTLE);
     for (int i = 0; i < 5; i++) {

@@ -87,7 +87,9 @@ final class QueueStatusWriter {
       return;
     }
     KaiQueue.Status old = requireNonNullElse(object.getStatus(), EMPTY);
-    if (!inFlight.contains(name) && otherWriters.completesSeries(name, version(object), written(object), handle.timers().now())) {
+    if (object.getStatus() == null) { // the queue was replaced as a whole; a controller leaves at least an empty status
+      otherWriters.forget(name);
+    } else if (!inFlight.contains(name) && otherWriters.completesSeries(name, version(object), written(object), handle.timers().now())) {
       yieldTo(object);
       return;
     }

@@ -53,7 +53,7 @@ public final class Gangs {
   private final HeldRoom held;
   private final ShortcutCheck shortcuts;
   private final LimitPreemption preemption;
-  private final Map<String, QuotaStanding> standings = new HashMap<>();
+  private final Map<String, Standing> standings = new HashMap<>();
   private long version;
   private TrialView view = TrialView.REAL;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
@@ -61,6 +61,9 @@ public final class Gangs {
   private @Nullable CoreInputs lastInputs;
 
   private record CoreInputs(List<PodInfo> core, @Nullable Object inputs) {}
+
+  /** The standing of a pod's job. It holds as long as the group has this core. */
+  private record Standing(List<PodInfo> core, QuotaStanding standing) {}
 
   /** The check of the chosen members. It holds as long as the group has this core. */
   private record Answer(List<PodInfo> core, List<PodInfo> chosen, @Nullable Hold hold, QueueAmounts demand) {}
@@ -101,14 +104,18 @@ public final class Gangs {
   }
 
   /** Returns the standing of the pod's job. It is cached, since Filter asks on each held node. */
+  @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
   public QuotaStanding standingOf(PodInfo pod) {
     PodGroupState group = handle.podGroups().of(pod);
-    invalidateIfOutdated();
-    QuotaStanding standing = standings.computeIfAbsent(pod.uid(), uid -> standingWith(pod, unchargedPartOf(pod, group)));
-    if (shortcuts.isOn()) {
-      shortcuts.expectSame("the standing of pod " + pod.key(), standing, () -> standingWith(pod, unchargedPartOf(pod, group)));
+    List<PodInfo> core = missingCoreOf(pod);
+    Standing known = standings.get(pod.uid());
+    if (known == null || known.core != core) {
+      known = new Standing(core, standingWith(pod, unchargedPartOf(pod, group)));
+      standings.put(pod.uid(), known);
+    } else if (shortcuts.isOn()) {
+      shortcuts.expectSame("the standing of pod " + pod.key(), known.standing, () -> standingWith(pod, unchargedPartOf(pod, group)));
     }
-    return standing;
+    return known.standing;
   }
 
   /** Returns the standing with the pods that a hold keeps room for. */

@@ -75,7 +75,7 @@ public final class NodeDemand implements QueueListener {
   /** The needs of a job. {@code follows} is the key of the job that must ask first, or empty. */
   private record Shape(String queue, boolean preemptible, QueueAmounts demand, String follows) {}
 
-  private record Core(List<PodInfo> pods, Set<String> uids, QueueAmounts demand) {}
+  private record Core(List<PodInfo> pods, long version, Set<String> uids, QueueAmounts demand) {}
 
   private static final class Job {
     final String key;
@@ -188,8 +188,8 @@ public final class NodeDemand implements QueueListener {
   /** The members of a gang fail in a row, so the last answer is kept. */
   @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
   private Core core(List<PodInfo> pods) {
-    if (lastCore == null || lastCore.pods != pods) {
-      lastCore = new Core(pods, pods.stream().map(PodInfo::uid).collect(Collectors.toSet()), queues.demandOf(pods));
+    if (lastCore == null || lastCore.pods != pods || lastCore.version != queues.version()) {
+      lastCore = new Core(pods, queues.version(), pods.stream().map(PodInfo::uid).collect(Collectors.toSet()), queues.demandOf(pods));
     } else {
       ShortcutCheck.of(handle).expectSame("the demand of a gang", lastCore.demand, () -> queues.demandOf(pods));
     }

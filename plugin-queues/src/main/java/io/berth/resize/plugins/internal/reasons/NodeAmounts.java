@@ -6,6 +6,7 @@ import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.queues.QueueAccounting;
@@ -102,8 +103,14 @@ final class NodeAmounts implements QueueListener {
   /** A claim that several pods share counts once. */
   private QueueAmounts sum(NodeInfo node, boolean staying) {
     List<PodInfo> pods = node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).toList();
-    QueueAmounts sum = pods.stream().map(this::of).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    QueueAmounts sum = pods.stream().map(this::usedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
     return queues == null ? sum : sum.plusGpus(countedAgain(pods, queues).negate());
+  }
+
+  /** CPU and memory are those of the snapshot's pod. The accounting may already know of a later resize. */
+  private QueueAmounts usedBy(PodInfo pod) {
+    Resources used = pod.resources().onNode();
+    return QueueAmounts.of(used.get(ResourceName.CPU), used.get(ResourceName.MEMORY)).plusGpus(of(pod).get(QueueResource.GPU));
   }
 
   private static BigDecimal countedAgain(List<PodInfo> pods, SchedulerQueues queues) {

@@ -34,6 +34,7 @@ public enum Wording {
       new Rule("--ignore-volumes", "ignoringVolumes()"),
       new Rule("--nodes-needed", "nodesNeeded()"),
       new Rule("--scheduler-name", "withConfiguration(SchedulerConfiguration.ofDefaults(names))"),
+      new Rule("--script", "withScript()"),
       new Rule("--skip-unknown-plugins", "SchedulerConfiguration.readSkippingUnknown()"),
       new Rule("--time-limit", "withTimeLimit()"),
       new Rule("--until", "until()"),
