@@ -67,9 +67,10 @@ final class TrialClaims {
     return changedClaims.isEmpty() ? claims : claims.stream().map(claim -> changedClaims.getOrDefault(claim.uid(), claim)).toList();
   }
 
-  /** Returns the pod's claim for extended resources; a removed pod gets a new one. */
+  /** Returns the pod's claim for extended resources; a removed pod gets a new one, as does any pod in an empty cluster. */
   @Nullable ClaimInfo specialClaim(PodInfo pod) {
-    return removedPods.contains(pod.uid()) ? newSpecialClaim(pod) : extendedResources.specialClaim(pod);
+    boolean isNew = removedPods.contains(pod.uid()) || held.view().assumes(Assumption.EMPTY_CLUSTER);
+    return isNew ? newSpecialClaim(pod) : extendedResources.specialClaim(pod);
   }
 
   /** Returns the claim that the pod gets for its extended resources if the cluster has none for it. */

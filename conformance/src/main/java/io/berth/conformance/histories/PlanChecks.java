@@ -227,7 +227,7 @@ final class PlanChecks implements WorldObserver {
     }
   }
 
-  /** The room has passed from the plan to a request of its own, whose time {@link EvictionChecks} bounds. */
+  /** A cordon may pass, so the room goes from the plan to a request of its own. {@link EvictionChecks} judges that like any other. */
   private boolean waitsForCordon(Step step, KnownCluster known) {
     boolean isCordoned = known.all(ResourceKind.NODES).stream()
         .anyMatch(node -> node.getMetadata().getName().equals(step.to()) && Boolean.TRUE.equals(node.getSpec().getUnschedulable()));

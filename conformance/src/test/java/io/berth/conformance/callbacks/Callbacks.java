@@ -33,7 +33,7 @@ final class Callbacks {
   /** Only the user's own plugin or program calls these, directly or through a helper. */
   private static final Set<String> CALLED_BY_USER = Set.of("BlockingPlugins.Bind", "BlockingPlugins.PreBind", "BlockingPlugins.PostFilter",
       "PreemptionEvaluator.PossibleVictims", "DeviceClassLister", "PreemptorEligibility.and", "VictimEligibility.and", "VictimOrder.then",
-      "EffectiveRequests.name");
+      "EffectiveRequests.name", "SchedulerSettings");
 
   private Callbacks() {}
 

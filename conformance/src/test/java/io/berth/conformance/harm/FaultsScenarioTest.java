@@ -238,6 +238,19 @@ final class FaultsScenarioTest {
         }).run();
   }
 
+  @Test
+  void theWinnerOfAPlanGivesUpANodeThatStaysCordoned() {
+    var cluster = new FullCluster(Remedy.PLAN);
+    var cordoned = new StringBuilder();
+    cluster.scenario.when("a cordon awaits the first victim", stage -> atFirstVictim(stage, true, node -> {
+      cordoned.append(node);
+      stage.changeNode(node, it -> it.editOrNewSpec().withUnschedulable(true).endSpec());
+    })).when("the winner asks", cluster::ask).after(ofMinutes(4)).then(stage -> {
+      assertThat(cordoned).isNotEmpty();
+      assertThat(stage.cluster().pod("winner-0").getStatus().getNominatedNodeName()).isNotEqualTo(cordoned.toString());
+    }).run();
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"POD_PREEMPTION", "GANG_PREEMPTION", "POD_PREEMPTION_IN_QUEUE", "AT_LIMIT", "RECLAIM", "GANG_RECLAIM"})
   void aWinnerThatLosesItsNodeDuringTheWaitChoosesAgain(Remedy remedy) {

@@ -35,7 +35,7 @@ public final class AwayNodes {
   private static final Set<RejectionKind> NOT_ABOUT_THE_NODE =
       Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN, RejectionKind.POD_AFFINITY);
   private static final TrialView ONLY_NODES =
-      TrialView.PREEMPTING.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
+      TrialView.REAL.assuming(Assumption.EMPTY_CLUSTER, Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
 
   private final RoomTracker room;
   private final OpenReservation reservation;
@@ -52,7 +52,7 @@ public final class AwayNodes {
     this.handle = handle;
   }
 
-  /** Returns the pod's status on the node that it names, if that were empty. Devices that are in use would make it look unsuitable. */
+  /** Returns the pod's status on the node that it names, if that were empty. Devices in use, on any node, would make it look unsuitable. */
   public static Status statusOf(Handle handle, PodInfo placed, List<PodInfo> departed) {
     NodeInfo node = handle.planning().currentSnapshot().node(placed.nodeName());
     if (node == null) {

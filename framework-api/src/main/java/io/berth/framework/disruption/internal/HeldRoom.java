@@ -372,7 +372,12 @@ public final class HeldRoom {
   }
 
   private boolean waitsBeside(OpenReservation.Slot slot, PodInfo pod) {
-    return !slot.isResize() && !slot.pod().uid().equals(pod.uid()) && !room.isPlaced(slot.pod()) && !room.isVictim(slot.pod());
+    return !slot.isResize() && !slot.pod().uid().equals(pod.uid()) && needsItsRoom(slot.pod());
+  }
+
+  /** Returns whether a winner has no node yet, and is no victim itself. Otherwise it needs no room, even in a trial that takes it away. */
+  public boolean needsItsRoom(PodInfo winner) {
+    return !room.isPlaced(winner) && !room.isVictim(winner);
   }
 
   private boolean keepsOut(OpenReservation.Slot slot, PodInfo pod, boolean searching) {

@@ -53,6 +53,7 @@ public final class PlannedUsage {
   private final Map<String, QueueUsage> reservations = new HashMap<>();
   /** The keys of the winners that use each claim, and are not placed yet. */
   private final Map<String, Set<String>> winnersByClaim = new HashMap<>();
+  private final Set<String> standInsWithClaims = new LinkedHashSet<>();
   private Consumer<String> queueListener = queue -> {};
 
   private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {
@@ -223,7 +224,17 @@ public final class PlannedUsage {
     } else {
       winners.computeIfPresent(pod.key(), (key, known) -> known.pod().uid().equals(pod.uid()) ? null : known);
     }
+    if (held && winner.standIn() && QueuePod.of(pod).hasClaims()) {
+      standInsWithClaims.add(pod.key());
+    } else {
+      standInsWithClaims.remove(pod.key());
+    }
     podChanged(pod.key());
+  }
+
+  /** The accounting does not know stand-ins, so it cannot report that one of their claims, or its other users, have changed. */
+  void recountStandIns() {
+    standInsWithClaims.forEach(this::podChanged);
   }
 
   /** Counts the winners and the leaving pods anew, after an edit of queues. */

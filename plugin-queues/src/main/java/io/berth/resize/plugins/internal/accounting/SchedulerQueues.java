@@ -437,6 +437,7 @@ public final class SchedulerQueues implements QueueListener {
     } else if (before != null) {
       accounting.removePod(before.key());
     }
+    planned.recountStandIns();
   }
 
   private <T extends HasMetadata> void follow(Informer<T> informer) {
@@ -447,6 +448,7 @@ public final class SchedulerQueues implements QueueListener {
       } else {
         accounting.put(object, handle.effectiveRequests());
       }
+      planned.recountStandIns();
       if (object instanceof Node node) {
         lost.nodeChanged(node, after != null);
       } else if (statusWriter != null && object instanceof KaiQueue) {

@@ -99,9 +99,11 @@ public final class WaitingOwners implements Remedies.Owners {
     }
     TrialView afterStart = view.without(shared.queues.planned().leaving()).without(shared.queues.ended().all())
         .withStarted(otherWinners(Stream.concat(job.stream(), view.gone().stream()).toList())).withStarted(arriving);
+    Set<String> started = afterStart.started().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    List<PodInfo> withoutNode = victims.stream().filter(pod -> !started.contains(pod.uid())).toList(); // a plan moves some of them
     return afterStart.assuming(Assumption.HOSTS_SEARCHES).chargedTo(steps)
         .trial(handle, trial -> {
-          new RestartingVictims(handle, steps).restartOwn(victims, job.get(0), trial);
+          new RestartingVictims(handle, steps).restartOwn(withoutNode, job.get(0), trial);
           return search(job, owners.stream().filter(among).toList(), steps);
         });
   }

@@ -11,8 +11,8 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.Groups;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.Loss;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.internal.gpus.GpuUse;
@@ -199,10 +199,10 @@ public final class Inventory {
     return leaving.computeIfAbsent(pod, unused -> Optional.of(pod).filter(this::isOnItsNode).map(this::roomOf));
   }
 
-  /** Returns the room of a request's winners that have no node yet. One that has a node needs no room in a trial that takes it away. */
+  /** Returns the room of a request's winners that have no node yet. */
   List<PodRoom> roomOfWinners(Reservation reservation) {
     return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
-        .map(winner -> winner.pod().withNodeName(winner.node())).filter(pod -> !RoomTracker.of(handle).isPlaced(pod))
+        .map(winner -> winner.pod().withNodeName(winner.node())).filter(HeldRoom.of(handle)::needsItsRoom)
         .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed)).map(this::roomOf).toList());
   }
 
