@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,11 @@ final class Leadership {
     this.lease = lease;
     this.delayCache = delayCache;
     this.election = LeaderElection.of(cluster, lease);
-    Gauge.builder("leader_election_master_status", () -> election.isLeader() ? 1 : 0).tag("name", lease.name())
+    registerGauge(lease.name(), election::isLeader, registry);
+  }
+
+  static void registerGauge(String leaseName, BooleanSupplier isLeader, MeterRegistry registry) {
+    Gauge.builder("leader_election_master_status", () -> isLeader.getAsBoolean() ? 1 : 0).tag("name", leaseName)
         .description("1 while this process holds the Lease of this name, else 0.").register(registry);
   }
 

@@ -9,7 +9,6 @@ import io.berth.app.run.LeaderOptions.StateName;
 import io.berth.app.run.RunCommand.Endpoint;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.cluster.LeaseOptions;
-import io.berth.framework.Profile;
 import io.berth.framework.cluster.Cluster;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -36,8 +35,8 @@ final class RunningScheduler implements AutoCloseable {
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final MicrometerSchedulerMetrics metrics = new MicrometerSchedulerMetrics(registry);
   private final KaiWarnings kaiWarnings = new KaiWarnings(text -> LoggerFactory.getLogger(KaiWarnings.class).warn("{}", text));
-  private final WaitingJobs waitingJobs = new WaitingJobs();
   private final String where;
+  private final MeteredScheduler metered;
   private final Scheduler scheduler;
   private final @Nullable Leadership leadership;
 
@@ -50,10 +49,9 @@ final class RunningScheduler implements AutoCloseable {
     cluster.setRequestListener(new RestClientMetrics(metrics));
     this.leadership = lease == null ? null : new Leadership(cluster, lease, process.leaderElection().delayCacheUntilActive(), registry);
     Cluster fenced = leadership == null ? cluster : leadership.cluster();
-    this.scheduler = scheduler(configuration, preBindTimeout, fenced, state);
+    this.metered = build(configuration, preBindTimeout, fenced, state);
+    this.scheduler = metered.scheduler;
     closing.push(this::closeScheduler);
-    WatchMetrics.register(scheduler, registry);
-    waitingJobs.register(scheduler, registry, Clock.systemUTC());
     String server = client.getMasterUrl().toString();
     this.where = endpoint == null ? server : server + "; " + listen(endpoint, client);
   }
@@ -87,17 +85,11 @@ final class RunningScheduler implements AutoCloseable {
     return running;
   }
 
-  private Scheduler scheduler(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster, StateName state)
+  private MeteredScheduler build(SchedulerConfiguration configuration, Duration preBindTimeout, Cluster cluster, StateName state)
       throws UnusableException {
-    metrics.startAtZero(configuration.profiles().stream().map(Profile::schedulerName).toList());
-    metrics.gauge("berth_effective_requests_rule", "The rule by which pod requests are counted.", "rule")
-        .set(1, configuration.requestRule().toString()); // berth webhook compares its own rule with this one
     try {
-      Scheduler built = configuration.withProfiles(configuration.profiles().stream().map(waitingJobs::watching).toList()).schedulerBuilder()
-          .cluster(cluster).storedState(state.namespace(), state.name())
-          .preBindTimeout(preBindTimeout).metrics(metrics).observer(kaiWarnings).build();
-      built.room().addListener(new EvictionReport(metrics));
-      return built;
+      return new MeteredScheduler(configuration, registry, metrics, Clock.systemUTC(), builder -> builder.cluster(cluster)
+          .storedState(state.namespace(), state.name()).preBindTimeout(preBindTimeout).observer(kaiWarnings));
     } catch (IllegalArgumentException e) {
       close();
       throw new UnusableException("the profiles cannot be used: " + e.getMessage());
@@ -105,8 +97,8 @@ final class RunningScheduler implements AutoCloseable {
   }
 
   private String listen(Endpoint endpoint, KubernetesClient client) throws UnusableException {
-    var waiting = new WaitingPodsEndpoint(scheduler, waitingJobs);
-    var answers = new Endpoints.Answers(scheduler::problem, this::notReadyReason, this::scrape, waiting::answer);
+    var waiting = new WaitingPodsEndpoint(scheduler, metered.waitingJobs);
+    var answers = new Endpoints.Answers(scheduler::problem, this::notReadyReason, metered::scrape, waiting::answer);
     var authorization = DelegatedAuthorization.of(client);
     try {
       Endpoints endpoints =
@@ -117,11 +109,6 @@ final class RunningScheduler implements AutoCloseable {
       close();
       throw e;
     }
-  }
-
-  private String scrape() {
-    WatchMetrics.registerFailing(scheduler, registry);
-    return registry.scrape();
   }
 
   /** The API server, and where the metrics are. */

@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
@@ -28,7 +29,9 @@ final class MockApiServer implements AutoCloseable {
   private final Map<String, String> lists = new ConcurrentHashMap<>();
   private final Map<String, String> objects = new ConcurrentHashMap<>();
   private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
+  private final Map<String, UnaryOperator<String>> writeAnswers = new ConcurrentHashMap<>();
   private final BlockingQueue<RecordedRequest> writes = new LinkedBlockingQueue<>();
+  private volatile boolean down;
 
   MockApiServer() {
     Logger.getLogger("io.fabric8.mockwebserver").setLevel(Level.OFF);
@@ -56,9 +59,27 @@ final class MockApiServer implements AutoCloseable {
     refusals.put(paths + "(\\?.*)?", status);
   }
 
+  /** Answers the writes whose path matches the regular expression with a function of their body. */
+  void answerWrites(String paths, UnaryOperator<String> answer) {
+    writeAnswers.put(paths + "(\\?.*)?", answer);
+  }
+
+  /** Answers every request as a load balancer without a backend does. */
+  void goDown() {
+    down = true;
+  }
+
   private MockResponse answer(RecordedRequest request) {
     MockResponse response = new MockResponse().setHeader("Content-Type", "application/json");
+    if (down) {
+      return response.setResponseCode(503).setBody("no backend");
+    }
     if (!request.getMethod().equals("GET")) {
+      for (var answer : writeAnswers.entrySet()) {
+        if (request.getPath().matches(answer.getKey())) {
+          return response.setResponseCode(201).setBody(answer.getValue().apply(request.getUtf8Body()));
+        }
+      }
       writes.add(request);
       return response.setResponseCode(201).setBody("{}");
     }
