@@ -83,6 +83,15 @@ final class NodeAmounts implements QueueListener {
     }
   }
 
+  /** A running pod is charged anew when one of its resources begins or ceases to count as a GPU. */
+  @Override
+  public void podChanged(String key) {
+    QueuePod pod = queues == null ? null : queues.accounting().pod(key);
+    if (pod != null && pod.placed()) {
+      gpusChanged(pod.node());
+    }
+  }
+
   /** A claim may be allocated with fewer GPUs than it was charged, after its pod has got a node. */
   void claimChanged(String key) {
     Stream.ofNullable(nodesByClaim.remove(key)).flatMap(Set::stream).forEach(this::gpusChanged);

@@ -7,6 +7,7 @@ import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.HostPort;
 import io.berth.framework.model.NodeInfo;
@@ -17,6 +18,7 @@ import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Breach;
+import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -246,15 +248,34 @@ final class JobNeeds {
       free[i] = allocatable == 0 ? Double.POSITIVE_INFINITY : (double) (allocatable - node.requested().get(resources.get(i)));
     }
     Arrays.fill(free, resources.size(), gpuColumn, 1);
-    double gpus = countsGpus ? inventory.queues.gpusWithinReachOf(node.name()).doubleValue() : 0;
+    List<GpuUse> used = countsGpus ? inventory.usedGpusOn(node) : List.of();
+    double gpus = countsGpus ? mostGpusOn(node, used) : 0;
     free[gpuColumn] = gpus;
     var room = new NodeRoom(free, gpus);
-    List<GpuUse> used = countsGpus ? inventory.usedGpusOn(node) : List.of();
     room.free(exceptOwnClaims(used), -1);
     free[gpuColumn] = Math.max(0, free[gpuColumn]); // a device may have failed under its pod
     leaving.getOrDefault(node.name(), List.of()).forEach(pod -> free(room, pod.pod(), pod.gpus(), 1));
     takeRoomOfWinners(room, winners.getOrDefault(node.name(), List.of()), used);
     return room;
+  }
+
+  /**
+   * The queues count a GPU once if both a device plugin and a driver offer it, but the filters give it away twice. A pod may also still use
+   * the GPU of a device plugin that is gone.
+   */
+  private double mostGpusOn(NodeInfo node, List<GpuUse> used) {
+    QueueAccounting accounting = inventory.queues.accounting();
+    double counted = inventory.queues.gpusWithinReachOf(node.name()).doubleValue();
+    double ofDrivers = gpusOfDrivers(node.name()) + gpusOfDrivers(GpuPool.NO_NODE);
+    if (ofDrivers == 0) {
+      return counted;
+    }
+    double usedWithoutClaim = used.stream().filter(use -> node.pod(use.holder()) != null).mapToDouble(GpuUse::amount).sum();
+    return Math.max(counted, ofDrivers + Math.max(gpus(accounting.amountsOf(node.allocatable())), usedWithoutClaim));
+  }
+
+  private int gpusOfDrivers(String node) {
+    return inventory.queues.accounting().gpuPoolsOn(node).stream().mapToInt(pool -> pool.gpusByNode().getOrDefault(node, 0)).sum();
   }
 
   /** A claim that a winner shares with a running pod, or with another winner, is taken already. */

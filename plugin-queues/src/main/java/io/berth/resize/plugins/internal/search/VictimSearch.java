@@ -126,7 +126,7 @@ public final class VictimSearch {
   private void checkTables(List<PricedUnit> units, ShortcutCheck check) {
     var tables = new TableCheck(check, job, offer, trials, steps);
     tables.run(kinds, domains, units, !hasOtherCores());
-    if (isEachMemberLikeTheFirst()) {
+    if (tableSeesAllNodes()) {
       tables.run(kinds.stream().map(this::withConstraints).toList(), splitByAffinity(), units, true);
     }
   }
@@ -139,7 +139,7 @@ public final class VictimSearch {
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
     Choice counted = searchTables(usable, tables, null);
-    if (counted == null && isEachMemberLikeTheFirst()) {
+    if (counted == null && tableSeesAllNodes()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
       return null;
     }
@@ -211,8 +211,14 @@ public final class VictimSearch {
   /**
    * Returns whether the table has seen every node that a member may use. Volumes, claims and affinities may differ from member to member.
    */
-  private boolean isEachMemberLikeTheFirst() {
-    return job.isSingle() || (offer.needs.kindsOf(job.pods()).size() == 1 && job.pods().stream().allMatch(this::hasConstraintsOfFirst));
+  private boolean tableSeesAllNodes() {
+    return job.isSingle() ? !hasAllocatedSharedClaim(job.head())
+        : offer.needs.kindsOf(job.pods()).size() == 1 && job.pods().stream().allMatch(this::hasConstraintsOfFirst);
+  }
+
+  /** Such a claim ties the pod to its nodes only until its other users have gone. */
+  private boolean hasAllocatedSharedClaim(PodInfo pod) {
+    return !job.isResize() && JobNeeds.namedClaims(pod).anyMatch(claim -> inventory.queues.isAllocated(pod.namespace() + "/" + claim));
   }
 
   private boolean hasConstraintsOfFirst(PodInfo member) {
