@@ -512,9 +512,34 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   @Override
   public boolean protectsVictim(Question question) {
     return question.surely() && (lastRelease.equals(requireNonNull(world).time().now()) || yieldsToPreemptor(question)
-        || isHeldForLowerPriority(question)
+        || isHeldForLowerPriority(question) || mayBeInDomainOfPreemptor(question)
         || promises.stream().anyMatch(promise -> promise.isHeld() && promise.room.holdsAgainstAll()
             && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))));
+  }
+
+  /** Beside queues, a preemptor holds its topology domains too. They close only by its own rules about pods, or by those of the asker. */
+  private boolean mayBeInDomainOfPreemptor(Question question) {
+    return hasQueues() && held().stream().flatMap(this::withoutNode)
+        .filter(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))
+        .anyMatch(winner -> PodRules.dependOnOthers(winner.pod()) || PodRules.areAboutPods(question.pod()));
+  }
+
+  private boolean hasQueues() {
+    return themes.stream().anyMatch(QueuesRun.class::isInstance);
+  }
+
+  /** Returns the cluster in which a pod of a queue starts on a node, if it waits for the winners of other nodes to even out its spread. */
+  NaiveWorld afterWinnersElsewhere(NaiveWorld seen, String uid, String node) {
+    NaiveWorld after = seen;
+    for (var promise : held().stream().filter(promise -> hasQueues()).toList()) {
+      for (PodInfo victim : promise.room.victims()) {
+        after = victim.nodeName().equals(node) ? after : after.without(victim.uid());
+      }
+      for (PodInfo winner : withoutNode(promise).filter(winner -> !winner.nodeName().equals(node) && !winner.uid().equals(uid)).toList()) {
+        after = after.without(winner.uid()).with(winner.nodeName(), List.of(reader.read(winner.pod())));
+      }
+    }
+    return after;
   }
 
   /** A preemption is held up to the priorities of its victims, which after a restart can be those of a reclaim or plan. */

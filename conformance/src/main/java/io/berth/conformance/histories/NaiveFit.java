@@ -170,7 +170,7 @@ final class NaiveFit {
     return see(world).isKeptAway(read(pod));
   }
 
-  private static NaiveWorld without(NaiveWorld seen, Set<String> gone) {
+  static NaiveWorld without(NaiveWorld seen, Set<String> gone) {
     NaiveWorld fewer = seen;
     for (String uid : gone) {
       fewer = fewer.without(uid);

@@ -223,7 +223,7 @@ final class PlanChecks implements WorldObserver {
     for (Step step : justReleased) {
       boolean nominated =
           world.nominations().stream().anyMatch(pod -> pod.uid().equals(step.pod().uid()) && pod.nodeName().equals(step.to()));
-      check(!nominated || waitsForCordon(step, here.known()), "I6", "pod " + step.pod() + " keeps its nomination");
+      check(!nominated || waitsForCordon(step, Objects.requireNonNull(own)), "I6", "pod " + step.pod() + " keeps its nomination");
     }
   }
 

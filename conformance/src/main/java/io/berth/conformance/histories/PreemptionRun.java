@@ -15,6 +15,7 @@ import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
@@ -171,9 +172,19 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     }
     Set<String> gone = candidate.victims().stream().map(PodInfo::uid).collect(Collectors.toSet());
     String objection = fit.objectionWithout(here, known, preemptor.pod(), candidate.node(), gone);
-    if (objection != null) {
+    if (objection != null && !fitsAfterWinnersElsewhere(here, known, preemptor, candidate.node(), gone)) {
       here.violated("preemption", what + ", and does not fit there without them: " + objection);
     }
+  }
+
+  private boolean fitsAfterWinnersElsewhere(World here, KnownCluster known, PodInfo preemptor, String nodeName, Set<String> gone) {
+    Node node = known.node(nodeName);
+    if (node == null || preemptor.topologySpreadConstraints().isEmpty()) {
+      return false;
+    }
+    NaiveWorld withoutVictims = NaiveFit.without(fit.see(known), gone);
+    NaiveWorld after = EvictionChecks.among(others).afterWinnersElsewhere(withoutVictims, preemptor.uid(), nodeName);
+    return fit.objection(new NaiveFit.Asked(here, Seen.by(known), gone, false), after, fit.read(preemptor.pod()), fit.read(node)) == null;
   }
 
   private boolean leavesWithItsGroup(PodInfo victim, Candidate candidate) {

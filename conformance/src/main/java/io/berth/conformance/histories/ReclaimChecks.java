@@ -213,9 +213,12 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
       return false;
     }
     NaivePod asking = themed.asking(Seen.by(known), fit.read(asker), node);
-    return PodStates.hasNode(asker)
-        ? seen.with(reclaim.node(), newcomers).objectionToResize(asking, fit.read(node)) == null
-        : seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers).objectionOfNode(asking, fit.read(node)) == null;
+    if (PodStates.hasNode(asker)) {
+      return seen.with(reclaim.node(), newcomers).objectionToResize(asking, fit.read(node)) == null;
+    }
+    NaiveWorld alone = seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers);
+    return alone.objectionOfNode(asking, fit.read(node)) == null
+        || evictions.afterWinnersElsewhere(alone, reclaim.pod().uid(), reclaim.node()).objectionOfNode(asking, fit.read(node)) == null;
   }
 
   @Override

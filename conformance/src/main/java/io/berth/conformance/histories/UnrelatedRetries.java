@@ -1,6 +1,5 @@
 package io.berth.conformance.histories;
 
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -295,7 +294,7 @@ final class UnrelatedRetries implements WorldObserver {
     if (told == null) {
       return "nothing that was told";
     }
-    String kind = told.object() instanceof Node ? "node" : told.object() instanceof Pod ? "pod" : ResourceKind.NAMESPACES.plural();
+    String kind = told.object().getKind();
     String what = told.before() == null ? " is new" : told.after() == null ? " is gone" : " has changed";
     return kind + " " + told.object().getMetadata().getName() + what;
   }
