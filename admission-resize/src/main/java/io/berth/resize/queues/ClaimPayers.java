@@ -2,17 +2,18 @@ package io.berth.resize.queues;
 
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The choice of the one pod that is charged a claim, among the placed pods of a queue that share it. A non-preemptible pod is preferred,
- * so that the claim counts against the quota for as long as such a pod uses it.
+ * so that the claim counts against the quota for as long as such a pod uses it. Among equal pods the first by name pays, so a trial that
+ * removes the payer and puts it back changes nothing.
  */
 final class ClaimPayers {
   private final Map<Use, Set<String>> pods = new HashMap<>();
@@ -44,7 +45,7 @@ final class ClaimPayers {
     Stream.concat(before.stream(), after.stream()).forEach(use -> payers.put(use, payer(use.claim, use.queue)));
     before.stream().filter(use -> !after.contains(use))
         .forEach(use -> pods.computeIfPresent(use, (unused, users) -> users.remove(pod) && users.isEmpty() ? null : users));
-    after.forEach(use -> pods.computeIfAbsent(use, unused -> new LinkedHashSet<>(2)).add(pod));
+    after.forEach(use -> pods.computeIfAbsent(use, unused -> new TreeSet<>()).add(pod));
     return payers.keySet().stream().filter(use -> !Objects.equals(payers.get(use), payer(use.claim, use.queue))).map(Use::claim).toList();
   }
 }

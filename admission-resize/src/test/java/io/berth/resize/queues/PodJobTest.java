@@ -207,6 +207,22 @@ final class PodJobTest {
   }
 
   @Test
+  void thePayerOfASharedClaimPaysAgainWhenItIsPutBack() {
+    List<Pod> pods = Stream.of(pod("p", null, QUEUE, "a"), pod("q", null, QUEUE, "a"))
+        .map(pod -> pod.edit().editSpec().addNewResourceClaim().withResourceClaimName("c").endResourceClaim().endSpec().build()).toList();
+    pods.forEach(this::put);
+    put(new ResourceClaimBuilder().withNewMetadata().withNamespace("ns").withName("c").endMetadata().withNewSpec().withNewDevices()
+        .addNewRequest().withName("r").withNewExactly().withDeviceClassName("gpu").withCount(2L).endExactly().endRequest().endDevices()
+        .endSpec().build());
+
+    accounting.remove(pods.get(0));
+    put(pods.get(0));
+
+    assertThat(Stream.of("ns/p", "ns/q").map(key -> accounting.demand(accounting.pod(key), "").get(QueueResource.GPU).intValue()))
+        .containsExactly(2, 0);
+  }
+
+  @Test
   void theTopOwnersAnnotationsAndPreemptibilityReachTheJob() {
     HasMetadata job = owner("batch/v1", "Job", null, "kai.scheduler/preemptibility", "non-preemptible");
     job.getMetadata().setAnnotations(Map.of("kai.scheduler/batch-min-member", "3", "document", "x".repeat(2000)));

@@ -14,6 +14,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,21 @@ final class ReclaimDevicesScenarioTest {
           assertThat(stage.devicesAllocatedTo("a")).containsExactly("n/d1");
         })
         .run();
+  }
+
+  @Test
+  void aClaimThatTwoPodsShareIsMissingOnceFromTheFreeGpusOfTheirNode() {
+    oneNodeWithQueues()
+        .with(KaiQueue.of("a", "").withQuota("gpu", 8), slice("n", "d1", "d2", "d3", "d4"))
+        .with(claim("shared", "gpu", 1), claim("all", "gpu", 4))
+        .arrives(inQueueA("first", "shared"), inQueueA("second", "shared")).arrives(inQueueA("large", "all")).after(Duration.ofSeconds(5))
+        .then(stage -> assertThat(stage.cluster().pod("large").getStatus().getConditions().get(0).getMessage())
+            .startsWith("The job needs 4 GPUs, but its nodes have 3 GPUs free"))
+        .run();
+  }
+
+  private static PodFixture inQueueA(String name, String claim) {
+    return pod(name).priority(0).claims(claim).label("kai.scheduler/queue", "a");
   }
 
   @Test

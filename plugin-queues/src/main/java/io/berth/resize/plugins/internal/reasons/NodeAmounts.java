@@ -15,6 +15,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -109,24 +110,29 @@ final class NodeAmounts implements QueueListener {
             .plusGpus(queues.gpusWithinReachOf(node.name()));
   }
 
-  /** A claim that several pods share counts once. */
+  /** A claim that several pods share counts once on their node, whichever of them its queue charges for it. */
   private QueueAmounts sum(NodeInfo node, boolean staying) {
-    List<PodInfo> pods = node.pods().stream().filter(pod -> emptyCluster.stays(pod) == staying).toList();
-    QueueAmounts sum = pods.stream().map(this::usedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-    return queues == null ? sum : sum.plusGpus(countedAgain(pods, queues).negate());
+    QueueAmounts sum = QueueAmounts.ZERO;
+    List<QueuePod> claimants = new ArrayList<>();
+    for (PodInfo pod : node.pods().stream().filter(each -> emptyCluster.stays(each) == staying).toList()) {
+      Resources used = pod.resources().onNode(); // the accounting may already know of a later resize
+      sum = sum.plus(QueueAmounts.of(used.get(ResourceName.CPU), used.get(ResourceName.MEMORY)));
+      if (claimsGpus(pod)) {
+        claimants.add(QueuePod.of(pod));
+      } else {
+        sum = sum.plusGpus(of(pod).get(QueueResource.GPU));
+      }
+    }
+    return sum.plusGpus(gpusOf(claimants));
   }
 
-  /** CPU and memory are those of the snapshot's pod. The accounting may already know of a later resize. */
-  private QueueAmounts usedBy(PodInfo pod) {
-    Resources used = pod.resources().onNode();
-    return QueueAmounts.of(used.get(ResourceName.CPU), used.get(ResourceName.MEMORY)).plusGpus(of(pod).get(QueueResource.GPU));
+  private boolean claimsGpus(PodInfo pod) {
+    return queues != null && hasClaims(pod) && queues.accounting().claimedGpus(List.of(QueuePod.of(pod))).signum() > 0;
   }
 
-  private static BigDecimal countedAgain(List<PodInfo> pods, SchedulerQueues queues) {
-    List<QueuePod> withClaims = pods.stream().filter(NodeAmounts::hasClaims).map(QueuePod::of).toList();
-    return withClaims.size() < 2 ? BigDecimal.ZERO
-        : withClaims.stream().map(pod -> queues.accounting().claimedGpus(List.of(pod))).reduce(BigDecimal.ZERO, BigDecimal::add)
-            .subtract(queues.accounting().claimedGpus(withClaims));
+  private BigDecimal gpusOf(List<QueuePod> claimants) {
+    BigDecimal claimed = queues == null ? BigDecimal.ZERO : queues.accounting().claimedGpus(claimants);
+    return claimants.stream().map(pod -> pod.requests().get(QueueResource.GPU)).reduce(claimed, BigDecimal::add);
   }
 
   /** Returns what a pod requests, or uses on its node. */
