@@ -53,7 +53,7 @@ public final class Gangs {
   private final HeldRoom held;
   private final ShortcutCheck shortcuts;
   private final LimitPreemption preemption;
-  private final Map<String, Standing> standings = new HashMap<>();
+  private final Map<PodOnNode, Standing> standings = new HashMap<>();
   private long version;
   private TrialView view = TrialView.REAL;
   /** The last answer. All members of a gang are checked in a row, and each check would visit all of them. */
@@ -61,6 +61,9 @@ public final class Gangs {
   private @Nullable CoreInputs lastInputs;
 
   private record CoreInputs(List<PodInfo> core, @Nullable Object inputs) {}
+
+  /** The GPUs that a pod is charged may depend on the node that it names. */
+  private record PodOnNode(String uid, String node) {}
 
   /** The standing of a pod's job. It holds as long as the group has this core. */
   private record Standing(List<PodInfo> core, QuotaStanding standing) {}
@@ -108,10 +111,11 @@ public final class Gangs {
   public QuotaStanding standingOf(PodInfo pod) {
     PodGroupState group = handle.podGroups().of(pod);
     List<PodInfo> core = missingCoreOf(pod);
-    Standing known = standings.get(pod.uid());
+    var key = new PodOnNode(pod.uid(), pod.nodeName());
+    Standing known = standings.get(key);
     if (known == null || known.core != core) {
       known = new Standing(core, standingWith(pod, unchargedPartOf(pod, group)));
-      standings.put(pod.uid(), known);
+      standings.put(key, known);
     } else if (shortcuts.isOn()) {
       shortcuts.expectSame("the standing of pod " + pod.key(), known.standing, () -> standingWith(pod, unchargedPartOf(pod, group)));
     }
