@@ -50,6 +50,18 @@ final class ConstrainedSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("young0", 3L, "young1", 3L, "young2", 3L));
   }
 
+  @Test
+  void aReplicaCountsOnFreeRoomInTheDomainOfAnEarlierWinner() {
+    String queue = nodes.prepare(BusyNodes.Remedy.RECLAIM, 2);
+    nodes.runEach("loan", queue, range(0, 1), 1, 8, 1);
+    nodes.runEach("steady", OWN, range(1, 2), 1, 4, 1);
+    for (int gpus : List.of(8, 4)) {
+      nodes.add(nodes.urgent(gpus).spreadConstraint(1, "rack", "DoNotSchedule", selector().in("job", "urgent").obj()).obj());
+      nodes.victims();
+    }
+    assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("loan", 1L));
+  }
+
   @ParameterizedTest
   @EnumSource(names = {"RECLAIM", "PREEMPTION"})
   void anAffinityKeepsTheVictimsInTheCheapestDomain(BusyNodes.Remedy remedy) {

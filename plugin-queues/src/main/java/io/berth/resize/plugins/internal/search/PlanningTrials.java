@@ -101,15 +101,18 @@ public final class PlanningTrials implements Trials {
 
   /** Returns the member's status on each node, with all pods in place. */
   public Map<String, Status> statusesOf(PodInfo member) {
-    return statuses.computeIfAbsent(member.uid(), unused -> {
-      List<String> nodes = job.isResize() ? List.of(member.nodeName()) : snapshot.nodes().stream().map(NodeInfo::name).toList();
-      return view.assuming(Assumption.NO_BOUNDS).without(queues.ended().all()).trial(handle, trial -> trial.fits(member, nodes));
-    });
+    return statuses.computeIfAbsent(member.uid(), unused -> statusesIn(view, member));
   }
 
+  private Map<String, Status> statusesIn(TrialView seen, PodInfo member) {
+    List<String> nodes = job.isResize() ? List.of(member.nodeName()) : snapshot.nodes().stream().map(NodeInfo::name).toList();
+    return seen.assuming(Assumption.NO_BOUNDS).without(queues.ended().all()).trial(handle, trial -> trial.fits(member, nodes));
+  }
+
+  /** The earlier winners start before the job, so the domains that are held for them are open to it. */
   @Override
   public Predicate<String> usableNodes(PodInfo member) {
-    Map<String, Status> byNode = statusesOf(member);
+    Map<String, Status> byNode = earlier.isEmpty() ? statusesOf(member) : statusesIn(earlier.startedIn(view), member);
     byNode.forEach((node, status) -> {
       if (UndecidedNodes.isUndecided(status)) { // the statuses may be older than the search
         UndecidedNodes.of(handle).record(node, status);
