@@ -19,6 +19,8 @@ config:
             preemptAtLimit: true # a job at its queue's limit preempts lower priorities of that queue
             nodePoolLabel: kai.scheduler/node-pool # a queue with this label has the nodes with the same value
             writeQueueStatus: true # for kubectl get queues; false where KAI's queue controller runs
+            queueStatusInterval: 10s # a busy queue costs six requests a minute
+            foldReports: true # a waiting pod gets one event for each cause
         - name: FairShare
           args:
             reclaimPolicy: leastLostWork # a loan evicts no long-running job

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.CompleteStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -27,6 +28,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 @Version("v2")
 @Kind("Queue")
 @Plural("queues")
+@CompleteStatus
 @JsonDeserialize(using = ValueDeserializer.None.class)
 @com.fasterxml.jackson.databind.annotation.JsonDeserialize // the same for fabric8 7
 @JsonIgnoreProperties(ignoreUnknown = true)

@@ -61,6 +61,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   private boolean preemptsAtLimit;
   private boolean reclaimsForResizes;
   private boolean savesWork;
+  private boolean foldsReports;
 
   @Override
   public void meet(List<ThemeRun> themes) {
@@ -71,6 +72,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   public void configure(long seed) {
     fairShare = seed % 8 != 0;
     nodePools = seed % 7 == 5;
+    foldsReports = seed % 11 < 5;
     preempts = fairShare && seed % 4 == 3;
     boolean quotas = others.stream().anyMatch(QuotasTheme.Run.class::isInstance);
     preemptsAtLimit = quotas && seed % 3 == 1;
@@ -174,7 +176,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   @Override
   public void enable(Profile.Builder profile) {
     profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true, "preemptAtLimit", preemptsAtLimit,
-        "nodePoolLabel", nodePools ? NodeSpec.DISK : "")));
+        "nodePoolLabel", nodePools ? NodeSpec.DISK : "", "foldReports", foldsReports)));
     if (fairShare) {
       PluginFactory factory =
           FairShare.factory(Map.of("reclaimForResizes", reclaimsForResizes, "reclaimPolicy", savesWork ? "leastLostWork" : "kai"));

@@ -4,6 +4,7 @@ import io.berth.cluster.KindResources.Selection;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.CompleteStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
  *   <li>fabric8's model classes keep unknown fields, so they are written as they are, in one request.
  *   <li>Opaque device parameters are the exception: the server compares them byte by byte, and its own JSON does not show those bytes.
  *       fabric8 has no protobuf support, so the stored object is read as protobuf and {@linkplain ProtobufEdit edited}.
+ *   <li>A {@linkplain CompleteStatus complete status} is also written as it is.
  *   <li>Any other class may lack fields, so the stored object is read as JSON and {@linkplain JsonEdit edited}.
  * </ul>
  */
@@ -66,7 +68,9 @@ final class WriteBack {
       return edit(ProtobufEdit.MEDIA_TYPE + ", " + JSON, MAX_REREADS);
     }
     boolean keepsUnknownFields = kind.type().getPackageName().startsWith(HasMetadata.class.getPackageName());
-    return keepsUnknownFields ? calls.call("PUT", target, JSON, text) : edit(JSON, MAX_REREADS);
+    // The server refuses an update of a custom resource that has no version.
+    boolean isCompleteStatus = !target.equals(path) && !version.isEmpty() && kind.type().isAnnotationPresent(CompleteStatus.class);
+    return keepsUnknownFields || isCompleteStatus ? calls.call("PUT", target, JSON, text) : edit(JSON, MAX_REREADS);
   }
 
   private CompletionStage<Answer> edit(String accept, int rereads) {

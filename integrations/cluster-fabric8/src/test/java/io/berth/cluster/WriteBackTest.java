@@ -8,12 +8,17 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.CompleteStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
+import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.fabric8.kubernetes.model.annotation.Group;
+import io.fabric8.kubernetes.model.annotation.Version;
 import io.fabric8.mockwebserver.http.RecordedRequest;
 import java.lang.reflect.ParameterizedType;
 import java.util.List;
@@ -119,6 +124,25 @@ final class WriteBackTest {
     Answers.is(cluster.updateStatus(Gadget.KIND, changed), WriteOutcome.Done.class);
 
     assertThat(nextPut().getUtf8Body()).isEqualTo(gadget.formatted("{\"name\":\"b\",\"size\":2,\"x\":2},{\"name\":\"c\",\"size\":3}"));
+  }
+
+  @Test
+  void aCompleteStatusIsWrittenInOneRequestAndItsSpecIsStillEdited() {
+    String dial = "{\"metadata\":{\"name\":\"d\",\"resourceVersion\":\"5\"}}";
+    String path = "/apis/example.org/v1/dials/d";
+    List.of("GET " + path, "PUT " + path, "PUT " + path + "/status").forEach(call -> server.answerOnce(call, 200, dial));
+
+    Answers.is(cluster.updateStatus(ResourceKind.of(Dial.class), json.unmarshal(dial, Dial.class)), WriteOutcome.Done.class);
+    Answers.is(cluster.update(ResourceKind.of(Dial.class), json.unmarshal(dial, Dial.class)), WriteOutcome.Done.class);
+
+    assertThat(server.requestsSoFar()).containsExactly("PUT " + path + "/status", "GET " + path, "PUT " + path);
+  }
+
+  @Group("example.org")
+  @Version("v1")
+  @CompleteStatus
+  static final class Dial extends CustomResource<Gadget.Part, Gadget.Parts> {
+    private static final long serialVersionUID = 1;
   }
 
   @Test

@@ -40,6 +40,7 @@ import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -65,6 +66,7 @@ import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +140,8 @@ public final class QueueCapacity
   /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its GPUs depends on the node. */
   private record NodeChecks(NodeConfinement.@Nullable Rule pool, boolean gpus) {}
 
-  private record Factory(boolean writeQueueStatus, boolean preemptAtLimit, JobRules rules) implements PluginFactory {
+  private record Factory(boolean writeQueueStatus, Duration queueStatusInterval, boolean foldReports, boolean preemptAtLimit,
+      JobRules rules) implements PluginFactory {
     @Override
     public Plugin create(Handle handle) {
       return new QueueCapacity(handle, this);
@@ -161,7 +164,10 @@ public final class QueueCapacity
       limits.preemption().enableFor(handle);
     }
     if (args.writeQueueStatus) {
-      queues.writeStatus();
+      queues.writeStatus(args.queueStatusInterval);
+    }
+    if (args.foldReports) {
+      Refusals.of(handle).foldReportsOf(handle.profileName());
     }
     this.handle = handle;
     this.accounting = queues.accounting();
@@ -179,16 +185,26 @@ public final class QueueCapacity
   /**
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
    * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code extraResources} (see
-   * {@link JobRules#withExtraResources}), {@code nodePoolLabel} (see {@link JobRules#withNodePoolLabel}), {@code preemptAtLimit}, and
-   * {@code writeQueueStatus}. The last is false by default because KAI's own controller writes the same fields.
+   * {@link JobRules#withExtraResources}), {@code nodePoolLabel} (see {@link JobRules#withNodePoolLabel}), {@code preemptAtLimit},
+   * {@code foldReports} (fewer events and conditions for waiting pods), {@code queueStatusInterval} (the least time between two writes of a
+   * queue's status), and {@code writeQueueStatus}. The last is false by default because KAI's own controller writes the same fields.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or has the wrong type
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    var factory = new Factory(reader.bool("writeQueueStatus", false), reader.bool("preemptAtLimit", false), rules(reader));
+    var factory = new Factory(reader.bool("writeQueueStatus", false), statusInterval(reader), reader.bool("foldReports", false),
+        reader.bool("preemptAtLimit", false), rules(reader));
     reader.finish();
     return factory;
+  }
+
+  private static Duration statusInterval(ArgsReader reader) {
+    Duration interval = requireNonNullElse(reader.duration("queueStatusInterval"), Duration.ZERO);
+    if (interval.isNegative()) {
+      reader.problems().add(reader.path("queueStatusInterval"), "is negative; use a duration such as 0s or 10s");
+    }
+    return interval;
   }
 
   private static JobRules rules(ArgsReader reader) {

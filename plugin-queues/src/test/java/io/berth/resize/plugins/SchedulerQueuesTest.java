@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
@@ -18,6 +19,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class SchedulerQueuesTest {
@@ -89,6 +91,49 @@ final class SchedulerQueuesTest {
 
     assertThat(stored.get("status")).isEqualTo(Map.of("allocated", Map.of("cpu", "1"), "fairShare", Map.of("nvidia.com/gpu", "6")));
     assertThat(ModelJson.shared().convertValue(stored, KaiQueue.class)).isEqualTo(queue);
+  }
+
+  @Test
+  void aBusyQueuesStatusIsWrittenEverySecondByDefault() {
+    assertThat(writesOfABusyQueue(Map.of("writeQueueStatus", true))).isEqualTo(25);
+  }
+
+  @Test
+  void aBusyQueuesStatusIsWrittenOnceInEachInterval() {
+    assertThat(writesOfABusyQueue(Map.of("writeQueueStatus", true, "queueStatusInterval", "10s"))).isEqualTo(4);
+  }
+
+  @Test
+  void aNegativeStatusIntervalIsRefused() {
+    assertThatThrownBy(() -> QueueCapacity.factory(Map.of("queueStatusInterval", "-1s")))
+        .isInstanceOf(InvalidArgsException.class).hasMessageContaining("queueStatusInterval: is negative");
+  }
+
+  /** A pod starts each second, for 25 seconds. */
+  private int writesOfABusyQueue(Map<String, ?> args) {
+    QueueCapacity.factory(args).create(handle);
+    queues.add(KaiQueue.of("q", ""));
+
+    for (int i = 0; i < 25; i++) {
+      handle.objects(ResourceKind.PODS).add(Fixtures.pod("p" + i).label("kai.scheduler/queue", "q").cpu("1").on("n").obj());
+      handle.time().advance(SECOND);
+    }
+    handle.time().advance(SECOND.multipliedBy(10));
+    return handle.recordedWrites().requests().size();
+  }
+
+  @Test
+  void onlyFourStatusWritesAreInFlightAndTheOthersFollow() {
+    QueueCapacity.factory(Map.of("writeQueueStatus", true)).create(handle);
+    handle.recordedWrites().hold();
+    IntStream.range(0, 6).forEach(i -> queues.add(KaiQueue.of("q" + i, "")));
+    handle.time().advance(SECOND);
+    assertThat(handle.recordedWrites().requests()).hasSize(4);
+
+    handle.recordedWrites().releaseAll();
+    handle.time().advance(SECOND);
+
+    assertThat(handle.recordedWrites().requests()).hasSize(6).doesNotHaveDuplicates();
   }
 
   @Test

@@ -323,7 +323,7 @@ final class Engine {
         parts.holds(),
         parts.refusals(),
         parts.room(),
-        new GroupEvents(parts.podGroups(), parts.cluster(), parts.timers()),
+        new GroupEvents(parts.podGroups(), parts.refusals(), parts.cluster(), parts.timers()),
         parts.thread(),
         parts.timers(),
         parts.metrics(),

@@ -37,6 +37,7 @@ public final class Refusals {
   private final PodGroups groups;
   private final Map<String, Answers> byUid = new HashMap<>();
   private final Set<String> profiles = new HashSet<>();
+  private final Set<String> foldingProfiles = new HashSet<>();
   private final List<Listener> listeners = new ArrayList<>();
   private Consumer<String> onWaitEnded = uid -> {};
   private UnaryOperator<Refusal> wording = UnaryOperator.identity();
@@ -103,6 +104,15 @@ public final class Refusals {
 
   public boolean isEnabledFor(PodInfo pod) {
     return profiles.contains(pod.schedulerName());
+  }
+
+  /** Has a profile leave out the reports that add little: a provisional first message, and events for new figures or a group of one pod. */
+  public void foldReportsOf(String profile) {
+    foldingProfiles.add(profile);
+  }
+
+  public boolean foldsReports(PodInfo pod) {
+    return foldingProfiles.contains(pod.schedulerName());
   }
 
   public void setSurvey(Survey value) {

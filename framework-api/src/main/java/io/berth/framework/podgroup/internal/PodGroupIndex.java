@@ -65,6 +65,7 @@ public final class PodGroupIndex implements PodGroups {
   private final Map<String, Set<Member>> byRun = new HashMap<>();
   private final Map<String, JobState> jobs = new HashMap<>();
   private final Map<ObjectRef<?>, Integer> placedByLooseGroup = new HashMap<>();
+  private final Map<ObjectRef<?>, Integer> podsByLooseGroup = new HashMap<>();
   private BiConsumer<IndexedGroup, PodInfo> onMemberLost = (group, pod) -> {};
   private Runnable onJobMember = () -> {};
   private @Nullable Searcher searcher;
@@ -317,10 +318,22 @@ public final class PodGroupIndex implements PodGroups {
         && (member.group == null ? placedByLooseGroup.containsKey(member.looseGroup) : member.group.hasOnlyElasticPending());
   }
 
+  /** Returns whether the pod is the only one of a group that needs no other. KAI's pod-grouper makes such a group for each plain pod. */
+  public boolean isAloneInGroup(PodInfo pod) {
+    Member member = member(pod);
+    return member != null && podsByLooseGroup.getOrDefault(member.looseGroup, 0) == 1;
+  }
+
   private void countInLooseGroup(Member member, int difference) {
-    if (member.looseGroup != null && member.isPlaced()) {
-      placedByLooseGroup.merge(member.looseGroup, difference, (before, more) -> before + more == 0 ? null : before + more);
+    if (member.looseGroup != null) {
+      count(podsByLooseGroup, member.looseGroup, difference);
+      count(placedByLooseGroup, member.looseGroup, member.isPlaced() ? difference : 0);
     }
+  }
+
+  private static void count(Map<ObjectRef<?>, Integer> counts, ObjectRef<?> group, int difference) {
+    int sum = counts.getOrDefault(group, 0) + difference;
+    counts.compute(group, (same, before) -> sum == 0 ? null : sum);
   }
 
   /** Returns whether plugins of the pod's profile generate or reject placements. */

@@ -9,9 +9,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +34,15 @@ class PublishedReasonsScenarioTest {
 
   /** The pod {@code me} needs four GPUs, and its own queue uses all eight. */
   private static Scenario full() {
-    return cluster(8).with(queue("a", "", 8)).running(many("a", 8, "n0")).arrives(in("a", "me", 4)).after(SETTLE);
+    return full(cluster(8));
+  }
+
+  private static Scenario full(Scenario cluster) {
+    return cluster.with(queue("a", "", 8)).running(many("a", 8, "n0")).arrives(in("a", "me", 4)).after(SETTLE);
+  }
+
+  private static Scenario folding(Scenario cluster) {
+    return cluster.profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("foldReports", true))));
   }
 
   private static Pod me(Stage stage) {
@@ -66,6 +79,54 @@ class PublishedReasonsScenarioTest {
   }
 
   @Test
+  void byDefaultEachMessageHasItsEvent() {
+    full().then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(2).endsWith(message(stage)))
+        .when("a pod ends", stage -> stage.delete("a0")).after(Duration.ofMinutes(20)).then(says("Queue a uses 7 GPUs"))
+        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(3).endsWith(message(stage))).run();
+  }
+
+  @Test
+  void aFoldedFirstMessageWaitsForTheAnswerOfTheReclaim() {
+    full(folding(cluster(8))).then(says("Queue a uses 8 GPUs"))
+        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).containsExactly(message(stage))).run();
+  }
+
+  @Test
+  void otherFiguresMakeNoFoldedEventUntilItIsRenewed() {
+    full(folding(cluster(8))).when("a pod ends", stage -> stage.delete("a0")).after(Duration.ofMinutes(20))
+        .then(says("Queue a uses 7 GPUs"))
+        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).singleElement().asString().startsWith("Queue a uses 8 GPUs"))
+        .after(Duration.ofMinutes(16))
+        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(2).endsWith(message(stage))).run();
+  }
+
+  @Test
+  void otherFiguresOfALimitMakeNoFoldedEventEither() {
+    folding(cluster(8)).with(queue("a", "", 1).withLimit("gpu", 2)).arrives(in("a", "me", 4)).after(SETTLE).then(this::noteVersion)
+        .when("the limit is raised", stage -> stage.update(requireNonNull(stage.cluster().get(KaiQueue.KIND, "", "a")).withLimit("gpu", 3)))
+        .after(Duration.ofMinutes(20)).then(this::noteVersion)
+        .then(stage -> assertThat(events(stage, "me", "SchedulingHeld")).hasSize(1)).run();
+
+    assertThat(versions.get(1)).isNotEqualTo(versions.get(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, true", "true, false"})
+  void aPodGroupOfOnePodGetsAnEventUnlessReportsAreFolded(boolean folds, boolean getsEvent) {
+    full(folds ? folding(cluster(8)) : cluster(8))
+        .with(KaiPodGroup.of("default", "alone", "a").withMinMember(1), KaiPodGroup.of("default", "pair", "a").withMinMember(2))
+        .using(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .arrives(member("one", "alone"), member("first", "pair"), member("second", "pair")).after(SETTLE)
+        .then(stage -> assertThat(events(stage, "one", "FailedScheduling")).isNotEmpty())
+        .then(stage -> assertThat(!events(stage, "alone", "GangWaiting").isEmpty()).isEqualTo(getsEvent))
+        .then(stage -> assertThat(events(stage, "pair", "GangWaiting")).isNotEmpty()).run();
+  }
+
+  private static PodFixture member(String name, String group) {
+    return in("a", name, 4).annotation(KaiPodGroup.ANNOTATION, group);
+  }
+
+  @Test
   void aPodAtItsLimitRenewsItsEventToo() {
     cluster(8).with(queue("a", "", 1).withLimit("gpu", 1)).arrives(in("a", "me", 4)).after(SETTLE).then(this::noteVersion)
         .after(Duration.ofMinutes(110)).then(this::noteVersion)
@@ -91,11 +152,13 @@ class PublishedReasonsScenarioTest {
   @Test
   void anotherCauseIsPublishedAtOnceAndCostsNoCycle() {
     List<Integer> attempts = new ArrayList<>();
-    cluster(FairShare.factory(Map.of("defaultReclaimMinRuntime", "1h")), 8).with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 4))
+    folding(cluster(FairShare.factory(Map.of("defaultReclaimMinRuntime", "1h")), 8))
+        .with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 4))
         .arrives(many("b", 8)).after(SETTLE).arrives(in("a", "me", 4)).after(SETTLE)
         .then(says("Queue a can reclaim its 4 GPUs from 2026-01-01T01:00:00Z")).then(stage -> attempts.add(attempts(stage)))
         .arrives(in("c", "owner", 4)).after(SETTLE)
         .then(says("Queue a uses 0 GPUs, and 4 more would exceed its fair share of 2"))
+        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(2).endsWith(message(stage)))
         .then(stage -> assertThat(attempts).containsExactly(attempts(stage))).run();
   }
 

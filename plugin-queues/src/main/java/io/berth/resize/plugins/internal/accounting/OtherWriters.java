@@ -19,6 +19,7 @@ final class OtherWriters {
   private static final int KEPT_VERSIONS = 16;
 
   private final Map<String, Writes> byQueue = new HashMap<>();
+  private final Duration longestGap;
 
   private static final class Writes {
     final Deque<String> knownVersions = new ArrayDeque<>();
@@ -32,6 +33,11 @@ final class OtherWriters {
         knownVersions.removeFirst();
       }
     }
+  }
+
+  /** Takes the least time between two own writes, by which the foreign writes of a series are further apart. */
+  OtherWriters(Duration interval) {
+    longestGap = LONGEST_GAP.plus(interval);
   }
 
   /** Records a successful write, with the resource versions before and after it. */
@@ -49,7 +55,7 @@ final class OtherWriters {
       return false;
     }
     writes.content = null; // each own write can be overwritten once
-    writes.overwritten = now.isAfter(writes.lastOverwritten.plus(LONGEST_GAP)) ? 1 : writes.overwritten + 1;
+    writes.overwritten = now.isAfter(writes.lastOverwritten.plus(longestGap)) ? 1 : writes.overwritten + 1;
     writes.lastOverwritten = now;
     return writes.overwritten >= SERIES;
   }

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,31 +35,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the status of queues where it differs from the accounting. At most one write is in flight for each queue. It stops for good when
- * it notices {@linkplain OtherWriters another writer}, since the two would correct each other without end.
+ * Writes the status of queues where it differs from the accounting. It stops for good when it notices {@linkplain OtherWriters another
+ * writer}, since the two would correct each other without end.
+ *
+ * <p>At most one write is in flight for each queue, and the queue then rests for {@code queueStatusInterval}. Only a few writes are in
+ * flight in all, so that bindings and evictions do not queue behind them in the client.
  */
 final class QueueStatusWriter {
   private static final Logger LOG = LoggerFactory.getLogger(QueueStatusWriter.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
+  private static final int MAX_IN_FLIGHT = 4;
   private static final KaiQueue.Status EMPTY = new KaiQueue.Status(null, null, null, null, null);
 
   private final Handle handle;
   private final Lister<KaiQueue> queues;
   private final QueueTree tree;
+  private final Duration interval;
   private final Batch retries;
   private final Set<String> inFlight = new HashSet<>();
+  private final Set<String> resting = new HashSet<>();
+  private final Set<String> dueAfterRest = new HashSet<>();
+  /** The queues that wait for a write of another queue to end, the longest waiting first. */
+  private final Set<String> waiting = new LinkedHashSet<>();
   private final Batch changedShares;
   private Map<String, QueueAmounts> shares = Map.of();
   /** The share that was last sent for each queue. KAI's schema drops the field, which must not cause a write each time. */
   private final Map<String, String> sentShares = new HashMap<>();
-  private final OtherWriters otherWriters = new OtherWriters();
+  private final OtherWriters otherWriters;
   private boolean failing;
   private boolean stopped;
 
-  QueueStatusWriter(Handle handle, Lister<KaiQueue> queues, QueueTree tree) {
+  QueueStatusWriter(Handle handle, Lister<KaiQueue> queues, QueueTree tree, Duration interval) {
     this.handle = handle;
     this.queues = queues;
     this.tree = tree;
+    this.interval = interval;
+    this.otherWriters = new OtherWriters(interval);
     this.retries = new Batch(handle, RETRY_DELAY, names -> names.forEach(this::update));
     this.changedShares = new Batch(handle, Duration.ZERO, names -> names.forEach(this::update));
   }
@@ -93,18 +105,52 @@ final class QueueStatusWriter {
       yieldTo(object);
       return;
     }
+    if (resting.contains(name)) {
+      dueAfterRest.add(name);
+      return;
+    }
     KaiQueue.Status status = status(queue, requireNonNullElse(old.conditions(), List.of()));
     Map<String, Quantity> share = Optional.ofNullable(shares.get(name)).map(QueueAmounts::toResourceList).orElse(null);
     String shown = object.fairShare() == null ? sentShares.getOrDefault(name, text(null)) : text(object.fairShare());
     if (content(status).equals(content(old)) && text(share).equals(shown)) {
       return;
     }
-    if (inFlight.add(name)) {
+    if (inFlight.contains(name)) {
+      retries.add(name);
+    } else if (inFlight.size() < MAX_IN_FLIGHT) {
+      inFlight.add(name);
       sentShares.put(name, text(share));
       handle.writes().updateStatus(KaiQueue.KIND, object.withStatus(status).withFairShare(share))
           .thenAcceptAsync(outcome -> finished(object, outcome), handle.schedulingExecutor());
     } else {
+      waiting.add(name);
+    }
+  }
+
+  private void rest(String name) {
+    resting.add(name);
+    handle.timers().schedule(interval, () -> handle.schedulingExecutor().execute(() -> {
+      resting.remove(name);
+      if (dueAfterRest.remove(name)) {
+        resume(name);
+      }
+    }));
+  }
+
+  /** The scheduler may have stopped running since the update was put off. The retries wait until it runs again. */
+  private void resume(String name) {
+    if (handle.planning().isRunning()) {
+      update(name);
+    } else {
       retries.add(name);
+    }
+  }
+
+  private void updateWaiting() {
+    while (inFlight.size() < MAX_IN_FLIGHT && !waiting.isEmpty()) {
+      String name = waiting.iterator().next();
+      waiting.remove(name);
+      resume(name);
     }
   }
 
@@ -126,6 +172,13 @@ final class QueueStatusWriter {
   private void finished(KaiQueue base, WriteOutcome<KaiQueue> outcome) {
     String name = base.getMetadata().getName();
     inFlight.remove(name);
+    if (handle.planning().isClosed()) {
+      return;
+    }
+    if (!interval.isZero()) {
+      rest(name);
+    }
+    updateWaiting();
     if (outcome instanceof WriteOutcome.Done<KaiQueue> done) {
       otherWriters.wrote(name, version(base), version(done.object()), written(done.object()));
       failing = false;
@@ -136,7 +189,7 @@ final class QueueStatusWriter {
     if (!failing && !(outcome instanceof WriteOutcome.Conflict)) {
       failing = true;
       String advice = outcome.describe().contains("forbidden")
-          ? ". The scheduler needs get on queues and update on queues/status; or turn writeQueueStatus off"
+          ? ". The scheduler needs update on queues/status; or turn writeQueueStatus off"
           : "";
       LOG.warn("cannot write the status of queue {}, retrying: {}{}", name, outcome.describe(), advice);
     }

@@ -397,9 +397,10 @@ public final class SchedulerQueues implements QueueListener {
     return held.view().assumes(Assumption.NO_BOUNDS);
   }
 
-  public void writeStatus() {
+  /** Turns the writing of statuses on. The interval of the first profile that does so counts. */
+  public void writeStatus(Duration interval) {
     if (statusWriter == null) {
-      statusWriter = new QueueStatusWriter(handle, queues, accounting.tree());
+      statusWriter = new QueueStatusWriter(handle, queues, accounting.tree(), interval);
     }
   }
 

@@ -4,6 +4,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.EventRecorder;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
@@ -17,6 +18,7 @@ public final class GroupEvents {
   private static final int REMEMBERED = 10_000;
 
   private final PodGroupIndex index;
+  private final Refusals refusals;
   private final EventRecorder recorder;
   private final Timers timers;
   /** The last event of each group, the oldest first. */
@@ -25,8 +27,9 @@ public final class GroupEvents {
   private record Sent(String message, Instant time) {}
 
   /** Creates the reporter of a scheduler. */
-  public GroupEvents(PodGroupIndex index, EventRecorder recorder, Timers timers) {
+  public GroupEvents(PodGroupIndex index, Refusals refusals, EventRecorder recorder, Timers timers) {
     this.index = index;
+    this.refusals = refusals;
     this.recorder = recorder;
     this.timers = timers;
   }
@@ -34,7 +37,8 @@ public final class GroupEvents {
   /** Reports why a pod waits. A group that has its minimum does not wait. */
   void podWaits(PodInfo pod, String message) {
     IndexedGroup group = index.of(pod);
-    ObjectRef<?> object = index.isElastic(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
+    boolean isFolded = refusals.foldsReports(pod) && index.isAloneInGroup(pod);
+    ObjectRef<?> object = isFolded || index.isElastic(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
     Sent last = object == null ? null : sent.get(object);
     Instant now = timers.now();
     if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(PublishedMessage.EVENT_RENEWAL)))) {

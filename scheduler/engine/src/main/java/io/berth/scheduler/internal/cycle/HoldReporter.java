@@ -40,7 +40,12 @@ final class HoldReporter implements Holds.Reporter {
   }
 
   @Override
-  public void report(PodWait wait, String text, Runnable onFailure) {
+  public boolean foldsEvents(PodWait wait) {
+    return context.refusals().foldsReports(wait.pod());
+  }
+
+  @Override
+  public void report(PodWait wait, String text, boolean withEvent, Runnable onFailure) {
     PodInfo pod = context.pods().get(wait.pod().key());
     if (pod == null || !pod.uid().equals(wait.pod().uid()) || !pod.nodeName().isEmpty()) {
       return;
@@ -52,7 +57,9 @@ final class HoldReporter implements Holds.Reporter {
     }
     // A pod with scheduling gates keeps the reason SchedulingGated, which the API server has set.
     if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, text + SINCE)) {
-      renew(wait, text);
+      if (withEvent) {
+        renew(wait, text);
+      }
       statuses.held(pod, withSince(wait, text), onFailure);
       if (context.refusals().reasonOf(wait).beforeHold().isPresent()) { // observers know the hold's own reason already
         context.observer().reasonChanged(pod, text);

@@ -1,5 +1,7 @@
 package io.berth.scheduler.internal.cycle;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.cluster.ClusterWrites;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
@@ -10,10 +12,12 @@ import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,13 +25,24 @@ import org.slf4j.LoggerFactory;
 /**
  * Patches of pods' statuses, one after the other for each pod, so that a later one is not overtaken. Remembers the nomination that was
  * written until its echo has come, so that it can be taken back before. Owned by the scheduler's own thread.
+ *
+ * <p>A patch without a nomination is a <em>report</em>. Only a few reports are under way at once, so that bindings and evictions do not
+ * queue behind them in the client. The others wait here, where a pod's later patch replaces its report, and its binding drops it.
  */
 final class PodPatches {
   private static final Logger LOG = LoggerFactory.getLogger(PodPatches.class);
+  static final int MAX_OPEN_REPORTS = 8;
 
   private final ClusterWrites cluster;
   private final SchedulingThread thread;
   private final Map<String, Written> last = new HashMap<>();
+  private final Function<String, @Nullable PodInfo> podByKey;
+  /** By UID, the longest waiting first. */
+  private final Map<String, Report> unsent = new LinkedHashMap<>();
+  private int openReports;
+  private boolean sendingReports;
+
+  private record Report(PodInfo pod, PodStatusPatch patch, Runnable onFailure) {}
 
   /** The last patch of a pod: its outcome until that has come, the version of the pod that it was made from, the nomination after it. */
   private static final class Written {
@@ -43,7 +58,8 @@ final class PodPatches {
     }
   }
 
-  PodPatches(ClusterWrites cluster, SchedulingThread thread) {
+  PodPatches(ClusterWrites cluster, SchedulingThread thread, Function<String, @Nullable PodInfo> podByKey) {
+    this.podByKey = podByKey;
     this.cluster = cluster;
     this.thread = thread;
   }
@@ -54,6 +70,52 @@ final class PodPatches {
 
   /** Writes the patch, and runs {@code onFailure} if it fails although the pod exists. */
   void write(PodInfo pod, PodStatusPatch patch, Runnable onFailure) {
+    if (patch.nominatedNodeName() == null) {
+      unsent.put(pod.uid(), new Report(pod, patch, onFailure));
+      sendReports();
+      return;
+    }
+    if (!patch.conditions().isEmpty()) {
+      dropReport(pod.uid());
+    }
+    send(pod, patch, onFailure, () -> {});
+  }
+
+  /** Drops the pod's report, unless it has been sent. */
+  void dropReport(String uid) {
+    unsent.remove(uid);
+  }
+
+  /** Drops all unsent reports. The next leader writes what the pods lack. */
+  void close() {
+    unsent.clear();
+  }
+
+  private void sendReports() {
+    if (sendingReports) {
+      return; // an outcome that is known at once must not nest the calls
+    }
+    sendingReports = true;
+    try {
+      while (openReports < MAX_OPEN_REPORTS && !unsent.isEmpty()) {
+        send(requireNonNull(unsent.remove(unsent.keySet().iterator().next())));
+      }
+    } finally {
+      sendingReports = false;
+    }
+  }
+
+  /** The pod may have got a nomination while its report waited, so its latest version counts. */
+  private void send(Report report) {
+    PodInfo latest = podByKey.apply(report.pod.key());
+    send(latest != null && latest.uid().equals(report.pod.uid()) ? latest : report.pod, report.patch, report.onFailure, () -> {
+      openReports--;
+      sendReports();
+    });
+    openReports++;
+  }
+
+  private void send(PodInfo pod, PodStatusPatch patch, Runnable onFailure, Runnable onOutcome) {
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, pod.pod());
     String nominated = patch.nominatedNodeName();
     String nomination = nominated == null ? nomination(pod) : nominated;
@@ -65,7 +127,13 @@ final class PodPatches {
     Written written = new Written(version(pod), nomination, stage);
     last.put(pod.uid(), written);
     boolean echoMatters = nominated != null || before != null;
-    thread.whenDone(stage, (outcome, thrown) -> complete(pod, written, echoMatters, outcome, onFailure));
+    thread.whenDone(stage, (outcome, thrown) -> {
+      try {
+        complete(pod, written, echoMatters, outcome, onFailure);
+      } finally {
+        onOutcome.run();
+      }
+    });
   }
 
   private void complete(PodInfo pod, Written written, boolean echoMatters, @Nullable WriteOutcome<Pod> outcome, Runnable onFailure) {
@@ -83,8 +151,12 @@ final class PodPatches {
     written.waiting.forEach(task -> whenWritten(pod.uid(), task));
   }
 
-  /** Runs the task when no patch of the pod is under way: before this method returns, or when the last one has its outcome. */
+  /**
+   * Drops the pod's unsent report, and runs the task when no patch of the pod is under way: before this method returns, or when the
+   * last one has its outcome.
+   */
   void whenWritten(String uid, Runnable task) {
+    dropReport(uid);
     Written written = last.get(uid);
     if (written == null || written.open == null) {
       task.run();
@@ -108,6 +180,7 @@ final class PodPatches {
 
   /** The pod needs no patches any more. */
   void forget(String uid) {
+    dropReport(uid);
     last.remove(uid);
   }
 

@@ -43,6 +43,9 @@ final class PodStatusWriter {
     String last = reason.equals(HELD) ? lastReasons.put(pod.uid(), reason) : lastReasons.replace(pod.uid(), reason);
     boolean changed = (last != null && !last.equals(reason)) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
     String nomination = nomination(pod, nominating);
+    if (!changed) {
+      patches.dropReport(pod.uid()); // it would replace the right condition
+    }
     if (!changed && nomination == null) {
       return;
     }
@@ -119,6 +122,10 @@ final class PodStatusWriter {
         .filter(condition -> Objects.equals(condition.getType(), POD_SCHEDULED))
         .findFirst()
         .orElse(null);
+  }
+
+  void close() {
+    patches.close();
   }
 
   /** The pod is bound or gone. */

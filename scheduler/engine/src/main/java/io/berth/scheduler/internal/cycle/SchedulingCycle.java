@@ -70,7 +70,7 @@ public final class SchedulingCycle {
     this.finder = new NodeFinder(percentageOfNodesToScore, results);
     this.signatures = new FailureSignatures(context);
     this.picker = new NodePicker(random);
-    this.statuses = new PodStatusWriter(new PodPatches(context.cluster(), context.thread()), context.timers());
+    this.statuses = new PodStatusWriter(new PodPatches(context.cluster(), context.thread(), context.pods()::get), context.timers());
     this.failures = new FailureHandler(context, statuses);
     this.bindings = new BindingCycles(context, failures, statuses);
     this.resizes = new ResizeOutcomes(context, failures.waits, bindings::isClosed);
@@ -346,6 +346,7 @@ public final class SchedulingCycle {
       occupied.cancellation.cancel("the scheduler is closed");
     }
     bindings.close();
+    statuses.close();
   }
 
   /** A pod's failed search. Cycle states read through to plugins' indexes, so a newer snapshot needs a new search. */

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominatingInfo;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -9,6 +10,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.holds.PublishedMessage;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,10 +30,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>An unchanged message is not written again, except that its event is renewed before it expires.
  * </ul>
  *
- * <p>That needs no timer, since each waiting pod is retried every few minutes. A pod that follows an equal one gets its new message only
- * then. Otherwise one change could cost thousands of writes.
+ * <p>Where {@linkplain Refusals#foldsReports reports are folded}, a pod's first message waits for such an answer, for at most ten seconds.
+ * Otherwise nearly every pod costs two reports. Also, only another cause or turn makes a new event there.
+ *
+ * <p>The later messages need no timer, since each waiting pod is retried every few minutes. A pod that follows an equal one gets its
+ * new message only then. Otherwise one change could cost thousands of writes.
  */
 final class WaitReporter {
+  private static final Duration FIRST_ANSWER_PATIENCE = Duration.ofSeconds(10);
+
   private final CycleContext context;
   private final PodStatusWriter statuses;
   private final Refusals refusals;
@@ -44,9 +51,19 @@ final class WaitReporter {
     boolean publishedAskedForNode;
     CycleFailure cycle;
     @Nullable String whyNoNodeIsNeeded;
+    /** Set while the first message waits for the answer of a remedy. */
+    Timers.@Nullable Timer firstMessageDue;
+    boolean hasWaitedForAnswer;
 
     Report(CycleFailure cycle) {
       this.cycle = cycle;
+    }
+
+    void stopTimer() {
+      if (firstMessageDue != null) {
+        firstMessageDue.cancel();
+        firstMessageDue = null;
+      }
     }
   }
 
@@ -60,7 +77,7 @@ final class WaitReporter {
 
   /** Reports a failed cycle, and returns the message that the pod shows now. */
   String failed(PodInfo pod, CycleFailure failure, @Nullable String whyNoNodeIsNeeded, NominatingInfo nominating) {
-    boolean isProvisional = refusals.awaitsAnswer(pod) && context.room().reservationOf(pod) == null;
+    boolean isProvisional = isProvisional(pod);
     boolean isFirst = !byUid.containsKey(pod.uid());
     if (isProvisional && isFirst && whyNoNodeIsNeeded == null && PodStatusWriter.hasReason(pod, FailureHandler.UNSCHEDULABLE)) {
       statuses.nominated(pod, nominating);
@@ -74,19 +91,46 @@ final class WaitReporter {
     }
     report.whyNoNodeIsNeeded = whyNoNodeIsNeeded;
     changed.remove(pod.uid());
-    if (reword(pod, report) || report.published.renewEvent(context.timers().now())) {
-      sendEvents(pod, report);
+    if (isProvisional && refusals.foldsReports(pod) && report.published.text().isEmpty() && !report.hasWaitedForAnswer) {
+      postponeFirstMessage(pod, report);
+      statuses.nominated(pod, nominating);
+      return compose(pod, report);
     }
+    reword(pod, report);
+    sendEventsIfDue(pod, report);
     writeCondition(pod, report, nominating); // also repeats a write that has failed
     return report.published.text();
   }
 
+  private boolean isProvisional(PodInfo pod) {
+    return refusals.awaitsAnswer(pod) && context.room().reservationOf(pod) == null;
+  }
+
+  private void postponeFirstMessage(PodInfo pod, Report report) {
+    if (report.firstMessageDue == null) {
+      report.firstMessageDue = context.timers().schedule(FIRST_ANSWER_PATIENCE, () -> context.thread().execute(() -> {
+        report.firstMessageDue = null;
+        report.hasWaitedForAnswer = true;
+        if (report.equals(byUid.get(pod.uid())) && report.published.text().isEmpty() && isQueued(pod)) {
+          publish(pod, report);
+        }
+      }));
+    }
+  }
+
+  /** A pod in flight is being bound, or has a cycle, which reports by itself if it fails. */
+  private boolean isQueued(PodInfo pod) {
+    QueueEntry entry = context.queue().view().find(pod.uid());
+    return entry != null && entry.place() != QueuePlace.IN_FLIGHT;
+  }
+
   /** Must be called when a pod gets its condition from elsewhere. */
   void forget(String uid) {
-    byUid.remove(uid);
+    Optional.ofNullable(byUid.remove(uid)).ifPresent(Report::stopTimer);
   }
 
   void close() {
+    byUid.values().forEach(Report::stopTimer);
     byUid.clear();
   }
 
@@ -101,12 +145,18 @@ final class WaitReporter {
     changed.clear();
     for (PodInfo known : pods) {
       Report report = byUid.get(known.uid());
-      PodInfo pod = context.pods().get(known.key());
-      if (report != null && pod != null && restsAlone(known) && reword(pod, report)) {
-        sendEvents(pod, report);
-        writeCondition(pod, report, NominatingInfo.NOOP);
-        context.observer().reasonChanged(pod, report.published.text());
+      if (report != null && restsAlone(known) && !(report.firstMessageDue != null && isProvisional(known))) {
+        publish(known, report);
       }
+    }
+  }
+
+  private void publish(PodInfo known, Report report) {
+    PodInfo pod = context.pods().get(known.key());
+    if (pod != null && reword(pod, report)) {
+      sendEventsIfDue(pod, report);
+      writeCondition(pod, report, NominatingInfo.NOOP);
+      context.observer().reasonChanged(pod, report.published.text());
     }
   }
 
@@ -142,13 +192,19 @@ final class WaitReporter {
         && asksForNode == report.publishedAskedForNode) {
       return false;
     }
+    boolean isSameWait = asksForNode == report.publishedAskedForNode && (reason.hasSameCauseAndTurn(report.publishedReason)
+        || (report.published.hasWordsOf(message) && reason.hasSameTurn(report.publishedReason)));
+    report.stopTimer();
     report.publishedReason = reason;
     report.publishedAskedForNode = asksForNode;
-    report.published.set(message, now);
+    report.published.set(message, now, isSameWait && refusals.foldsReports(pod));
     return true;
   }
 
-  private void sendEvents(PodInfo pod, Report report) {
+  private void sendEventsIfDue(PodInfo pod, Report report) {
+    if (!report.published.renewEvent(context.timers().now())) {
+      return;
+    }
     context.cluster().event(pod, null, EventNote.warning("FailedScheduling", "Scheduling", report.published.text(), pod.schedulerName()));
     context.groupEvents().podWaits(pod, report.published.text());
   }

@@ -40,8 +40,11 @@ public final class Holds {
     /** Returns whether a change of figures alone is published only every few minutes. */
     boolean postponesFigures(PodWait wait);
 
+    /** Returns whether a message with other figures alone makes no event. */
+    boolean foldsEvents(PodWait wait);
+
     /** Publishes the hold; runs {@code onFailure} on the scheduler's thread if that has to be repeated. */
-    void report(PodWait wait, String text, Runnable onFailure);
+    void report(PodWait wait, String text, boolean withEvent, Runnable onFailure);
 
     /** Sends the event of a hold that lasts again. */
     void renew(PodWait wait, String text);
@@ -181,9 +184,9 @@ public final class Holds {
         postponeUntil(reported.figuresDueAt());
         return;
       }
-      reported.set(message, timers.now());
+      reported.set(message, timers.now(), reporter.foldsEvents(state) && reported.hasWordsOf(message));
       earliestReport = timers.now().plus(REPORT_INTERVAL);
-      reporter.report(state, message, this::reportFailed);
+      reporter.report(state, message, reported.renewEvent(timers.now()), this::reportFailed);
       if (state.stage() == Stage.PRE_BIND) {
         observer.held(state);
       }

@@ -32,7 +32,12 @@ public final class PublishedMessage {
 
   /** Returns whether the next message differs only in its figures, and comes too soon. */
   public boolean postpones(String next, Instant now) {
-    return now.isBefore(figuresDueAt()) && words(next).equals(words(text));
+    return now.isBefore(figuresDueAt()) && hasWordsOf(next);
+  }
+
+  /** Returns whether the next message differs at most in its figures. */
+  public boolean hasWordsOf(String next) {
+    return words(next).equals(words(text));
   }
 
   /** Returns whether the pod has waited for long, and its message is recent. Only another cause is worth a write then. */
@@ -52,12 +57,16 @@ public final class PublishedMessage {
     return words;
   }
 
-  /** Notes that the message and its event are written now. */
-  public void set(String next, Instant now) {
+  /**
+   * Notes that the message is written now.
+   *
+   * @param hasSameCause whether the last event still stands for the message; if not, {@linkplain #renewEvent an event is due}
+   */
+  public void set(String next, Instant now, boolean hasSameCause) {
+    eventAt = hasSameCause ? eventAt : Instant.MIN;
     firstAt = text.isEmpty() ? now : firstAt;
     text = next;
     publishedAt = now;
-    eventAt = now;
   }
 
   /** Returns whether the event must be sent again, and notes that it is. */

@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ClusterWrites;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.testkit.FakeTimers;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -22,7 +23,7 @@ class PodPatchesTest {
   private final List<PodStatusPatch> sent = new ArrayList<>();
   private final List<CompletableFuture<WriteOutcome<Pod>>> answers = new ArrayList<>();
   private final PodStatusWriter writer =
-      new PodStatusWriter(new PodPatches(slowWrites(), new SchedulingThread(time)), time);
+      new PodStatusWriter(new PodPatches(slowWrites(), new SchedulingThread(time), key -> null), time);
   private final PodInfo v1 = pod("p").resourceVersion("1").info();
 
   private ClusterWrites slowWrites() {
@@ -45,6 +46,80 @@ class PodPatchesTest {
 
   private void clear(PodInfo pod) {
     writer.notScheduled(pod, "Unschedulable", "no", NominatingInfo.CLEAR);
+  }
+
+  private void fillWithReports() {
+    for (int i = 0; i < PodPatches.MAX_OPEN_REPORTS; i++) {
+      report(pod("other-" + i).uid("other-" + i).info(), "full");
+    }
+    sent.clear();
+  }
+
+  private void report(PodInfo pod, String message) {
+    writer.notScheduled(pod, "Unschedulable", message, NominatingInfo.NOOP);
+  }
+
+  @Test
+  void onlyTheLastOfAPodsWaitingReportsIsSent() {
+    fillWithReports();
+    report(v1, "first");
+    report(v1, "second");
+    assertThat(sent).isEmpty();
+
+    answer(0, new WriteOutcome.NotFound<>("gone"));
+    answer(1, new WriteOutcome.Done<>(v1.pod()));
+
+    assertThat(sent).singleElement().satisfies(patch -> assertThat(patch.conditions().get(0).getMessage()).isEqualTo("second"));
+  }
+
+  @Test
+  void aBindingDropsItsPodsWaitingReportAndWaitsForNoOther() {
+    List<String> ran = new ArrayList<>();
+    fillWithReports();
+    report(v1, "full");
+
+    writer.whenWritten(v1, () -> ran.add("bind"));
+
+    assertThat(ran).containsExactly("bind");
+    answer(0, new WriteOutcome.Done<>(v1.pod()));
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aClosedSchedulerSendsNoWaitingReport() {
+    fillWithReports();
+    report(v1, "full");
+
+    writer.close();
+    answer(0, new WriteOutcome.Done<>(v1.pod()));
+
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aNominationPassesTheReportsAndReplacesThatOfItsPod() {
+    fillWithReports();
+    report(v1, "full");
+
+    writer.notScheduled(v1, "Unschedulable", "has won room", NominatingInfo.override("n1"));
+    answer(0, new WriteOutcome.Done<>(v1.pod()));
+    answer(PodPatches.MAX_OPEN_REPORTS, new WriteOutcome.Done<>(v1.pod()));
+
+    assertThat(sent).extracting(PodStatusPatch::nominatedNodeName).containsExactly("n1");
+  }
+
+  @Test
+  void aWaitingReportIsDroppedWhenThePodsConditionIsRightAgain() {
+    Pod shown = pod("p").condition("PodScheduled", "False", "Unschedulable").obj();
+    shown.getStatus().getConditions().get(0).setMessage("full");
+    PodInfo waiting = PodInfo.of(shown, EffectiveRequests.upstream());
+    fillWithReports();
+    report(waiting, "held for another job");
+
+    report(waiting, "full");
+    answer(0, new WriteOutcome.Done<>(v1.pod()));
+
+    assertThat(sent).isEmpty();
   }
 
   @Test
