@@ -2,6 +2,6 @@
 FROM eclipse-temurin:17-jre
 ARG VERSION=0.1.0-SNAPSHOT
 ADD target/berth-$VERSION.tar.gz /opt
-RUN ln -s /opt/berth-$VERSION/bin/berth /usr/local/bin/berth
+RUN ln -s /opt/berth-$VERSION/bin/berth /usr/local/bin/berth && /opt/berth-$VERSION/bin/berth-archive-classes
 USER 65532:65532
 ENTRYPOINT ["berth"]
