@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
@@ -17,6 +18,7 @@ import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -517,11 +520,22 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
             && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))));
   }
 
-  /** Beside queues, a preemptor holds its topology domains too. They close only by its own rules about pods, or by those of the asker. */
+  /** Beside queues, a preemptor holds its topology domains too, against the same priorities as its node. */
   private boolean mayBeInDomainOfPreemptor(Question question) {
-    return hasQueues() && held().stream().flatMap(this::withoutNode)
+    int priority = requireNonNullElse(question.pod().getSpec().getPriority(), 0);
+    return hasQueues() && held().stream().anyMatch(promise -> withoutNode(promise)
         .filter(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))
-        .anyMatch(winner -> PodRules.dependOnOthers(winner.pod()) || PodRules.areAboutPods(question.pod()));
+        .filter(winner -> winner.priority() >= priority || promise.room.victims().stream().anyMatch(pod -> pod.priority() >= priority))
+        .anyMatch(winner -> !winner.requiredAffinityTerms().isEmpty() || sharesDomainOfRule(winner, question)));
+  }
+
+  private static boolean sharesDomainOfRule(PodInfo winner, Question question) {
+    Map<String, String> here = question.node().getMetadata().getLabels();
+    List<String> keys = Stream.of(PodRules.hardSpread(winner.pod()).map(TopologySpreadConstraint::getTopologyKey),
+        PodRules.antiAffinityKeys(winner.pod()), PodRules.antiAffinityKeys(question.pod())).flatMap(each -> each).toList();
+    return question.seen().all(ResourceKind.NODES).stream().filter(node -> node.getMetadata().getName().equals(winner.nodeName()))
+        .map(node -> node.getMetadata().getLabels())
+        .anyMatch(there -> keys.stream().anyMatch(key -> here.containsKey(key) && here.get(key).equals(there.get(key))));
   }
 
   private boolean hasQueues() {
@@ -529,13 +543,15 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   }
 
   /** Returns the cluster in which a pod of a queue starts on a node, if it waits for the winners of other nodes to even out its spread. */
-  NaiveWorld afterWinnersElsewhere(NaiveWorld seen, String uid, String node) {
+  NaiveWorld afterWinnersElsewhere(NaiveWorld seen, PodInfo pod, String node) {
+    Predicate<PodInfo> isCounted = winner -> !winner.uid().equals(pod.uid()) && PodRules.hardSpread(pod.pod())
+        .anyMatch(rule -> rule.getLabelSelector() != null && NaivePod.matches(rule.getLabelSelector(), winner.labels()));
     NaiveWorld after = seen;
-    for (var promise : held().stream().filter(promise -> hasQueues()).toList()) {
+    for (var promise : held().stream().filter(promise -> hasQueues() && withoutNode(promise).anyMatch(isCounted)).toList()) {
       for (PodInfo victim : promise.room.victims()) {
         after = victim.nodeName().equals(node) ? after : after.without(victim.uid());
       }
-      for (PodInfo winner : withoutNode(promise).filter(winner -> !winner.nodeName().equals(node) && !winner.uid().equals(uid)).toList()) {
+      for (PodInfo winner : withoutNode(promise).filter(isCounted).filter(winner -> !winner.nodeName().equals(node)).toList()) {
         after = after.without(winner.uid()).with(winner.nodeName(), List.of(reader.read(winner.pod())));
       }
     }

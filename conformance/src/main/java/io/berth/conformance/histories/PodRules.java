@@ -2,6 +2,8 @@ package io.berth.conformance.histories;
 
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import java.util.stream.Stream;
 
 /** Rules that pods have about each other. */
 public final class PodRules {
@@ -16,5 +18,15 @@ public final class PodRules {
   /** Whether it matters to the pod where other pods are. */
   public static boolean dependOnOthers(Pod pod) {
     return areAboutPods(pod) || !pod.getSpec().getTopologySpreadConstraints().isEmpty();
+  }
+
+  static Stream<TopologySpreadConstraint> hardSpread(Pod pod) {
+    return pod.getSpec().getTopologySpreadConstraints().stream().filter(rule -> rule.getWhenUnsatisfiable().equals("DoNotSchedule"));
+  }
+
+  /** Returns the topology keys of the pod's required anti-affinity. */
+  static Stream<String> antiAffinityKeys(Pod pod) {
+    return Stream.ofNullable(pod.getSpec().getAffinity()).flatMap(affinity -> Stream.ofNullable(affinity.getPodAntiAffinity()))
+        .flatMap(anti -> anti.getRequiredDuringSchedulingIgnoredDuringExecution().stream()).map(term -> term.getTopologyKey());
   }
 }

@@ -172,18 +172,19 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     }
     Set<String> gone = candidate.victims().stream().map(PodInfo::uid).collect(Collectors.toSet());
     String objection = fit.objectionWithout(here, known, preemptor.pod(), candidate.node(), gone);
-    if (objection != null && !fitsAfterWinnersElsewhere(here, known, preemptor, candidate.node(), gone)) {
+    if (objection != null
+        && !(objection.startsWith("spread over") && fitsAfterWinnersElsewhere(here, known, preemptor, candidate.node(), gone))) {
       here.violated("preemption", what + ", and does not fit there without them: " + objection);
     }
   }
 
   private boolean fitsAfterWinnersElsewhere(World here, KnownCluster known, PodInfo preemptor, String nodeName, Set<String> gone) {
     Node node = known.node(nodeName);
-    if (node == null || preemptor.topologySpreadConstraints().isEmpty()) {
+    if (node == null) {
       return false;
     }
     NaiveWorld withoutVictims = NaiveFit.without(fit.see(known), gone);
-    NaiveWorld after = EvictionChecks.among(others).afterWinnersElsewhere(withoutVictims, preemptor.uid(), nodeName);
+    NaiveWorld after = EvictionChecks.among(others).afterWinnersElsewhere(withoutVictims, preemptor, nodeName);
     return fit.objection(new NaiveFit.Asked(here, Seen.by(known), gone, false), after, fit.read(preemptor.pod()), fit.read(node)) == null;
   }
 

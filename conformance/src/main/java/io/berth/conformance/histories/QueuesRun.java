@@ -386,7 +386,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   private static boolean mayHaveRefusedSearch(HasMetadata changed, Pod pod) {
     return switch (changed.getKind()) {
       case "ResourceSlice", "ResourceClaim" -> !pod.getSpec().getResourceClaims().isEmpty();
-      case "PersistentVolume", "PersistentVolumeClaim", "VolumeAttachment" -> !pod.getSpec().getVolumes().isEmpty();
+      case "PersistentVolume", "PersistentVolumeClaim", "VolumeAttachment" ->
+          pod.getSpec().getVolumes().stream()
+              .anyMatch(volume -> volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null);
       default -> false;
     };
   }

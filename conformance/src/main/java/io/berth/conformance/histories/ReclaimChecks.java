@@ -218,7 +218,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
     }
     NaiveWorld alone = seen.without(reclaim.pod().uid()).with(reclaim.node(), newcomers);
     return alone.objectionOfNode(asking, fit.read(node)) == null
-        || evictions.afterWinnersElsewhere(alone, reclaim.pod().uid(), reclaim.node()).objectionOfNode(asking, fit.read(node)) == null;
+        || evictions.afterWinnersElsewhere(alone, reclaim.pod(), reclaim.node()).objectionOfNode(asking, fit.read(node)) == null;
   }
 
   @Override
