@@ -222,9 +222,10 @@ public final class PlannedUsage {
     if (held) {
       winners.put(pod.key(), winner);
     } else {
-      winners.computeIfPresent(pod.key(), (key, known) -> known.pod().uid().equals(pod.uid()) ? null : known);
+      winners.computeIfPresent(pod.key(), (key, other) -> other.pod().uid().equals(pod.uid()) ? null : other);
     }
-    if (held && winner.standIn() && QueuePod.of(pod).hasClaims()) {
+    RoomRequest.Placement known = winners.get(pod.key());
+    if (known != null && known.standIn() && QueuePod.of(known.pod()).hasClaims()) {
       standInsWithClaims.add(pod.key());
     } else {
       standInsWithClaims.remove(pod.key());

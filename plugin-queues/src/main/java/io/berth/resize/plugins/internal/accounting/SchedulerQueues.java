@@ -48,7 +48,9 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -438,7 +440,9 @@ public final class SchedulerQueues implements QueueListener {
     } else if (before != null) {
       accounting.removePod(before.key());
     }
-    planned.recountStandIns();
+    if (Stream.of(before, after).anyMatch(charge -> charge != null && charge.key().hasClaims())) {
+      planned.recountStandIns();
+    }
   }
 
   private <T extends HasMetadata> void follow(Informer<T> informer) {
@@ -449,9 +453,10 @@ public final class SchedulerQueues implements QueueListener {
       } else {
         accounting.put(object, handle.effectiveRequests());
       }
-      planned.recountStandIns();
       if (object instanceof Node node) {
         lost.nodeChanged(node, after != null);
+      } else if (object instanceof ResourceClaim || object instanceof ResourceSlice || object instanceof DeviceClass) {
+        planned.recountStandIns();
       } else if (statusWriter != null && object instanceof KaiQueue) {
         unpublished.add(object.getMetadata().getName()); // the status that has arrived may be outdated
       }
