@@ -4,6 +4,8 @@ import static io.berth.conformance.harm.FullCluster.condition;
 import static io.berth.conformance.harm.FullCluster.events;
 import static io.berth.conformance.harm.FullCluster.hasStarted;
 import static io.berth.conformance.harm.FullCluster.victims;
+import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
 import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -17,6 +19,7 @@ import io.berth.conformance.GpuCluster;
 import io.berth.conformance.harm.FullCluster.Remedy;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.scenario.World;
@@ -32,6 +35,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -41,6 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One waiting job never empties the cluster, whichever remedy it uses and whatever fails. */
 final class FaultsScenarioTest {
@@ -249,6 +254,54 @@ final class FaultsScenarioTest {
       assertThat(cordoned).isNotEmpty();
       assertThat(stage.cluster().pod("winner-0").getStatus().getNominatedNodeName()).isNotEqualTo(cordoned.toString());
     }).run();
+  }
+
+  @Test
+  void aWinnerThatSharesItsVictimsClaimWaitsForTheDriver() {
+    GpuCluster.withNodes(node("n0").hostname().cpu("8"), node("n1").hostname().cpu("8")).strict().inThisOrderOnly()
+        .gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
+        .kubelets(kubelets -> kubelets.withTerminationDelay(ofSeconds(10)).withRunTime(pod -> Optional.empty()))
+        .with(GpuCluster.queue("a", 4), deviceClass("gpu"), priorityClass("urgent", 90), priorityClass("low", 1))
+        .with(slice("n0", "gpu-0"), slice("n1", "gpu-0"), claim("shared", "gpu", 1))
+        .arrives(low("sharing").claims("shared")).arrives(low("other")).after(ofMinutes(20))
+        .when("a disturbance awaits the victim", stage -> atFirstVictim(stage, false, node -> {
+          stage.cluster().remove(slice(node, "gpu-0"));
+          stage.world().time().schedule(ofSeconds(20), () -> stage.create(slice(node, "gpu-0")));
+        }))
+        .arrives(FullCluster.urgent("winner-0", "8").claims("shared")).after(ofMinutes(4)).then(stage -> {
+          assertThat(hasStarted(stage, "winner-0")).as(condition(stage, "winner-0")).isTrue();
+          assertThat(victims(stage)).isOne();
+        }).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeIsNotAwayBecauseAVictimElsewhereStillHasTheWinnersClaim(boolean restarts) {
+    GpuCluster.withNodes(node("n0").hostname().cpu("8"), node("n1").hostname().cpu("8")).strict().inThisOrderOnly()
+        .gate(FeatureGates.DRA_PREEMPTION, true).withClaimController()
+        .with(GpuCluster.queue("a", 4).withQuota("cpu", 8000), GpuCluster.queue("b", 0), deviceClass("gpu"))
+        .with(priorityClass("urgent", 90), priorityClass("low", 1), KaiPodGroup.of("default", "pair", "b").withMinMember(2))
+        .with(slice("n0", "gpu-0"), slice("n1", "gpu-0"), claim("shared", "gpu", 1))
+        .arrives(slowMember("sharing", "n0").claims("shared"), slowMember("other", "n1")).after(ofMinutes(20))
+        .arrives(FullCluster.urgent("winner-0", "8").claims("shared").nodeSelector("kubernetes.io/hostname", "n1")).after(ofSeconds(5))
+        .when("the node is judged again", stage -> {
+          if (restarts) {
+            stage.crashScheduler().startScheduler();
+          }
+          stage.changeNode("n1", node -> node.editMetadata().addToLabels("any", "label").endMetadata());
+        })
+        .after(ofSeconds(90))
+        .then(stage -> assertThat(stage.cluster().pod("winner-0").getStatus().getNominatedNodeName()).isEqualTo("n1"))
+        .after(ofMinutes(1)).then(stage -> assertThat(hasStarted(stage, "winner-0")).as(condition(stage, "winner-0")).isTrue()).run();
+  }
+
+  private static PodFixture slowMember(String name, String node) {
+    return low(name).label(GpuCluster.QUEUE, "b").annotation(KaiPodGroup.ANNOTATION, "pair").terminationGracePeriodSeconds(120)
+        .nodeSelector("kubernetes.io/hostname", node);
+  }
+
+  private static PodFixture low(String name) {
+    return pod(name).cpu("8").priority(1).priorityClassName("low").terminationGracePeriodSeconds(30).label(GpuCluster.QUEUE, "a");
   }
 
   @ParameterizedTest

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or
@@ -34,8 +35,7 @@ public final class AwayNodes {
   /** A member is tried without its siblings, so an affinity to one of them says nothing about the node. */
   private static final Set<RejectionKind> NOT_ABOUT_THE_NODE =
       Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN, RejectionKind.POD_AFFINITY);
-  private static final TrialView ONLY_NODES =
-      TrialView.REAL.assuming(Assumption.EMPTY_CLUSTER, Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
+  private static final TrialView ONLY_NODES = TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
 
   private final RoomTracker room;
   private final OpenReservation reservation;
@@ -60,8 +60,26 @@ public final class AwayNodes {
     }
     List<PodInfo> unreleased =
         RoomTracker.of(handle).unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name())).toList();
-    return ONLY_NODES.without(departed).without(unreleased).without(List.copyOf(node.pods()))
-        .trial(handle, trial -> trial.fits(placed.withNodeName(""), node.name()));
+    TrialView emptied = ONLY_NODES.without(departed).without(List.copyOf(node.pods()));
+    Status status = fitsIn(emptied.assuming(Assumption.EMPTY_CLUSTER).without(unreleased), handle, placed);
+    return mayBeTiedElsewhere(handle, placed, status) && fitsAfterReleases(emptied, handle, placed) ? Status.SUCCESS : status;
+  }
+
+  /** An allocated claim keeps its devices in an empty cluster, and a named one may be allocated on another node. */
+  private static boolean mayBeTiedElsewhere(Handle handle, PodInfo pod, Status status) {
+    return isAway(handle, status) && RejectionKinds.of(handle).kindOf(status) == RejectionKind.DEVICES
+        && Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
+            .anyMatch(claim -> claim.getResourceClaimName() != null);
+  }
+
+  /** Returns whether the pod fits once the leaving pods of all nodes have released their claims. */
+  private static boolean fitsAfterReleases(TrialView view, Handle handle, PodInfo placed) {
+    RoomTracker room = RoomTracker.of(handle);
+    return fitsIn(view.without(room.leavingPods()).without(room.unreleased().includingOverdue()), handle, placed).isSuccess();
+  }
+
+  private static Status fitsIn(TrialView view, Handle handle, PodInfo placed) {
+    return view.trial(handle, trial -> trial.fits(placed.withNodeName(""), placed.nodeName()));
   }
 
   /** Returns whether a node with this status is away. */
