@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * deleted. The last write, at the stop, is always sent.
  */
 final class StateWriter {
-  private static final Duration PERIOD = Duration.ofMinutes(5);
   private static final Duration CHECK_PERIOD = Duration.ofSeconds(10);
   private static final Duration RETRY = Duration.ofSeconds(10);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
@@ -82,7 +81,7 @@ final class StateWriter {
       nextWrite.ringBy(Collections.max(List.of(start.plusSeconds(1), pausedUntil)));
       return;
     }
-    nextWrite.ringBy(start.plus(PERIOD));
+    nextWrite.ringBy(start.plus(StoredState.WRITE_PERIOD));
     Map<String, List<?>> entries = state.entries();
     Duration work = Duration.between(start, now());
     writing = true;

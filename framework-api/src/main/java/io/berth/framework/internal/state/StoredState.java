@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * while it lasts. Owned by the scheduler's thread.
  */
 public final class StoredState {
+  /** The longest time between two writes of a state that changes with time. A leader has thus ended at most so long after its last write. */
+  public static final Duration WRITE_PERIOD = Duration.ofMinutes(5);
+
   private static final Logger LOG = LoggerFactory.getLogger(StoredState.class);
   private static final Duration READ_PATIENCE = Duration.ofSeconds(10);
   private static final Duration READ_RETRY = Duration.ofSeconds(1);

@@ -65,10 +65,14 @@ final class HandoverScenarioTest {
   private int writes;
   private boolean dropsWrites;
   private boolean delaysWrites;
+  private boolean failsReads;
   private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND)
       .kind(CONFIG_MAPS).writeInterceptor(request -> {
         boolean isState = request.name().equals("state") && request.verb() != Verb.GET;
         writes += isState ? 1 : 0;
+        if (failsReads && request.name().equals("state")) {
+          return new WriteDecision.Fail("unavailable");
+        }
         if (isState && delaysWrites) {
           return new WriteDecision.Late(Duration.ofSeconds(3), Duration.ZERO);
         }
@@ -358,8 +362,9 @@ final class HandoverScenarioTest {
     assertThat(running()).containsExactlyInAnyOrder("set", "other");
   }
 
+  /** The pod runs for 80 minutes. Of those, the time up to five minutes after the last write counts. */
   @ParameterizedTest
-  @CsvSource({"false, 10h, 59", "true, 10h, 55", "false, 20h, 59"})
+  @CsvSource({"false, 10h, 64", "true, 10h, 60", "false, 20h, 64"})
   void anIdleClusterWritesItsUsageEveryFiveMinutesAndAtAStop(boolean killed, String nextWindow, double minutesKept) {
     fairShare.put("usageWindow", "10h");
     begin(-1);
@@ -375,6 +380,53 @@ final class HandoverScenarioTest {
     lead();
 
     assertThat(metrics.value("queue_gpu_usage", "guest")).isCloseTo(minutesKept / (60 + minutesKept), within(0.002));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aKillLosesNoUsageSinceTheLastChangeOfAllocation(boolean jobEnds) {
+    fairShare.put("usageWindow", "10m");
+    begin(-1);
+    time.advance(ofMinutes(11));
+    cluster.create(ofJob("job").obj());
+    time.advance(ofMinutes(2));
+    if (jobEnds) {
+      cluster.remove(cluster.pod("job"));
+    }
+    time.advance(Duration.ofSeconds(2));
+    writes = 0;
+    time.advance(Duration.ofSeconds(111));
+    assertThat(writes).isZero();
+    kill();
+    lead();
+
+    assertThat(metrics.value("queue_gpu_usage", "guest")).isCloseTo(jobEnds ? 0.2 : 0.4, within(0.02));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReclaimBeforeALateReadStillProtectsItsVictimsReplacement(boolean withStandby) {
+    begin(-1);
+    if (withStandby) {
+      standBy();
+    }
+    add(ofJob("old-0"));
+    kill();
+    failsReads = true;
+    lead();
+    time.advance(Duration.ofSeconds(10));
+    add(in("owner", "first", 2));
+    remove("old-0");
+    add(ofJob("old-1"));
+    assertThat(metrics.value("berth_stored_state_up")).isZero();
+    failsReads = false;
+    time.advance(ofMinutes(1));
+    assertThat(metrics.value("berth_stored_state_up")).isOne();
+    remove("first");
+
+    add(in("owner", "second", 2));
+    time.advance(ofMinutes(3));
+    assertThat(running()).containsExactly("old-1");
   }
 
   /** One invalid entry would discard the whole state, and so the usage too. */

@@ -23,9 +23,9 @@ final class PoolShares {
   private Map<String, ShareAmounts> pastUsage = Map.of();
   private ShareAmounts total = ShareAmounts.ZERO;
 
-  PoolShares(FairShareArgs args, Instant start) {
+  PoolShares(FairShareArgs args, Instant start, Runnable onNewAllocation) {
     k = args.kValue();
-    history = args.usageWindow().isZero() ? null : new UsageHistory(args.usageWindow(), start);
+    history = args.usageWindow().isZero() ? null : new UsageHistory(args.usageWindow(), start, onNewAllocation);
   }
 
   /** Records the inputs of a division, and returns whether one has changed. */

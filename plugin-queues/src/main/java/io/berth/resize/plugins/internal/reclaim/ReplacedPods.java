@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.disruption.internal.Evictor;
@@ -63,7 +64,12 @@ public final class ReplacedPods {
    * @param evicted when that pod was evicted
    * @param since when the first of them was created
    */
-  record Past(String workload, String victim, Instant evicted, Instant since, Reclaimed reclaims) {}
+  record Past(String workload, String victim, Instant evicted, Instant since, Reclaimed reclaims) {
+    /** Returns this past as it would be if its victim had inherited the earlier one. */
+    Past after(Past earlier) {
+      return new Past(workload, victim, evicted, earlier.since, earlier.reclaims.plus(reclaims));
+    }
+  }
 
   /** A past in the stored state, with the UID of the pod that has inherited it, or the empty string. */
   record StoredPast(String heir, Past past) {
@@ -81,7 +87,11 @@ public final class ReplacedPods {
     static final Reclaimed NEVER = new Reclaimed(0, Instant.MAX);
 
     Reclaimed againAt(Instant time) {
-      return new Reclaimed(times + 1, times == 0 ? time : first);
+      return plus(new Reclaimed(1, time));
+    }
+
+    Reclaimed plus(Reclaimed later) {
+      return new Reclaimed(times + later.times, times == 0 ? later.first : first);
     }
   }
 
@@ -170,16 +180,21 @@ public final class ReplacedPods {
   }
 
   void created(PodInfo pod) {
-    Deque<Past> evicted = missing.isEmpty() ? null : missing.get(workload(pod));
-    if (evicted == null) {
+    if (missing.isEmpty() || !missing.containsKey(workload(pod))) {
       demandChanged();
       return;
     }
-    pasts.put(pod.uid(), evicted.remove());
+    pasts.put(pod.uid(), takeAwaited(workload(pod)));
     onChange.run();
+  }
+
+  private Past takeAwaited(String workload) {
+    Deque<Past> evicted = requireNonNull(missing.get(workload));
+    Past first = evicted.remove();
     if (evicted.isEmpty()) {
-      missing.remove(workload(pod));
+      missing.remove(workload);
     }
+    return first;
   }
 
   /** Returns the pasts, without those that have had no heir for a day: a bare pod, for example, never gets one. */
@@ -190,7 +205,7 @@ public final class ReplacedPods {
   }
 
   /**
-   * Replaces the pasts, and then catches up with the evictions and replacements that came after the last write.
+   * Merges the stored pasts with its own, and then catches up with the evictions and replacements that came after the last write.
    *
    * <p>For example, the leader reclaims a pod and is killed at once. The victim is still terminating and has the mark of a reclaim, so it
    * counts now. Its Job has a pod that is younger than the eviction, which is taken for its replacement.
@@ -198,17 +213,18 @@ public final class ReplacedPods {
    * @param pods the pods that are not terminating
    * @param victims the pods that are terminating after an eviction
    */
-  void restorePasts(List<StoredPast> stored, List<PodInfo> pods, List<PodInfo> victims) {
+  void restorePasts(List<StoredPast> stored, List<PodInfo> pods, List<PodInfo> victims, Instant now) {
+    Set<String> counted = stored.stream().map(entry -> entry.past.victim).collect(Collectors.toCollection(HashSet::new));
+    List<StoredPast> own = ownPastsBeside(counted, victims, now);
     missing.clear();
     pasts.clear();
-    for (StoredPast entry : stored) {
-      if (entry.heir.isEmpty()) {
-        awaitReplacement(entry.past);
-      } else {
-        pasts.put(entry.heir, entry.past);
-      }
-    }
-    Set<String> counted = stored.stream().map(entry -> entry.past.victim).collect(Collectors.toSet());
+    stored.forEach(entry -> add(entry.heir, entry.past));
+    // All of them take their predecessors first, since only a stored past can be one.
+    List<StoredPast> continued = own.stream().map(entry -> new StoredPast(entry.heir, afterStoredPast(entry.past))).toList();
+    continued.forEach(entry -> add(entry.heir, entry.past));
+
+    own.forEach(entry -> counted.add(entry.past.victim));
+
     victims.stream().filter(victim -> !counted.contains(victim.uid())).forEach(this::leftEarlier);
     pasts.keySet().retainAll(pods.stream().map(PodInfo::uid).collect(Collectors.toSet()));
 
@@ -217,6 +233,28 @@ public final class ReplacedPods {
       if (mayBeHeir(pod)) {
         created(pod);
       }
+    }
+  }
+
+  /** A standby sees evictions but counts no reclaims. So the stored past of a victim goes first, and then the mark on the victim. */
+  private List<StoredPast> ownPastsBeside(Set<String> storedVictims, List<PodInfo> marked, Instant now) {
+    Set<String> markedUids = marked.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    return savePasts(now).stream().filter(entry -> !storedVictims.contains(entry.past.victim))
+        .filter(entry -> entry.past.reclaims.times > 0 || !markedUids.contains(entry.past.victim)).toList();
+  }
+
+  /** A pod that was evicted before the state was read may have been the heir of a stored past. */
+  private Past afterStoredPast(Past own) {
+    Past earlier = pasts.remove(own.victim);
+    if (earlier == null && isAwaited(own.workload, own.since)) {
+      earlier = takeAwaited(own.workload);
+    }
+    return earlier == null ? own : own.after(earlier);
+  }
+
+  private void add(String heir, Past past) {
+    if (heir.isEmpty() || pasts.putIfAbsent(heir, past) != null) {
+      awaitReplacement(past);
     }
   }
 
@@ -231,8 +269,13 @@ public final class ReplacedPods {
   }
 
   private boolean mayBeHeir(PodInfo pod) {
-    Deque<Past> awaited = pasts.containsKey(pod.uid()) ? null : missing.get(workload(pod));
-    return awaited != null && since.apply(pod).plus(CLOCK_TOLERANCE).isAfter(awaited.element().evicted);
+    return !pasts.containsKey(pod.uid()) && isAwaited(workload(pod), since.apply(pod));
+  }
+
+  /** Returns whether the workload has lost a pod before this time, and that pod has no replacement yet. */
+  private boolean isAwaited(String workload, Instant created) {
+    Deque<Past> awaited = missing.get(workload);
+    return awaited != null && created.plus(CLOCK_TOLERANCE).isAfter(awaited.element().evicted);
   }
 
   List<StoredProtections> saveProtections(IntSupplier demand) {

@@ -118,7 +118,7 @@ public final class SharedFairShare implements QueueListener {
       queues.saveWork();
       NeedlessCycles.of(handle).provide(new FreedNodes(handle, this));
     }
-    shares = new Shares(queues, args, handle.timers().now());
+    shares = new Shares(queues, args, handle.timers().now(), StoredState.of(handle)::changed);
     ticker = new Ticker(handle, this::tick);
     hopeless = args.savesWork() ? new HopelessPods(handle, queues, ticker::request) : null;
     metrics = new FairShareMetrics(handle.metrics());

@@ -44,17 +44,19 @@ public final class Shares {
   private final PlannedUsage planned;
   private final NodePools nodePools;
   private final FairShareArgs args;
+  private final Runnable onNewAllocation;
   private final Map<String, PoolShares> pools = new TreeMap<>();
   private Map<String, QueueShare> byName = Map.of();
   private Map<String, ShareAmounts> pastUsage = Map.of();
   private boolean queuesEdited;
 
-  Shares(SchedulerQueues queues, FairShareArgs args, Instant start) {
+  Shares(SchedulerQueues queues, FairShareArgs args, Instant start, Runnable onNewAllocation) {
     this.args = args;
+    this.onNewAllocation = onNewAllocation;
     tree = queues.accounting().tree();
     planned = queues.planned();
     nodePools = NodePools.of(queues.accounting());
-    pools.put(NodePools.DEFAULT, new PoolShares(args, start));
+    pools.put(NodePools.DEFAULT, new PoolShares(args, start, onNewAllocation));
   }
 
   void queuesEdited() {
@@ -92,16 +94,25 @@ public final class Shares {
     return steps;
   }
 
+  /** Returns the present allocation of each pool that has a past usage. */
+  List<UsageHistory.Stored> saveAllocations(Instant now) {
+    List<UsageHistory.Stored> allocations = new ArrayList<>();
+    pools.forEach((name, pool) -> pool.history().ifPresent(history -> allocations.add(history.saveAllocation(name, now))));
+    return allocations;
+  }
+
   /** Replaces the past usage of the pools that have steps among these. An {@link #update} must follow. */
-  void restoreUsage(List<UsageHistory.Stored> steps, Instant now) {
+  void restoreUsage(List<UsageHistory.Stored> steps, List<UsageHistory.Stored> allocations, Instant now) {
     assignPools(now);
+    Map<String, UsageHistory.Stored> lastByPool = new HashMap<>();
+    allocations.forEach(allocation -> lastByPool.put(allocation.pool(), allocation));
     steps.stream().filter(step -> pools.containsKey(step.pool())).collect(Collectors.groupingBy(UsageHistory.Stored::pool))
-        .forEach((name, own) -> pool(name).history().ifPresent(history -> history.restore(own, now)));
+        .forEach((name, own) -> pool(name).history().ifPresent(history -> history.restore(own, lastByPool.get(name), now)));
   }
 
   private void assignPools(Instant now) {
     pools.keySet().removeIf(pool -> !pool.equals(NodePools.DEFAULT) && !nodePools.named().contains(pool));
-    nodePools.named().forEach(pool -> pools.computeIfAbsent(pool, unused -> new PoolShares(args, now)));
+    nodePools.named().forEach(pool -> pools.computeIfAbsent(pool, unused -> new PoolShares(args, now, onNewAllocation)));
   }
 
   /** The pods of a queue that is gone or has no root keep their room only if they are not preemptible. */

@@ -19,14 +19,17 @@ import java.util.stream.Stream;
 final class StoredFairShare {
   private final SharedFairShare shared;
   private final Handle handle;
+  private List<UsageHistory.Stored> lastAllocations = List.of();
 
   StoredFairShare(SharedFairShare shared, Handle handle) {
     this.shared = shared;
     this.handle = handle;
   }
 
-  /** The protections come last, because a change of the past usage ends them. */
+  /** The allocations come before the usage that they complete. The protections come last, because a change of the past usage ends them. */
   void addTo(StoredState state) {
+    state.add("allocations", UsageHistory.Stored.class, () -> shared.shares.saveAllocations(handle.timers().now()),
+        entries -> lastAllocations = entries);
     state.add("usage", UsageHistory.Stored.class, () -> shared.shares.saveUsage(handle.timers().now()), this::restoreUsage);
     state.add("evictions", ReplacedPods.StoredPast.class, () -> shared.replaced.savePasts(handle.timers().now()), this::restorePasts);
     state.add("protections", ReplacedPods.StoredProtections.class, () -> shared.replaced.saveProtections(this::hashOfDemand),
@@ -35,7 +38,7 @@ final class StoredFairShare {
 
   private void restoreUsage(List<UsageHistory.Stored> steps) {
     if (!steps.isEmpty()) {
-      shared.shares.restoreUsage(steps, handle.timers().now());
+      shared.shares.restoreUsage(steps, lastAllocations, handle.timers().now());
       shared.divide(handle.timers().now());
     }
   }
@@ -43,7 +46,8 @@ final class StoredFairShare {
   private void restorePasts(List<ReplacedPods.StoredPast> stored) {
     List<ReplacedPods.StoredPast> pasts = stored.stream().filter(entry -> entry.isPlausibleAt(handle.timers().now())).toList();
     List<PodInfo> pods = shared.stayingPods();
-    shared.replaced.restorePasts(pasts, pods, RoomTracker.of(handle).leavingPods().stream().filter(Evictor::isMarked).toList());
+    List<PodInfo> victims = RoomTracker.of(handle).leavingPods().stream().filter(Evictor::isMarked).toList();
+    shared.replaced.restorePasts(pasts, pods, victims, handle.timers().now());
     PodAges.of(handle).changed(pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
         .sorted(Comparator.comparing(PodInfo::key)).toList());
   }

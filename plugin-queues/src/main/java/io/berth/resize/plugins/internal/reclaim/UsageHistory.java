@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import io.berth.framework.internal.state.StoredState;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
@@ -12,14 +13,23 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Each queue's usage over a sliding window, as a fraction of the cluster. It advances in sixtieths of the window. */
+/**
+ * Each queue's usage over a sliding window, as a fraction of the cluster. It advances in sixtieths of the window.
+ *
+ * <p>The stored state has the steps and the present allocation, and is written when that allocation changes. A steady cluster thus needs
+ * few writes. For example, a leader writes at 10:00 that a queue has 8 GPUs, and is killed at 10:04. Its successor starts a minute later,
+ * and adds five minutes of 8 GPUs to the steps.
+ */
 final class UsageHistory {
   private static final int STEPS = 60;
   private static final MathContext STORED_DIGITS = new MathContext(4);
 
   private final long stepMillis;
+  private final Runnable onNewAllocation;
   private final Deque<Step> window = new ArrayDeque<>();
   private Step current = new Step();
   private long recordedUntil;
@@ -55,7 +65,8 @@ final class UsageHistory {
     }
   }
 
-  UsageHistory(Duration length, Instant start) {
+  UsageHistory(Duration length, Instant start, Runnable onNewAllocation) {
+    this.onNewAllocation = onNewAllocation;
     stepMillis = Math.max(1, length.toMillis() / STEPS);
     recordedUntil = start.toEpochMilli();
   }
@@ -74,6 +85,9 @@ final class UsageHistory {
       }
     }
     integrateUntil(Math.max(end, recordedUntil));
+    if (!newAllocated.equals(allocated) || !newTotal.equals(total)) {
+      onNewAllocation.run();
+    }
     allocated = newAllocated;
     total = newTotal;
     if (advanced) {
@@ -109,7 +123,7 @@ final class UsageHistory {
 
   /** Returns the steps until now, oldest first. It changes nothing, so storing them has no effect on the shares. */
   List<Stored> save(String pool, Instant now) {
-    var copy = new UsageHistory(Duration.ofMillis(stepMillis * STEPS), Instant.ofEpochMilli(recordedUntil));
+    var copy = new UsageHistory(Duration.ofMillis(stepMillis * STEPS), Instant.ofEpochMilli(recordedUntil), () -> {});
     copy.window.addAll(window);
     copy.current.add(current.used, current.capacity, 1);
     copy.allocated = allocated;
@@ -120,30 +134,41 @@ final class UsageHistory {
     List<Stored> steps = new ArrayList<>();
     long start = copy.stepEnd() - copy.window.size() * stepMillis;
     for (Step step : copy.window) {
-      Map<String, List<Double>> used = new HashMap<>();
-      step.used.forEach((queue, amounts) -> used.put(queue, rounded(amounts)));
-      used.values().removeIf(rounded(ShareAmounts.ZERO)::equals);
-      steps.add(new Stored(pool, Instant.ofEpochMilli(start), rounded(step.capacity), used));
+      steps.add(stored(pool, Instant.ofEpochMilli(start), step.capacity, step.used));
       start += stepMillis;
     }
     return steps;
   }
 
+  /** Returns the allocation that holds from now on, as a step of one millisecond. */
+  Stored saveAllocation(String pool, Instant now) {
+    return stored(pool, now, total, allocated);
+  }
+
+  private static Stored stored(String pool, Instant start, ShareAmounts capacity, Map<String, ShareAmounts> usage) {
+    Map<String, List<Double>> used = new HashMap<>();
+    usage.forEach((queue, amounts) -> used.put(queue, rounded(amounts)));
+    used.values().removeIf(rounded(ShareAmounts.ZERO)::equals);
+    return new Stored(pool, start, rounded(capacity), used);
+  }
+
   /**
-   * Replaces the history. Each stored step goes to the step in which it began, so the window may have another length now. The time without
-   * a leader has neither usage nor capacity, and so changes no fraction.
+   * Replaces the history. Each stored step goes to the step in which it began, so the window may have another length now. The last
+   * allocation counts until now, or until its leader must have ended. Any later time has neither usage nor capacity, and so changes no
+   * fraction.
    */
-  void restore(List<Stored> stored, Instant now) {
+  void restore(List<Stored> stored, @Nullable Stored lastAllocation, Instant now) {
     recordedUntil = now.toEpochMilli();
     Instant oldest = Instant.ofEpochMilli(stepEnd() - (STEPS + 1) * stepMillis);
     List<Step> steps = Stream.generate(Step::new).limit(STEPS + 1).toList();
     for (Stored step : stored) {
       if (!step.start.isBefore(oldest)) {
         int index = step.start.isAfter(now) ? STEPS : (int) (Duration.between(oldest, step.start).toMillis() / stepMillis);
-        Map<String, ShareAmounts> used = new HashMap<>();
-        step.used.forEach((queue, amounts) -> used.put(queue, exact(amounts)));
-        steps.get(index).add(used, exact(step.capacity), 1);
+        steps.get(index).add(exact(step.used), exact(step.capacity), 1);
       }
+    }
+    if (lastAllocation != null) {
+      addTimeAfterWrite(lastAllocation, steps, oldest.toEpochMilli());
     }
     window.clear();
     window.addAll(steps.subList(0, STEPS));
@@ -151,8 +176,25 @@ final class UsageHistory {
     fractions = sumUp();
   }
 
+  private void addTimeAfterWrite(Stored allocation, List<Step> steps, long firstStart) {
+    long written = allocation.start.toEpochMilli();
+    long end = Math.min(recordedUntil, written + StoredState.WRITE_PERIOD.toMillis());
+    long stepStart = firstStart;
+    for (Step step : steps) {
+      long overlap = Math.min(end, stepStart + stepMillis) - Math.max(written, stepStart);
+      if (overlap > 0) {
+        step.add(exact(allocation.used), exact(allocation.capacity), overlap);
+      }
+      stepStart += stepMillis;
+    }
+  }
+
   private static List<Double> rounded(ShareAmounts amounts) {
     return Stream.of(QueueResource.values()).map(each -> Math.max(0, amounts.get(each).round(STORED_DIGITS).doubleValue())).toList();
+  }
+
+  private static Map<String, ShareAmounts> exact(Map<String, List<Double>> byQueue) {
+    return byQueue.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, queue -> exact(queue.getValue())));
   }
 
   private static ShareAmounts exact(List<Double> amounts) {

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.internal.reclaim.ReplacedPods.Past;
+import io.berth.resize.plugins.internal.reclaim.ReplacedPods.Reclaimed;
+import io.berth.resize.plugins.internal.reclaim.ReplacedPods.StoredPast;
 import io.berth.testkit.Fixtures;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReplacedPodsTest {
+  private static final String WORKLOAD = "default/PodGroup/job";
   private static PodInfo replica(String name) {
     return Fixtures.pod(name).annotation(KaiPodGroup.ANNOTATION, "job").info();
   }
@@ -24,5 +31,38 @@ final class ReplacedPodsTest {
     assertThat(pods.isProtected(replica("placed"))).isTrue();
     pods.created(replica("additional"));
     assertThat(pods.isProtected(replica("placed"))).isFalse();
+  }
+
+  @ParameterizedTest(name = "stored heir: \"{0}\"")
+  @ValueSource(strings = {"", "second"})
+  void aPodThatIsReclaimedBeforeTheStateIsReadPassesItsStoredPastOn(String storedHeir) {
+    var pods = new ReplacedPods(pod -> minute(2), () -> {});
+    pods.reclaimed(replica("second"), replica("winner"), minute(3));
+    pods.left(replica("second"), true, minute(3));
+    pods.created(replica("third"));
+
+    pods.restorePasts(List.of(new StoredPast(storedHeir, pastOfFirst())), List.of(replica("third")), List.of(), minute(4));
+
+    assertThat(pods.savePasts(minute(4))).containsExactly(
+        new StoredPast("third", new Past(WORKLOAD, "second", minute(3), minute(0), new Reclaimed(2, minute(1)))));
+  }
+
+  @Test
+  void anEvictionThatAStandbyHasSeenTooCountsOnce() {
+    var pods = new ReplacedPods(pod -> minute(0), () -> {});
+    pods.left(replica("first"), true, minute(1));
+    List<StoredPast> stored = List.of(new StoredPast("", pastOfFirst()));
+
+    pods.restorePasts(stored, List.of(), List.of(), minute(2));
+
+    assertThat(pods.savePasts(minute(2))).isEqualTo(stored);
+  }
+
+  private static Past pastOfFirst() {
+    return new Past(WORKLOAD, "first", minute(1), minute(0), new Reclaimed(1, minute(1)));
+  }
+
+  private static Instant minute(int minute) {
+    return Instant.EPOCH.plusSeconds(60L * minute);
   }
 }
