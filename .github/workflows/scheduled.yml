@@ -32,6 +32,19 @@ jobs:
           java-version: 17
           cache: maven
       - run: .ci/scheduled
+  releases:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/scheduled releases
   e2e:
     runs-on: ubuntu-latest
     timeout-minutes: 90
