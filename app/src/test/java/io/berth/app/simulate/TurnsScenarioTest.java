@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,16 +90,5 @@ class TurnsScenarioTest {
         .at("20m", job("launcher", "b", 0).inPodGroup("g"), job("worker", "b", 1).inPodGroup("g"));
 
     assertThat(GpuOutcome.of(story, "22m", folder).starts("launcher")).hasSize(launchers);
-  }
-
-  @Test
-  void inALongQueueAnEndingPodCostsOnlyTheCyclesOfJobsThatFitItsNode() throws IOException {
-    Work[] different = IntStream.range(0, 120).mapToObj(i -> job("w-" + i, "a", 1 + i % 3).cpus(1 + i / 3)).toArray(Work[]::new);
-    GpuStory story = nodes(1).queue("a", 8).at("0s", job("x", "a", 5), job("z", "a", 3).runs("3m")).at("1m", different);
-
-    GpuOutcome outcome = GpuOutcome.of(story, "7m", folder);
-
-    assertThat(outcome.starts("w")).containsExactly(3, 3);
-    assertThat(outcome.minutes("rejected", "w")).doesNotContain(3).filteredOn(minute -> minute == 6).hasSizeGreaterThanOrEqualTo(118);
   }
 }

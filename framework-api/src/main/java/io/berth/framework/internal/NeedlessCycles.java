@@ -1,18 +1,31 @@
 package io.berth.framework.internal;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodActivator;
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Lets a plugin spare a pod of a {@linkplain Followers#LONG_QUEUE long queue} the cycle for which the end of other pods has woken it. */
 public final class NeedlessCycles {
   private @Nullable Rule rule;
+  private @Nullable BiConsumer<List<PodInfo>, Set<String>> offers;
 
-  /** It is asked when the pod is next in line, and only if its last failure had a {@linkplain FailureSigner signature}. */
+  /** It is asked only about pods whose last failure had a {@linkplain FailureSigner signature}. */
   public interface Rule {
-    /** Returns whether a cycle could help a pod that these plugins have rejected, if only these nodes have lost pods since. */
+    /** Returns the name of the pod's tenant queue, or {@code null} if the pod must be retried whenever a hint says so. */
+    @Nullable String lineOf(PodInfo pod);
+
+    /** Returns whether a change of one node's pods, claims or holds can lift the plugin's rejections of the pod only on that node. */
+    boolean isAboutOneNode(String plugin, PodInfo pod);
+
+    /** Returns whether a count shows that {@link #mayGain} is false. It is asked for every waiting pod, so it must be cheap. */
+    boolean isRuledOut(PodInfo pod, Set<String> rejectedBy, Set<String> nodes);
+
+    /** Returns whether a cycle could help a pod that these plugins have rejected, if only these nodes have been freed since. */
     boolean mayGain(PodInfo pod, Set<String> rejectedBy, Set<String> nodes);
   }
 
@@ -30,5 +43,19 @@ public final class NeedlessCycles {
 
   public Optional<Rule> rule() {
     return Optional.ofNullable(rule);
+  }
+
+  /** Sets the scheduling queue's receiver of {@link #offer}. */
+  public void connect(BiConsumer<List<PodInfo>, Set<String>> queue) {
+    offers = queue;
+  }
+
+  /** Activates the pods that a hold has kept from these nodes. With a rule, only those that could use them have a cycle. */
+  public void offer(List<PodInfo> keptOut, Set<String> nodes, PodActivator activator) {
+    if (offers == null) {
+      activator.activate(keptOut);
+    } else {
+      offers.accept(keptOut, nodes);
+    }
   }
 }

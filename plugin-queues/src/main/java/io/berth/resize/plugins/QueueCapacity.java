@@ -48,6 +48,7 @@ import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.internal.accounting.RelevantChange;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
@@ -66,6 +67,7 @@ import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -508,11 +510,11 @@ public final class QueueCapacity
         unlessHeld(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE), QueuePod::of),
         unlessHeld(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.UPDATE_NODE_ALLOCATABLE),
             node -> List.of(node.labels(), node.allocatable())),
-        unlessHeld(ResourceKind.RESOURCE_CLAIMS.events(), ActionType.UPDATE.or(ActionType.DELETE),
-            claim -> claim.getStatus() != null && claim.getStatus().getAllocation() != null),
+        ClusterEventWithHint.of(ResourceKind.RESOURCE_CLAIMS.events(), ActionType.UPDATE.or(ActionType.DELETE),
+            (pod, before, after) -> queueUnlessHeld(pod, isAllocated(before) != isAllocated(after))),
         unlessHeld(ResourceKind.RESOURCE_SLICES.events(), ActionType.ALL, slice -> slice.getSpec()),
         unlessHeld(KaiQueue.KIND.events(), ActionType.ALL, queue -> Arrays.asList(queue.getSpec(), queue.getMetadata().getLabels())),
-        unlessHeld(KaiPodGroup.KIND.events(), ActionType.ALL, group -> Arrays.asList(group.getSpec(), group.getStatus())),
+        ClusterEventWithHint.of(KaiPodGroup.KIND.events(), ActionType.ALL, this::afterPodGroupChange),
         unlessHeld(QueueAccounting.PRIORITY_CLASSES.events(), ActionType.ALL, priorityClass -> priorityClass),
         ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE,
             (pod, before, after) -> ifChanged(before, after,
@@ -520,8 +522,33 @@ public final class QueueCapacity
   }
 
   private <T> ClusterEventWithHint<T> unlessHeld(EventResource<T> resource, ActionType actions, Function<T, Object> relevantPart) {
-    return ClusterEventWithHint.of(
-        resource, actions, (pod, before, after) -> held.contains(pod) ? QueueingHint.QUEUE_SKIP : ifChanged(before, after, relevantPart));
+    var change = new RelevantChange<T>(relevantPart);
+    return ClusterEventWithHint.of(resource, actions, (pod, before, after) -> queueUnlessHeld(pod, change.test(before, after)));
+  }
+
+  private QueueingHint queueUnlessHeld(PodInfo pod, boolean hasChanged) {
+    return hasChanged && !held.contains(pod) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
+  }
+
+  private static boolean isAllocated(@Nullable ResourceClaim claim) {
+    return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+  }
+
+  /** Each job that comes or goes has a PodGroup. That of another queue has no victims for the pod, and matters only under a bound. */
+  private QueueingHint afterPodGroupChange(PodInfo pod, @Nullable KaiPodGroup before, @Nullable KaiPodGroup after) {
+    Membership member = queues.job(pod).membership();
+    boolean isForeign = !member.queue().isEmpty() && !pod.isSystemCritical() && namesOtherQueue(before, member)
+        && namesOtherQueue(after, member) && !queues.pending().mayMeetBoundInCycle(pod);
+    return isForeign || held.contains(pod) ? QueueingHint.QUEUE_SKIP
+        : ifChanged(before, after, group -> Arrays.asList(group.getSpec(), group.getStatus()));
+  }
+
+  private static boolean namesOtherQueue(@Nullable KaiPodGroup group, Membership member) {
+    if (group == null) {
+      return true;
+    }
+    String queue = requireNonNullElse(group.getSpec().queue(), "");
+    return !queue.isEmpty() && !queue.equals(member.queue()) && !group.getMetadata().getName().equals(member.podGroup());
   }
 
   static <T> QueueingHint ifChanged(@Nullable T before, @Nullable T after, Function<T, Object> relevantPart) {

@@ -123,7 +123,7 @@ final class Engine {
     queue.alsoWake(parts.room().awaitedEvents());
     queue.checkWith(parts.room().held().shortcutCheck());
     remedies = RemedyOrder.of(handles.get(0));
-    NeedlessCycles.of(handles.get(0)).rule().ifPresent(queue::judgeDeparturesBy);
+    connect(NeedlessCycles.of(handles.get(0)));
     PeriodicRetries.of(handles.get(0)).connect(queue.view()::wasFlushed);
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());
@@ -246,6 +246,13 @@ final class Engine {
     }
     queue.formCohortsFrom(followers.fewestQueuedPods());
     followers.connect(queue.view()::leaderOf);
+  }
+
+  private void connect(NeedlessCycles cycles) {
+    cycles.rule().ifPresent(rule -> {
+      queue.judgeDeparturesBy(rule);
+      cycles.connect(queue::offer);
+    });
   }
 
   private void firstListsComplete() {

@@ -73,7 +73,7 @@ final class PodWaits {
           case GATED -> Stage.PRE_ENQUEUE;
           case ACTIVE -> Stage.ACTIVE;
           case BACKOFF -> Stage.BACKOFF;
-          case UNSCHEDULABLE -> Stage.UNSCHEDULABLE;
+          case UNSCHEDULABLE -> queue.awaitsFreedRoom(uid) ? Stage.ACTIVE : Stage.UNSCHEDULABLE;
           case IN_FLIGHT -> Stage.SCHEDULING;
         };
     List<String> plugins = new ArrayList<>(entry.rejectedBy());

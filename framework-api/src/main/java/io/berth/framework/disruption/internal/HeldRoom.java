@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -156,7 +157,7 @@ public final class HeldRoom {
   public void amend(JobRoom hold, JobRoom.InQueues inQueues) {
     hold.inQueues = inQueues;
     if (hold.keptOut.values().stream().anyMatch(pod -> !isAgainst(hold, pod))) {
-      room.retry(hold.keptOut);
+      retryKeptOut(hold);
     }
     onChange.accept(hold, true);
   }
@@ -196,7 +197,7 @@ public final class HeldRoom {
     withRules.remove(hold);
     if (hold instanceof JobRoom job) {
       jobs.remove(job);
-      room.retry(job.keptOut);
+      retryKeptOut(job);
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.remove(slot.pod().uid(), slot);
       exclusive.remove(slot);
@@ -204,6 +205,15 @@ public final class HeldRoom {
       raised.remove(slot);
     }
     onChange.accept(hold, false);
+  }
+
+  /** A hold whose pods have rules about other pods also closes topology domains. */
+  private void retryKeptOut(JobRoom job) {
+    if (HeldDomains.hasRules(job)) {
+      room.retry(job.keptOut);
+    } else {
+      room.retryOn(nodesOf(job).collect(Collectors.toCollection(LinkedHashSet::new)), job.keptOut);
+    }
   }
 
   private static Stream<String> nodesOf(RoomHold hold) {
@@ -284,6 +294,16 @@ public final class HeldRoom {
   /** Returns whether the pod may use some room only as a last resort. Its cycle then searches {@link #withoutLastResort} first. */
   public boolean hasLastResort(PodInfo pod) {
     return !jobs.isEmpty() && jobs.stream().anyMatch(job -> job.accessOf(pod) == JobRoom.Access.LAST_RESORT);
+  }
+
+  /** Returns whether a job's hold has kept the pod out, and would admit it now. */
+  public boolean hasOpenedTo(PodInfo pod) {
+    for (JobRoom job : jobs) {
+      if (job.keptOut.containsKey(pod.uid()) && job.accessOf(pod) != JobRoom.Access.CLOSED) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Runs a cycle's search for nodes with that room closed. */

@@ -25,6 +25,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.Followers;
+import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.state.StoredState;
@@ -459,10 +460,19 @@ public final class RoomTracker implements RoomService {
 
   /** Retries and forgets the pods that a hold has kept out. It takes a later task, since the scheduling queue may be changing. */
   void retry(Map<String, PodInfo> keptOut) {
+    retryWith(keptOut, pods -> handle().activator().activate(pods));
+  }
+
+  /** As {@link #retry}, for a hold that has closed nothing but these nodes. */
+  void retryOn(Set<String> nodes, Map<String, PodInfo> keptOut) {
+    retryWith(keptOut, pods -> NeedlessCycles.of(handle()).offer(pods, nodes, handle().activator()));
+  }
+
+  private void retryWith(Map<String, PodInfo> keptOut, Consumer<List<PodInfo>> wake) {
     if (!keptOut.isEmpty()) {
       List<PodInfo> pods = List.copyOf(keptOut.values());
       keptOut.clear();
-      handle().schedulingExecutor().execute(() -> handle().activator().activate(Followers.of(handle()).orTheirLeaders(pods)));
+      handle().schedulingExecutor().execute(() -> wake.accept(Followers.of(handle()).orTheirLeaders(pods)));
     }
   }
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -41,6 +42,7 @@ public final class Refusals {
   private final List<Listener> listeners = new ArrayList<>();
   private Consumer<String> onWaitEnded = uid -> {};
   private UnaryOperator<Refusal> wording = UnaryOperator.identity();
+  private BiFunction<PodInfo, Refusal, Refusal> latestFigures = (pod, answer) -> answer;
   private Survey survey = new Survey() {};
 
   /** The facts that only the plugins for queues and backfill have. Its methods change no decision. */
@@ -126,6 +128,11 @@ public final class Refusals {
   /** Changes the texts of all further answers, for the test that no decision depends on them. */
   public void rewordWith(UnaryOperator<Refusal> value) {
     wording = value;
+  }
+
+  /** Sets the function that brings the figures of an answer up to date when users read it, for a remedy that lets its answers stand. */
+  public void renewFiguresWith(BiFunction<PodInfo, Refusal, Refusal> value) {
+    latestFigures = value;
   }
 
   public void addListener(Listener listener) {
@@ -215,7 +222,7 @@ public final class Refusals {
     }
     UnaryOperator<Refusal> correction = requireNonNullElse(answers.correction, survey::unchecked);
     Map<Remedy, Refusal> shown = new EnumMap<>(answers.last);
-    shown.replaceAll((remedy, answer) -> correction.apply(answer));
+    shown.replaceAll((remedy, answer) -> correction.apply(latestFigures.apply(pod, answer)));
     return WaitReason.of(shown).withRemark(survey.wastedRoom(pod));
   }
 

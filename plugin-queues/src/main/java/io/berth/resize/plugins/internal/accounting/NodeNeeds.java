@@ -10,6 +10,7 @@ import io.berth.framework.selector.TolerationSet;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The part of a pod that decides which nodes it can use, apart from the amounts that it requests.
@@ -23,6 +24,17 @@ public record NodeNeeds(
         .map(claim -> pod.namespace() + "/" + claim.getResourceClaimTemplateName() + "/" + claim.getResourceClaimName()).toList();
     return new NodeNeeds(pod.resources().incoming().names(), pod.requiredNodeAffinity(), pod.tolerations(), claims,
         SharedGpus.annotationOf(pod.pod().getMetadata().getAnnotations()) != null);
+  }
+
+  public static boolean hasClaims(PodInfo pod) {
+    List<PodResourceClaim> claims = pod.pod().getSpec().getResourceClaims();
+    return claims != null && !claims.isEmpty();
+  }
+
+  /** Returns the names of the pod's claims that are not made from a template. */
+  public static Stream<String> namedClaims(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
+        .flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()));
   }
 
   /** Returns whether the node's labels and taints admit the pod. */

@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -19,6 +21,8 @@ public final class PlacedPods {
   private final QueueAccounting accounting;
   private final Map<Section, NavigableMap<Integer, Set<String>>> keys = new HashMap<>();
   private final Map<String, Place> places = new HashMap<>();
+  /** By queue and priority, until a placed pod of that queue changes. */
+  private final Map<String, Map<Integer, QueueAmounts>> chargesBelow = new HashMap<>();
 
   private record Section(String queue, boolean preemptible) {}
 
@@ -34,6 +38,9 @@ public final class PlacedPods {
     PodJob job = pod == null || !pod.placed() ? null : accounting.job(pod);
     Place after = job == null ? null : new Place(new Section(job.membership().queue(), job.membership().preemptible()), job.priority());
     Place before = after == null ? places.remove(key) : places.put(key, after);
+    if (!chargesBelow.isEmpty()) {
+      Stream.of(before, after).filter(Objects::nonNull).forEach(place -> chargesBelow.remove(place.section.queue));
+    }
     if (before != null && !before.equals(after)) {
       NavigableMap<Integer, Set<String>> section = requireNonNull(keys.get(before.section));
       section.computeIfPresent(before.priority, (priority, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
@@ -62,6 +69,13 @@ public final class PlacedPods {
   /** Returns the queue's own preemptible pods of a lower priority. */
   public Stream<QueuePod> below(String queue, int priority) {
     return pods(section(queue, true).headMap(priority, false));
+  }
+
+  /** Returns the sum of the charges of {@linkplain #below those pods}. */
+  public QueueAmounts chargesBelow(String queue, int priority) {
+    return !hasBelow(queue, priority) ? QueueAmounts.ZERO
+        : chargesBelow.computeIfAbsent(queue, unused -> new HashMap<>()).computeIfAbsent(priority,
+            unused -> below(queue, priority).map(pod -> accounting.demand(pod, pod.node())).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
   }
 
   /** Returns the queue's own pods that are preemptible, or those that are not. */

@@ -13,6 +13,7 @@ import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Membership;
@@ -208,7 +209,12 @@ public final class PlannedUsage {
   /** Guesses whether the pod fits beside these requests. A resource that the node does not list may be provided by devices. */
   public static boolean mayFit(PodInfo pod, NodeInfo node, Resources requested) {
     Resources wanted = pod.resources().incoming();
-    return wanted.names().stream().allMatch(name -> node.allocatable().get(name) == 0 || wanted.fits(name, node.allocatable(), requested));
+    for (ResourceName name : wanted.names()) {
+      if (node.allocatable().get(name) != 0 && !wanted.fits(name, node.allocatable(), requested)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   public boolean isReserved(QueuePod pod) {

@@ -62,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -77,6 +78,8 @@ public final class SchedulerQueues implements QueueListener {
   private final JobRoomInQueues jobRoom;
   private final PlannedUsage planned;
   private final PlacedPods placed = new PlacedPods(accounting);
+  private final PendingJobs pending;
+  private final NodeGpus nodes;
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
@@ -104,6 +107,8 @@ public final class SchedulerQueues implements QueueListener {
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
     held = HeldRoom.of(handle);
+    pending = new PendingJobs(handle, this);
+    nodes = new NodeGpus(this, held.shortcutCheck());
     jobRoom = new JobRoomInQueues(handle, accounting);
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
     planned.onChange(queue -> version++);
@@ -158,6 +163,14 @@ public final class SchedulerQueues implements QueueListener {
 
   public PlacedPods placed() {
     return placed;
+  }
+
+  public PendingJobs pending() {
+    return pending;
+  }
+
+  public NodeGpus nodes() {
+    return nodes;
   }
 
   public UnreleasedPods ended() {
@@ -253,6 +266,14 @@ public final class SchedulerQueues implements QueueListener {
     int slash = key.indexOf('/');
     ResourceClaim claim = slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
     return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+  }
+
+  /** Returns the holders of the GPUs that each serve one of these pending pods alone, and have no devices yet. */
+  public Set<String> ownClaimsOf(List<PodInfo> members) {
+    Map<String, Long> users = members.stream().flatMap(member -> gpuUses(member.withNodeName("")).stream().map(GpuUse::holder).distinct())
+        .collect(Collectors.groupingBy(holder -> holder, Collectors.counting()));
+    users.entrySet().removeIf(claim -> claim.getValue() > 1 || isAllocated(claim.getKey()));
+    return users.keySet();
   }
 
   /** Returns the GPUs that any pod takes from the node which it names. The fractions on a GPU stand for the pod that reserves it. */
@@ -455,7 +476,15 @@ public final class SchedulerQueues implements QueueListener {
       }
       if (object instanceof Node node) {
         lost.nodeChanged(node, after != null);
-      } else if (object instanceof ResourceClaim || object instanceof ResourceSlice || object instanceof DeviceClass) {
+        nodes.nodeChanged(node.getMetadata().getName());
+      } else if (object instanceof ResourceClaim) {
+        String key = object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
+        nodes.claimChanged(key);
+        pending.claimChanged(key);
+        planned.recountStandIns();
+      } else if (object instanceof DeviceClass || object instanceof ResourceSlice) { // any claim may need less now
+        nodes.nodeChanged(GpuPool.NO_NODE);
+        pending.allChanged();
         planned.recountStandIns();
       } else if (statusWriter != null && object instanceof KaiQueue) {
         unpublished.add(object.getMetadata().getName()); // the status that has arrived may be outdated
@@ -489,6 +518,7 @@ public final class SchedulerQueues implements QueueListener {
 
   @Override
   public void gpusChanged(String node) {
+    nodes.nodeChanged(node);
     subscribers.forEach(each -> each.gpusChanged(node));
   }
 
@@ -499,6 +529,11 @@ public final class SchedulerQueues implements QueueListener {
     jobRoom.podChanged(pod);
     podWarnings.podChanged(pod);
     placed.podChanged(pod);
+    pending.podChanged(pod);
+    QueuePod counted = accounting.pod(pod);
+    if (counted != null && counted.placed()) { // it is charged anew when one of its resources begins or ceases to count as a GPU
+      nodes.nodeChanged(counted.node());
+    }
     notify(each -> each.podChanged(pod));
   }
 

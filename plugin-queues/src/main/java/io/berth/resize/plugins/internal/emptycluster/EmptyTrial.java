@@ -114,7 +114,6 @@ final class EmptyTrial {
 
   /** Returns those of the nodes that may fit the pod once they are empty. */
   List<NodeInfo> notRuledOut(PodInfo pod, List<NodeInfo> among) {
-    among.forEach(node -> handle.nominator().nominatedPodsForNode(node.name()).forEach(trial::remove));
     Map<String, Status> statuses = trial.fits(pod, among.stream().map(NodeInfo::name).toList());
     List<NodeInfo> left = new ArrayList<>();
     for (NodeInfo node : among) {

@@ -5,11 +5,11 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
-import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Breach;
@@ -67,15 +67,12 @@ public final class NodeDemand implements QueueListener {
   private final Map<String, Job> byPodKey = new HashMap<>();
   /** By the highest queue whose bounds apply to the jobs. Jobs of different scopes do not compete. */
   private final Map<String, Scope> scopes = new HashMap<>();
-  private @Nullable Core lastCore;
   private long nextSequence;
   private long jobsSentBack;
   private boolean queuesEdited;
 
   /** The needs of a job. {@code follows} is the key of the job that must ask first, or empty. */
   private record Shape(String queue, boolean preemptible, QueueAmounts demand, String follows) {}
-
-  private record Core(List<PodInfo> pods, long version, Set<String> uids, QueueAmounts demand) {}
 
   private static final class Job {
     final String key;
@@ -156,13 +153,13 @@ public final class NodeDemand implements QueueListener {
   }
 
   private Job jobOf(PodInfo pod, QueuePod counted) {
-    PodGroupState gang = handle.podGroups().of(pod);
-    Core core = gang == null || gang.missingCore().size() < 2 ? null : core(gang.missingCore());
-    String coreKey = gang == null || core == null ? "" : gang.root().toString();
-    boolean inCore = core != null && core.uids.contains(pod.uid());
+    PendingJob pending = requireNonNull(queues.pending().of(pod));
+    PodGroupState gang = pending.core().size() < 2 ? null : pending.gang();
+    String coreKey = gang == null ? "" : gang.root().toString();
+    boolean inCore = gang != null && pending.isInCore(pod);
     Membership member = queues.accounting().membership(counted);
-    QueueAmounts demand = core != null && inCore ? core.demand : queues.accounting().demand(counted, "");
-    PodInfo first = core != null && inCore ? core.pods.get(0) : pod;
+    QueueAmounts demand = inCore ? pending.demand() : queues.accounting().demand(counted, "");
+    PodInfo first = inCore ? pending.core().get(0) : pod;
     var shape = new Shape(member.queue(), member.preemptible(), demand, inCore ? "" : coreKey);
     String key = inCore ? coreKey : pod.uid();
     int priority = queues.jobRoom().holdFor(first).isPresent() ? HOLDS_ROOM : queues.priority(first);
@@ -183,17 +180,6 @@ public final class NodeDemand implements QueueListener {
       scope.setAsking(job, job.asks);
     }
     return job;
-  }
-
-  /** The members of a gang fail in a row, so the last answer is kept. */
-  @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
-  private Core core(List<PodInfo> pods) {
-    if (lastCore == null || lastCore.pods != pods || lastCore.version != queues.version()) {
-      lastCore = new Core(pods, queues.version(), pods.stream().map(PodInfo::uid).collect(Collectors.toSet()), queues.demandOf(pods));
-    } else {
-      ShortcutCheck.of(handle).expectSame("the demand of a gang", lastCore.demand, () -> queues.demandOf(pods));
-    }
-    return lastCore;
   }
 
   /** Files the job, and returns its scope, or {@code null} if nothing bounds it. */

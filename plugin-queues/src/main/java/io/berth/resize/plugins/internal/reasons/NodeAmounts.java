@@ -7,28 +7,24 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The GPUs, CPU and memory of nodes and pods. Only the accounting of queues knows the GPUs of claims. */
-final class NodeAmounts implements QueueListener {
+final class NodeAmounts {
   private final Map<String, FreeRoom.Node> byName = new HashMap<>();
-  private final Map<String, Set<String>> nodesByClaim = new HashMap<>();
   private final Map<QueueResource, List<NodeInfo>> withFree = new EnumMap<>(QueueResource.class);
   private final @Nullable SchedulerQueues queues;
   private final EmptyCluster emptyCluster;
@@ -39,6 +35,9 @@ final class NodeAmounts implements QueueListener {
     this.check = check;
     this.emptyCluster = emptyCluster;
     this.queues = queues;
+    if (queues != null) {
+      queues.nodes().onChange(this::forget);
+    }
   }
 
   /** Returns what the node offers beside its DaemonSets, and how much of that is free. */
@@ -48,8 +47,9 @@ final class NodeAmounts implements QueueListener {
     if (known == null || known.info() != node) {
       known = count(node);
       byName.put(node.name(), known);
-      node.pods().stream().filter(NodeAmounts::hasClaims).flatMap(pod -> QueuePod.of(pod).claims().stream())
-          .forEach(claim -> nodesByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(node.name()));
+      if (queues != null) {
+        queues.nodes().followClaimsOn(node);
+      }
     } else if (check.isOn()) {
       check.expectSame("the free room of node " + node.name(), known, () -> count(node));
     }
@@ -74,32 +74,14 @@ final class NodeAmounts implements QueueListener {
         unused -> snapshot.nodes().stream().filter(node -> roomOn(node).free().get(resource).signum() > 0).toList());
   }
 
-  @Override
-  public void gpusChanged(String node) {
+  /** For {@link GpuPool#NO_NODE}, any node may have changed. */
+  private void forget(String node) {
     withFree.clear();
     if (node.equals(GpuPool.NO_NODE)) {
       byName.clear();
     } else {
       byName.remove(node);
     }
-  }
-
-  /** A running pod is charged anew when one of its resources begins or ceases to count as a GPU. */
-  @Override
-  public void podChanged(String key) {
-    QueuePod pod = queues == null ? null : queues.accounting().pod(key);
-    if (pod != null && pod.placed()) {
-      gpusChanged(pod.node());
-    }
-  }
-
-  /** A claim may be allocated with fewer GPUs than it was charged, after its pod has got a node. */
-  void claimChanged(String key) {
-    Stream.ofNullable(nodesByClaim.remove(key)).flatMap(Set::stream).forEach(this::gpusChanged);
-  }
-
-  private static boolean hasClaims(PodInfo pod) {
-    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).anyMatch(claims -> !claims.isEmpty());
   }
 
   /** Includes the devices that are local to no node. */
@@ -127,7 +109,7 @@ final class NodeAmounts implements QueueListener {
   }
 
   private boolean claimsGpus(PodInfo pod) {
-    return queues != null && hasClaims(pod) && queues.accounting().claimedGpus(List.of(QueuePod.of(pod))).signum() > 0;
+    return queues != null && NodeNeeds.hasClaims(pod) && queues.accounting().claimedGpus(List.of(QueuePod.of(pod))).signum() > 0;
   }
 
   private BigDecimal gpusOf(List<QueuePod> claimants) {

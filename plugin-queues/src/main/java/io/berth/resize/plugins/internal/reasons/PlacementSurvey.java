@@ -1,19 +1,16 @@
 package io.berth.resize.plugins.internal.reasons;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
-import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
@@ -23,7 +20,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
-import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
@@ -31,7 +27,6 @@ import io.berth.resize.plugins.internal.emptycluster.Verdict;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -100,10 +95,6 @@ public final class PlacementSurvey implements Refusals.Survey {
     refusals.setSurvey(this);
     emptyCluster = EmptyCluster.of(handle);
     amounts = new NodeAmounts(null, emptyCluster, ShortcutCheck.of(handle));
-    SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_CLAIMS, claims -> ObjectChanges.follow(claims, (before, after) -> {
-      ResourceClaim claim = requireNonNull(after == null ? before : after);
-      amounts.claimChanged(claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName());
-    }));
     var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
     emptyCluster.onChange(() -> {
       if (!ofHopeless.isEmpty()) {
@@ -125,7 +116,6 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (queues == null) {
       queues = all;
       amounts = new NodeAmounts(all, emptyCluster, ShortcutCheck.of(handle));
-      all.subscribe(amounts);
       holdInQueue = holds;
       outlook = new EvictionOutlook(handle, searches);
     }

@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.reclaim;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
@@ -14,6 +15,7 @@ import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
@@ -47,6 +49,7 @@ public final class Backlog implements Remedies.Reclaiming {
   private final Handle handle;
   private final Followers followers;
   private final Refusals refusals;
+  private final StandingRefusals standing;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
   /** The pods that have had their turn since the last complete round. */
   private final Set<String> served = new HashSet<>();
@@ -61,6 +64,8 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean refusedWhileHeld;
     boolean askedAgain;
     boolean triedToPreempt;
+    /** Whether the present round passes over the pod, because its refusal stands. */
+    boolean stands;
 
     Entry(PodInfo pod, Instant since) {
       this.pod = pod;
@@ -74,6 +79,8 @@ public final class Backlog implements Remedies.Reclaiming {
     this.handle = handle;
     this.followers = Followers.of(handle);
     this.refusals = Refusals.of(handle);
+    this.standing = new StandingRefusals(shared);
+    refusals.renewFiguresWith((pod, answer) -> isLong() ? standing.withLatestFigures(pod, answer) : answer);
   }
 
   boolean isEmpty() {
@@ -107,6 +114,7 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   private void ask(PodInfo pod) {
+    standing.forget(pod);
     if (shared.args.reclaim()) {
       refusals.ask(pod, Remedy.RECLAIM);
     }
@@ -196,29 +204,70 @@ public final class Backlog implements Remedies.Reclaiming {
     requestsAtPause = shared.ticker.requests();
   }
 
+  /** A short queue is cheap to serve, which keeps the causes of all its pods up to date. */
+  private boolean isLong() {
+    return byUid.size() >= Math.min(Followers.LONG_QUEUE, followers.fewestQueuedPods());
+  }
+
   /**
-   * Runs a round, and returns whether all pods had their turn. Most rounds refuse every pod, and a pod that follows an equal one would
-   * get the same answer. So the followers are left out, unless the round reaches a pod that can reclaim. It then starts again with them.
+   * Runs a round, and returns whether all pods had their turn. Most rounds refuse every pod, so two kinds of pod are left out: those with
+   * {@link StandingRefusals}, and those that follow an equal pod and would get its answer. If the round reaches a pod that can reclaim, it
+   * starts again with all pods of the queues that have asked.
    */
   private boolean runRound() {
-    List<Entry> first = withoutFollowers();
-    if (first.size() < byUid.size()) {
-      Set<String> servedEarlier = Set.copyOf(served);
-      ReclaimRound.End end = shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.UP_TO_FIRST_RECLAIM);
-      if (end != ReclaimRound.End.AT_RECLAIM) {
-        List.copyOf(byUid.values()).forEach(this::answerAsItsLeader);
-        return end == ReclaimRound.End.COMPLETE;
-      }
-      served.retainAll(servedEarlier); // the jobs that were passed may have to be charged for this reclaim
+    List<Entry> open = withoutStandingRefusals();
+    List<Entry> first = withGangs(open.stream().filter(entry -> followers.leaderOf(entry.pod) == null).toList());
+    if (first.size() == byUid.size()) {
+      return shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
     }
-    return shared.runRound(askers(List.copyOf(byUid.values())), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
+    Set<String> servedEarlier = Set.copyOf(served);
+    ReclaimRound.End end = shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.UP_TO_FIRST_RECLAIM);
+    if (end != ReclaimRound.End.AT_RECLAIM) {
+      open.forEach(this::answerAsItsLeader);
+      return end == ReclaimRound.End.COMPLETE;
+    }
+    served.retainAll(servedEarlier); // the jobs that were passed may have to be charged for this reclaim
+    Set<String> asking = open.stream().map(this::queueOf).collect(Collectors.toSet());
+    List<Entry> second = withGangs(byUid.values().stream().filter(entry -> asking.contains(queueOf(entry))).toList());
+    return shared.runRound(askers(second), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
+  }
+
+  private String queueOf(Entry entry) {
+    return queues.job(entry.pod).membership().queue();
+  }
+
+  /** A job that could preempt remains a waiting owner, since the end of its lower priorities would let it reclaim. */
+  private List<Entry> withoutStandingRefusals() {
+    standing.roundBegins();
+    boolean isLong = isLong();
+    List<Entry> open = new ArrayList<>();
+    for (Entry entry : byUid.values()) {
+      PendingJob job = isLong ? standing.standingJobOf(entry.pod) : null;
+      entry.stands = job != null;
+      if (job == null) {
+        open.add(entry);
+      } else if (queues.placed().hasBelow(job.membership().queue(), job.priority())) {
+        shared.owners.add(job.membership().queue(), entry.pod);
+      }
+    }
+    if (!standing.awaitsRelease()) {
+      ShortcutCheck.of(handle).run(this::checkStandingRefusals);
+    }
+    return open;
+  }
+
+  private void checkStandingRefusals() {
+    Deque<Asker> askers = byUid.values().stream().filter(entry -> entry.stands && !awaitsRoom(entry.pod))
+        .flatMap(entry -> Stream.ofNullable(queues.counted(entry.pod))).flatMap(counted -> asker(counted).stream())
+        .collect(Collectors.toCollection(ArrayDeque::new));
+    new ReclaimRound(shared, handle, StepBudget.ofTask(queues), (pod, reason) -> {}).checkAllAreRefused(askers);
   }
 
   /** Gives a follower its leader's answer. */
   private void answerAsItsLeader(Entry entry) {
     PodInfo leader = followers.leaderOf(entry.pod);
-    Entry first = leader == null || !served.contains(leader.uid()) ? null : byUid.get(leader.uid());
-    Refusal answer = first == null ? null : answerTo(first.pod);
+    Entry first = leader == null ? null : byUid.get(leader.uid());
+    Refusal answer = first == null || !(first.stands || served.contains(first.pod.uid())) ? null : answerTo(first.pod);
     if (first == null || answer == null) {
       return;
     }
@@ -226,21 +275,20 @@ public final class Backlog implements Remedies.Reclaiming {
       refuse(entry.pod, answer);
     } else {
       refusals.record(entry.pod, Remedy.RECLAIM, answer);
+      standing.answered(entry.pod, answer);
       entry.askedAgain = first.askedAgain;
     }
   }
 
-  /** A follower is kept if a member of its gang is kept. */
-  private List<Entry> withoutFollowers() {
+  /** Returns these entries and those of their gangs, in the order of the backlog. */
+  private List<Entry> withGangs(List<Entry> entries) {
     Set<String> kept = new HashSet<>();
     Set<PodGroupState> gangs = new HashSet<>();
-    for (Entry entry : byUid.values()) {
-      if (followers.leaderOf(entry.pod) == null) {
-        kept.add(entry.pod.uid());
-        PodGroupState gang = handle.podGroups().canBePlacedAlone(entry.pod) ? null : handle.podGroups().of(entry.pod);
-        if (gang != null && gangs.add(gang)) {
-          gang.pending().forEach(member -> kept.add(member.uid()));
-        }
+    for (Entry entry : entries) {
+      kept.add(entry.pod.uid());
+      PodGroupState gang = handle.podGroups().canBePlacedAlone(entry.pod) ? null : handle.podGroups().of(entry.pod);
+      if (gang != null && gangs.add(gang)) {
+        gang.pending().forEach(member -> kept.add(member.uid()));
       }
     }
     return byUid.values().stream().filter(entry -> kept.contains(entry.pod.uid())).toList();
@@ -253,6 +301,7 @@ public final class Backlog implements Remedies.Reclaiming {
       QueuePod counted = queues.counted(entry.pod);
       if (counted == null || (hasNothingToAsk(counted, entry.pod) && !queues.planned().isReserved(counted))) {
         byUid.remove(entry.pod.uid());
+        standing.forget(entry.pod);
         refusals.withdraw(entry.pod, Remedy.RECLAIM);
       } else if (shared.args.reclaim() && mayAsk(counted) && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
         asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, Refusal.NOT_NEEDED));
@@ -303,6 +352,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** Forgets the pods that are gone, in a scheduler that runs no rounds. */
   void dropDeleted() {
+    byUid.values().stream().filter(entry -> queues.counted(entry.pod) == null).forEach(entry -> standing.forget(entry.pod));
     byUid.values().removeIf(entry -> queues.counted(entry.pod) == null);
   }
 
@@ -316,6 +366,11 @@ public final class Backlog implements Remedies.Reclaiming {
     entry.refusedWhileHeld = shared.limits.held().contains(pod);
     Refusal before = answerTo(pod);
     refusals.record(pod, Remedy.RECLAIM, refusal);
+    if (entry.refusedWhileHeld) {
+      standing.forget(pod);
+    } else {
+      standing.answered(pod, refusal);
+    }
     if (refusal.hasSameCause(before) || (before != null && followers.leaderOf(pod) != null)) {
       return;
     }

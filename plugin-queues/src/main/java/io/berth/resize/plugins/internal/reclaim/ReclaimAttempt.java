@@ -30,7 +30,6 @@ import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueuePod;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -184,10 +183,7 @@ final class ReclaimAttempt {
   }
 
   private boolean mayReclaimWithoutLowerPriorities(Asker lowest, Entitlement mixed) {
-    List<QueuePod> lower = queues.placed().below(lowest.queue().name(), queues.priority(lowest.pod())).toList();
-    steps.read(lower.size());
-    ReclaimCheck check = mixed
-        .checkAtBest(lower.stream().map(pod -> queues.accounting().demand(pod, pod.node())).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    ReclaimCheck check = mixed.checkAtBest(queues.placed().chargesBelow(lowest.queue().name(), queues.priority(lowest.pod())));
     return check.excess() == null && !givers.allowedBy(check).isEmpty();
   }
 

@@ -124,6 +124,16 @@ final class ReclaimRound {
     return Optional.empty();
   }
 
+  /** Checks the jobs that rounds pass over. */
+  void checkAllAreRefused(Deque<Asker> askers) {
+    while (!askers.isEmpty()) {
+      AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
+      if (newAttempt(job).searchAllOffers() instanceof ReclaimAttempt.Found) {
+        ShortcutCheck.of(handle).fail("the refusal of pod " + job.first().pod().key() + " stands, but it can reclaim");
+      }
+    }
+  }
+
   private Turn turn(Deque<Asker> askers) {
     steps.spend(2);
     Asker next = askers.element();

@@ -116,7 +116,7 @@ public final class SharedFairShare implements QueueListener {
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
-      NeedlessCycles.of(handle).provide(new FreedNodes(handle, this));
+      NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
     }
     shares = new Shares(queues, args, handle.timers().now(), StoredState.of(handle)::changed);
     ticker = new Ticker(handle, this::tick);

@@ -49,7 +49,11 @@ public final class WaitingOwners implements Remedies.Owners {
   }
 
   void add(Asker owner) {
-    byQueue.computeIfAbsent(owner.queue().name(), name -> new LinkedHashMap<>()).put(owner.pod().uid(), owner.pod());
+    add(owner.queue().name(), owner.pod());
+  }
+
+  void add(String queue, PodInfo owner) {
+    byQueue.computeIfAbsent(queue, name -> new LinkedHashMap<>()).put(owner.uid(), owner);
   }
 
   public boolean contains(PodInfo pod) {

@@ -43,7 +43,11 @@ final class DomainSearch {
   }
 
   private Draft newCountingDraft() {
-    return new Draft(offer, new NodeTable(offer.needs, kinds, nodes, null, draft.steps), draft.steps);
+    return newCountingDraft(offer, kinds, nodes, draft.steps);
+  }
+
+  private static Draft newCountingDraft(Offer offer, List<JobNeeds.Kind> kinds, List<NodeInfo> nodes, StepBudget steps) {
+    return new Draft(offer, new NodeTable(offer.needs, kinds, nodes, null, steps), steps);
   }
 
   @Nullable Choice best() {
@@ -62,7 +66,11 @@ final class DomainSearch {
 
   /** Returns whether the job would lack places even if all units left. */
   boolean isHopeless() {
-    Draft all = newCountingDraft();
+    return isHopeless(offer, kinds, nodes, draft.steps);
+  }
+
+  static boolean isHopeless(Offer offer, List<JobNeeds.Kind> kinds, List<NodeInfo> nodes, StepBudget steps) {
+    Draft all = newCountingDraft(offer, kinds, nodes, steps);
     Iterator<String> names = all.table.nodes().iterator();
     while (names.hasNext() && !all.table.seatsEachKind()) {
       offer.on(names.next()).stream().filter(unit -> !all.victims.covers(unit)).forEach(all::add);
@@ -152,7 +160,9 @@ final class DomainSearch {
   /** The victims of one pod share a node. Once the nodes have been compared, only the best is worth another look. */
   private void tryAllOnEachNode(StepBudget budget) {
     Choice found = best.get();
-    Draft withAllRemaining = newCountingDraft();
+    List<NodeInfo> counted = found == null || kinds.get(0).spread() != null ? nodes
+        : nodes.stream().filter(node -> node.name().equals(found.placed().get(0).nodeName())).toList();
+    Draft withAllRemaining = newCountingDraft(offer, kinds, counted, draft.steps);
     isSettled = true;
     for (String node : found == null ? draft.table.nodes() : Set.of(found.placed().get(0).nodeName())) {
       isSettled &= !budget.isSpent() && tryAll(offer.on(node), withAllRemaining, budget.quarterOfRest());

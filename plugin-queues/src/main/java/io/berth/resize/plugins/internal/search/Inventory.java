@@ -48,7 +48,6 @@ public final class Inventory {
   /** By the UID of a pod, the units of its job. */
   private final Map<String, List<PricedUnit>> jobs = new HashMap<>();
   private final Map<String, List<String>> paths = new HashMap<>();
-  private final Map<String, List<GpuUse>> usedGpus = new HashMap<>();
   private final Map<PodInfo, Optional<PodRoom>> leaving = new HashMap<>();
   private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
   private final RunningJobs running;
@@ -213,14 +212,6 @@ public final class Inventory {
   boolean isOnItsNode(PodInfo pod) {
     NodeInfo node = snapshot.node(pod.nodeName());
     return node != null && node.pod(pod.uid()) != null;
-  }
-
-  /** Returns the GPUs that the node's pods use. */
-  List<GpuUse> usedGpusOn(NodeInfo node) {
-    return usedGpus.computeIfAbsent(node.name(), name -> {
-      steps.read(node.pods().size());
-      return queues.gpuUses(node.pods());
-    });
   }
 
   /** Has the jobs of these victims read again, after a request was opened for them. Returns the queues of those jobs. */

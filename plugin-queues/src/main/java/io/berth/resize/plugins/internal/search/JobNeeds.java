@@ -7,7 +7,6 @@ import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
-import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.HostPort;
 import io.berth.framework.model.NodeInfo;
@@ -16,9 +15,9 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
+import io.berth.resize.plugins.internal.accounting.NodeGpus;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Breach;
-import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -64,6 +63,7 @@ final class JobNeeds {
   /** By node, the pods that are leaving, and the winners that are on their way. */
   private final Map<String, List<Inventory.PodRoom>> leaving = new HashMap<>();
   private final Map<String, List<Inventory.PodRoom>> winners = new HashMap<>();
+  private final Map<String, NodeRoom> rooms = new HashMap<>();
 
   /**
    * Members that need the same of a node.
@@ -104,7 +104,7 @@ final class JobNeeds {
         : arriving.stream().flatMap(pod -> pod.hostPorts().stream()).distinct().toList();
     gpuColumn = resources.size() + ports.size();
     boolean hasGpus = arriving.stream().anyMatch(pod -> gpus(inventory.chargeOf(pod)) > 0);
-    ownClaims = ownClaimsOf(arriving);
+    ownClaims = inventory.queues.ownClaimsOf(arriving);
     countsGpus = arriving.stream().flatMap(pod -> ownGpusOf(pod).stream()).anyMatch(use -> use.amount() > 0);
     mayNeedOtherPods =
         arriving.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty() || !pod.topologySpreadConstraints().isEmpty());
@@ -115,23 +115,8 @@ final class JobNeeds {
     }
   }
 
-  private Set<String> ownClaimsOf(List<PodInfo> members) {
-    Map<String, Long> users = members.stream().flatMap(member -> gpusOfPending(member).stream().map(GpuUse::holder).distinct())
-        .collect(Collectors.groupingBy(holder -> holder, Collectors.counting()));
-    users.entrySet().removeIf(claim -> claim.getValue() > 1 || inventory.queues.isAllocated(claim.getKey()));
-    return users.keySet();
-  }
-
-  private List<GpuUse> gpusOfPending(PodInfo member) {
-    return inventory.queues.gpuUses(member.withNodeName(""));
-  }
-
   private List<GpuUse> ownGpusOf(PodInfo member) {
-    return gpusOfPending(member).stream().filter(use -> ownClaims.contains(use.holder())).toList();
-  }
-
-  static Stream<String> namedClaims(PodInfo pod) {
-    return claims(pod).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()));
+    return inventory.queues.gpuUses(member.withNodeName("")).stream().filter(use -> ownClaims.contains(use.holder())).toList();
   }
 
   private static Stream<PodResourceClaim> claims(PodInfo pod) {
@@ -240,16 +225,22 @@ final class JobNeeds {
     return node -> pool == null || pool.allows(node.labels());
   }
 
-  /** Returns a new count of the node's free room. A resource that the node does not list may be provided by devices. */
+  /** Returns the node's free room, which must not be changed. */
   NodeRoom roomOn(NodeInfo node) {
+    return rooms.computeIfAbsent(node.name(), unused -> countRoomOn(node));
+  }
+
+  /** A resource that the node does not list may be provided by devices. */
+  private NodeRoom countRoomOn(NodeInfo node) {
     double[] free = new double[gpuColumn + 1];
     for (int i = 0; i < resources.size(); i++) {
       long allocatable = node.allocatable().get(resources.get(i));
       free[i] = allocatable == 0 ? Double.POSITIVE_INFINITY : (double) (allocatable - node.requested().get(resources.get(i)));
     }
     Arrays.fill(free, resources.size(), gpuColumn, 1);
-    List<GpuUse> used = countsGpus ? inventory.usedGpusOn(node) : List.of();
-    double gpus = countsGpus ? mostGpusOn(node, used) : 0;
+    NodeGpus.Row row = countsGpus ? inventory.queues.nodes().of(node) : null;
+    List<GpuUse> used = row == null ? List.of() : row.used();
+    double gpus = row == null ? 0 : row.gpus();
     free[gpuColumn] = gpus;
     var room = new NodeRoom(free, gpus);
     room.free(exceptOwnClaims(used), -1);
@@ -257,25 +248,6 @@ final class JobNeeds {
     leaving.getOrDefault(node.name(), List.of()).forEach(pod -> free(room, pod.pod(), pod.gpus(), 1));
     takeRoomOfWinners(room, winners.getOrDefault(node.name(), List.of()), used);
     return room;
-  }
-
-  /**
-   * The queues count a GPU once if both a device plugin and a driver offer it, but the filters give it away twice. A pod may also still use
-   * the GPU of a device plugin that is gone.
-   */
-  private double mostGpusOn(NodeInfo node, List<GpuUse> used) {
-    QueueAccounting accounting = inventory.queues.accounting();
-    double counted = inventory.queues.gpusWithinReachOf(node.name()).doubleValue();
-    double ofDrivers = gpusOfDrivers(node.name()) + gpusOfDrivers(GpuPool.NO_NODE);
-    if (ofDrivers == 0) {
-      return counted;
-    }
-    double usedWithoutClaim = used.stream().filter(use -> node.pod(use.holder()) != null).mapToDouble(GpuUse::amount).sum();
-    return Math.max(counted, ofDrivers + Math.max(gpus(accounting.amountsOf(node.allocatable())), usedWithoutClaim));
-  }
-
-  private int gpusOfDrivers(String node) {
-    return inventory.queues.accounting().gpuPoolsOn(node).stream().mapToInt(pool -> pool.gpusByNode().getOrDefault(node, 0)).sum();
   }
 
   /** A claim that a winner shares with a running pod, or with another winner, is taken already. */

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.resize.plugins.internal.accounting.NodeGpus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,6 @@ import java.util.Map;
  * full have one GPU free in all, but no place for a share of three quarters.
  */
 final class NodeRoom {
-  /** Keeps fractions of GPUs that add up to a whole one from being rounded down. */
-  private static final double TOLERANCE = 1e-9;
 
   private final double[] free;
   private final double gpus;
@@ -70,7 +69,7 @@ final class NodeRoom {
   int places(Need need, int most) {
     double places = most;
     for (int i = 0; i < free.length; i++) {
-      places = need.amounts[i] > 0 ? Math.min(places, free[i] / need.amounts[i] + TOLERANCE) : places;
+      places = need.amounts[i] > 0 ? Math.min(places, free[i] / need.amounts[i] + NodeGpus.TOLERANCE) : places;
     }
     if (places >= 1 && need.eachDevice > 0 && need.eachDevice <= 1 && !takenByGpu.isEmpty()) {
       places = Math.min(places, devicesOfSize(need.eachDevice) / (double) need.devices);
@@ -79,9 +78,9 @@ final class NodeRoom {
   }
 
   private double devicesOfSize(double size) {
-    double devices = Math.max(0, Math.ceil(gpus) - takenByGpu.size()) * Math.floor(1 / size + TOLERANCE);
+    double devices = Math.max(0, Math.ceil(gpus) - takenByGpu.size()) * Math.floor(1 / size + NodeGpus.TOLERANCE);
     for (double taken : takenByGpu.values()) {
-      devices += Math.floor(Math.max(0, 1 - taken) / size + TOLERANCE);
+      devices += Math.floor(Math.max(0, 1 - taken) / size + NodeGpus.TOLERANCE);
     }
     return devices;
   }

@@ -35,7 +35,9 @@ final class NodeTable {
 
   private static final class Row {
     final String node;
-    final NodeRoom free;
+    /** It is shared with the job's other tables until a victim changes it. */
+    NodeRoom free;
+    boolean isShared = true;
     final List<PricedUnit> victims = new ArrayList<>(0);
     final List<Cell> cells = new ArrayList<>(1);
 
@@ -131,6 +133,8 @@ final class NodeTable {
     for (RunningPod pod : pods) {
       Row row = rows.get(pod.info().nodeName());
       if (row != null) {
+        row.free = row.isShared ? row.free.copy() : row.free;
+        row.isShared = false;
         needs.free(row.free, pod.info(), pod.gpus(), sign);
       }
       for (Column column : columns) {

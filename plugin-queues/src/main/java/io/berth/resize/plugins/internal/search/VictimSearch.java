@@ -12,6 +12,7 @@ import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -190,8 +192,10 @@ public final class VictimSearch {
 
   /** A pod keeps its nominated node, and otherwise takes room that is coming free before an idle node. */
   private List<NodeInfo> inOrderOfUse(Stream<NodeInfo> nodes) {
-    return nodes.sorted(Comparator.comparing((NodeInfo node) -> !node.name().equals(job.head().nominatedNodeName()))
-        .thenComparing(node -> !offer.needs.isChanging(node.name()))).toList();
+    String nominated = job.head().nominatedNodeName();
+    Map<Integer, List<NodeInfo>> byRank = nodes.collect(Collectors.groupingBy(
+        node -> node.name().equals(nominated) ? 0 : offer.needs.isChanging(node.name()) ? 1 : 2, TreeMap::new, Collectors.toList()));
+    return byRank.values().stream().flatMap(List::stream).toList();
   }
 
   private List<NodeInfo> nodesOf(List<PodInfo> placed) {
@@ -200,7 +204,7 @@ public final class VictimSearch {
 
   private boolean isHopeless() {
     return !hasOtherCores()
-        && (!offer.canEaseLimits() || domains.stream().allMatch(nodes -> new DomainSearch(offer, kinds, nodes, null, steps).isHopeless()));
+        && (!offer.canEaseLimits() || domains.stream().allMatch(nodes -> DomainSearch.isHopeless(offer, kinds, nodes, steps)));
   }
 
   /** A gang that can choose among unequal members may fit although its smallest core does not. */
@@ -218,13 +222,13 @@ public final class VictimSearch {
 
   /** Such a claim ties the pod to its nodes only until its other users have gone. */
   private boolean hasAllocatedSharedClaim(PodInfo pod) {
-    return !job.isResize() && JobNeeds.namedClaims(pod).anyMatch(claim -> inventory.queues.isAllocated(pod.namespace() + "/" + claim));
+    return !job.isResize() && NodeNeeds.namedClaims(pod).anyMatch(claim -> inventory.queues.isAllocated(pod.namespace() + "/" + claim));
   }
 
   private boolean hasConstraintsOfFirst(PodInfo member) {
     List<Volume> volumes = claimedVolumes(member);
     return volumes.equals(claimedVolumes(job.head())) && volumes.stream().allMatch(volume -> volume.getEphemeral() == null)
-        && JobNeeds.namedClaims(member).findAny().isEmpty() && member.requiredAffinityTerms().isEmpty()
+        && NodeNeeds.namedClaims(member).findAny().isEmpty() && member.requiredAffinityTerms().isEmpty()
         && SpreadLimit.constraintsOf(member, inventory.handle).isEmpty();
   }
 

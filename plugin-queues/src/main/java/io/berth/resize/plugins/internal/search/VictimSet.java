@@ -129,6 +129,9 @@ public final class VictimSet {
 
   /** Returns whether all pods of the unit are victims already. */
   boolean covers(PricedUnit unit) {
+    if (pods.isEmpty()) {
+      return false;
+    }
     for (RunningPod pod : unit.pods()) {
       if (!pods.containsKey(pod.info())) {
         return false;

@@ -33,7 +33,11 @@ final class FailureSignatures {
   boolean mayHaveOne(ProfileRunner profile, CycleFailure failure) {
     Rejection by = failure.rejection();
     return context.queue().wantsSignatures() && !by.isEmpty() && by.pendingPlugins().isEmpty()
-        && signersOf(profile).keySet().containsAll(by.unschedulablePlugins());
+        && (areSigners(profile, by) || (context.queue().wantsUniqueSignatures() && !signersOf(profile).isEmpty()));
+  }
+
+  private boolean areSigners(ProfileRunner profile, Rejection by) {
+    return signersOf(profile).keySet().containsAll(by.unschedulablePlugins());
   }
 
   private Map<String, FailureSigner> signersOf(ProfileRunner profile) {
@@ -54,6 +58,7 @@ final class FailureSignatures {
 
   /**
    * Returns the signature of one pod whose state has passed PreFilter, or {@code null}. Room that is made for a pod sets it apart.
+   * If a filter cannot tell which pods it treats alike, the signature only says that this pod would fail again.
    *
    * @param before the rejection before PostFilter. It is part of the signature so that a new reason reaches the conditions of all pods
    */
@@ -63,7 +68,8 @@ final class FailureSignatures {
       return null;
     }
     List<@Nullable Object> parts = new ArrayList<>(List.of(profile.name(), pod.priority(), before));
-    parts.add(profile.signatureOfFilterPlugins(state, pod));
+    Object ofFilters = areSigners(profile, before) ? profile.signatureOfFilterPlugins(state, pod) : null;
+    parts.add(ofFilters == null && context.queue().wantsUniqueSignatures() ? pod.uid() : ofFilters);
     parts.add(context.room().held().signatureOf(pod));
     for (FailureSigner plugin : signersOf(profile).values()) {
       parts.add(PluginExceptions.getOrNull(plugin.name(), "failureSignature", () -> plugin.failureSignature(state, pod)));

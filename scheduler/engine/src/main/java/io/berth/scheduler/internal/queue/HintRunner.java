@@ -8,6 +8,7 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,12 @@ final class HintRunner {
   /** What the event means for the pod. */
   QueueingStrategy worthRequeuing(
       QueuedPod pod, ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject, Narrowing narrowing) {
+    return worthRequeuing(pod, event, oldObject, newObject, narrowing, plugin -> true);
+  }
+
+  /** Returns what the event means for the pod by the hints of some plugins. */
+  QueueingStrategy worthRequeuing(QueuedPod pod, ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject,
+      Narrowing narrowing, Predicate<String> plugins) {
     if (!pod.hasRejectors()) {
       return QueueingStrategy.AFTER_BACKOFF;
     }
@@ -48,7 +55,7 @@ final class HintRunner {
     }
     QueueingStrategy best = QueueingStrategy.SKIP;
     for (Hint<?> hint : hints.interestIn(event).byProfile().getOrDefault(profile, List.of())) {
-      if (!pod.rejectedBy(hint.plugin()) || !narrowing.concerns(hint, pod)) {
+      if (!pod.rejectedBy(hint.plugin()) || !narrowing.concerns(hint, pod) || !plugins.test(hint.plugin())) {
         continue;
       }
       if (ask(hint, pod.pod(), event, oldObject, newObject) == QueueingHint.QUEUE_SKIP) {

@@ -40,7 +40,7 @@ final class Places {
   final UnschedulablePods pool;
   final InFlightEvents inFlight = new InFlightEvents();
   final Cohorts cohorts;
-  final WokenByDepartures byDepartures = new WokenByDepartures();
+  final FreedRoom freedRoom;
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
@@ -58,7 +58,7 @@ final class Places {
   private boolean drained;
   private int reorderings;
 
-  Places(QueueSettings settings, QueueMetrics metrics, boolean popFromBackoff) {
+  Places(QueueSettings settings, QueueMetrics metrics, HintRunner hints, boolean popFromBackoff) {
     this.timers = settings.timers();
     this.cohorts = new Cohorts(this, timers);
     this.holds = settings.holds();
@@ -68,6 +68,7 @@ final class Places {
     this.popFromBackoff = popFromBackoff;
     QueueSortPlugin sort = settings.order();
     PodHeap.Order order = (a, b) -> compare(sort, a, b);
+    this.freedRoom = new FreedRoom(this, hints, order);
     this.active = sort instanceof GroupSortPlugin<?> groups ? new GroupedQueue<>(groups, order) : new PodHeap(order);
     this.backoff = new BackoffQueue(timers, settings.limits(), popFromBackoff, order);
     this.pool = new UnschedulablePods(settings.limits().podMaxInUnschedulablePods(), known::byKey);
@@ -282,7 +283,7 @@ final class Places {
   }
 
   private void addToPool(QueuedPod pod, String event) {
-    byDepartures.remove(pod.uid());
+    freedRoom.forget(pod.uid());
     number(pod);
     pool.add(pod);
     metrics.incoming(QueueMetrics.UNSCHEDULABLE, event);
@@ -297,6 +298,7 @@ final class Places {
 
   /** Takes the head of the active queue, or else of the backoff queue if that is allowed, out of its place. */
   @Nullable QueuedPod poll() {
+    freedRoom.pull();
     if (popFromBackoff && active instanceof GroupedQueue && (drained || active.isEmpty())) {
       endBackoffEarly();
     }
@@ -327,9 +329,9 @@ final class Places {
     }
   }
 
-  /** Returns a polled pod to the pool if it was {@linkplain WokenByDepartures woken in vain}, and returns whether it has done so. */
+  /** Returns a polled pod to the pool if it was {@linkplain FreedRoom woken in vain}, and returns whether it has done so. */
   boolean restAgainIfInVain(QueuedPod pod) {
-    Object signature = byDepartures.take(pod);
+    Object signature = freedRoom.take(pod);
     if (signature != null) {
       remember(pod);
       addToPool(pod, QueueEvents.FREED_ROOM_TOO_SMALL);
@@ -363,7 +365,7 @@ final class Places {
   }
 
   private void takeOut(QueuedPod pod) {
-    byDepartures.remove(pod.uid());
+    freedRoom.forget(pod.uid());
     if (!active.remove(pod) && !backoff.remove(pod)) {
       pool.remove(pod);
     }

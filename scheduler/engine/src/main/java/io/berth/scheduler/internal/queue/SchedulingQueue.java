@@ -70,7 +70,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     hintRunner = new HintRunner(hints, timers, settings.metrics());
     nominator = settings.nominator();
     metrics = new QueueMetrics(settings.metrics());
-    places = new Places(settings, metrics, popFromBackoff);
+    places = new Places(settings, metrics, hintRunner, popFromBackoff);
     view = new QueueContents(places, nominator);
     backoffEnds = new WakeUp(timers, settings.executor(), this::flushBackoffCompleted);
     stayEnds = new WakeUp(timers, settings.executor(), this::flushUnschedulableLeftover);
@@ -144,7 +144,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     nominator.updateNominatedPod(oldPod, newPod);
     if (places.pool.contains(pod)) {
       requeueByStrongestHint(pod, oldPod, events);
-      events.forEach(event -> wakeRefusedSearches(event, oldPod, newPod, pod));
+      events.forEach(event -> wakeRefusedSearches(new FreedRoom.Change(event, oldPod, newPod, Set.of()), pod));
     }
     settle();
   }
@@ -187,9 +187,9 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     settle();
   }
 
-  /** Whether {@link #pop()} would give a pod. */
+  /** Returns whether {@link #pop()} may give a pod. */
   public boolean hasReadyPod() {
-    return !places.active.isEmpty() || (popFromBackoff && places.backoff.hasRejected());
+    return !places.active.isEmpty() || places.freedRoom.hasLines() || (popFromBackoff && places.backoff.hasRejected());
   }
 
   /**
@@ -208,6 +208,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       metrics.unblocked(pod);
       headIsExtra = pod.extraAttempt;
       beginAttempt(pod);
+    } else if (places.freedRoom.isInUse()) {
+      settle(); // a pulled pod may have been gated, or be in its backoff
     }
     return pod;
   }
@@ -233,9 +235,14 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     places.cohorts.useFrom(queuedPods);
   }
 
-  /** Sets the rule for the pods that are {@link WokenByDepartures}. */
+  /** Sets the rule by which {@link FreedRoom} pulls pods. */
   public void judgeDeparturesBy(NeedlessCycles.Rule rule) {
-    places.byDepartures.judgeBy(rule);
+    places.freedRoom.judgeBy(rule);
+  }
+
+  /** Returns whether a signature is of use even if no other pod can have the same. */
+  public boolean wantsUniqueSignatures() {
+    return places.freedRoom.isInUse();
   }
 
   /** Returns whether a failed attempt should come with a signature. */
@@ -387,12 +394,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     if (!isOfInterest(event)) {
       return;
     }
-    String freedNode = WokenByDepartures.nodeFreedBy(event, oldObject);
-    if (freedNode.isEmpty()) {
-      places.byDepartures.otherEvent(pod -> hintRunner.worthRequeuing(pod, event, oldObject, newObject, Narrowing.NONE) != QueueingStrategy.SKIP);
-    } else {
-      places.byDepartures.departedFrom(freedNode);
-    }
+    FreedRoom.Change change = places.freedRoom.note(event, oldObject, newObject);
     Narrowing narrowing = Narrowing.NONE;
     List<QueuedPod> candidates = List.of();
     if (event.isWildcard()) {
@@ -404,15 +406,14 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     }
     for (QueuedPod pod : candidates) {
       if (places.pool.contains(pod) && (preCheck == null || preCheck.test(pod.pod()))) {
-        QueueingStrategy strategy = hintRunner.worthRequeuing(pod, event, oldObject, newObject, narrowing);
+        QueueingStrategy strategy = places.freedRoom.strategyFor(pod, change, narrowing);
         if (strategy != QueueingStrategy.SKIP) {
-          places.byDepartures.add(pod, freedNode);
           places.pool.remove(pod);
           places.requeue(pod, strategy, event.label());
         }
       }
     }
-    wakeRefusedSearches(event, oldObject, newObject, null);
+    wakeRefusedSearches(change, null);
     places.inFlight.record(event, oldObject, newObject);
     settle();
   }
@@ -431,8 +432,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    *
    * @param target the one pod that the event is about, or {@code null} for all
    */
-  private void wakeRefusedSearches(
-      ClusterEvent<?> event, @Nullable Object oldObject, @Nullable Object newObject, @Nullable QueuedPod target) {
+  private void wakeRefusedSearches(FreedRoom.Change change, @Nullable QueuedPod target) {
+    ClusterEvent<?> event = change.event();
     AwaitedEvents refused = awaited;
     if (refused == null || refused.isEmpty() || event.isWildcard()) {
       return;
@@ -442,8 +443,9 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       for (String uid : target == null ? List.copyOf(uids) : List.of(target.uid())) {
         QueuedPod pod = uids.contains(uid) ? places.known.find(uid) : null;
         if (pod != null && !pod.isFollower() && pod.pod().schedulerName().equals(profile)
-            && hintRunner.ask(hint, pod.pod(), event, oldObject, newObject) == QueueingHint.QUEUE) {
-          places.byDepartures.remove(uid);
+            && hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) == QueueingHint.QUEUE
+            && !places.freedRoom.takesCareOf(pod, hint.plugin(), change)) {
+          places.freedRoom.forget(uid);
           if (places.pool.contains(pod)) {
             refused.remove(uid);
             places.pool.remove(pod);
@@ -477,7 +479,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   @Override
   public void activate(Collection<PodInfo> pods) {
     for (PodInfo pod : pods) {
-      places.byDepartures.remove(pod.uid());
+      places.freedRoom.forget(pod.uid());
       QueuedPod waiting = places.known.find(pod.uid());
       if (waiting == null) {
         if (places.inFlight.contains(pod.uid())) {
@@ -492,9 +494,15 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     settle();
   }
 
+  /** Activates those of the pods that could use these nodes, whose hold has ended. */
+  public void offer(List<PodInfo> keptOut, Set<String> nodes) {
+    places.freedRoom.offer(keptOut, nodes, pod -> activate(List.of(pod)));
+    settle();
+  }
+
   @Override
   public void keysChanged(Collection<String> podUids) {
-    podUids.forEach(places.byDepartures::remove);
+    podUids.forEach(places.freedRoom::forget);
     places.repositionAll(podUids);
   }
 

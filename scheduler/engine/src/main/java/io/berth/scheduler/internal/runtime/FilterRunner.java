@@ -8,6 +8,7 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.SpreadWinners;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -151,6 +152,9 @@ final class FilterRunner {
 
   private Status runBothPasses(
       Active.Selection<FilterPlugin> selection, CycleState state, PodInfo pod, NodeInfo node, boolean measured) {
+    if (room.held().view().assumes(Assumption.EMPTY_CLUSTER)) { // no room is held in it, not even by nominations
+      return run(selection, state, pod, node, measured);
+    }
     // The nodes of a large reclaim are full until its victims are gone, and each victim's replacement visits all of them.
     Status alone = room.held().isExclusiveOn(node.name()) ? run(selection, state, pod, node) : Status.SUCCESS;
     if (!alone.isSuccess()) {

@@ -1,0 +1,120 @@
+package io.berth.app.simulate;
+
+import static io.berth.app.simulate.GpuStory.job;
+import static io.berth.app.simulate.GpuStory.notebook;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.simulate.GpuStory.Work;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** In a long queue of different jobs, freed room costs a cycle only for the jobs that can use it, and no job waits longer for that. */
+class LongQueueScenarioTest {
+  private static final int MANY = 104;
+
+  @TempDir private Path folder;
+
+  private static GpuStory cluster(int nodes, boolean claims) {
+    GpuStory story = claims ? GpuStory.withClaims() : new GpuStory();
+    IntStream.range(0, nodes).forEach(i -> story.node(8, ""));
+    return story;
+  }
+
+  /** Returns jobs of queue {@code a} of which no two are equal. */
+  private static Work[] different(int gpus) {
+    return IntStream.range(0, MANY).mapToObj(i -> job("w-" + i, "a", gpus).spec("activeDeadlineSeconds: " + (90_000 + i)))
+        .toArray(Work[]::new);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, -1, false", "true, -1, false", "false, 64, false", "false, -1, true", "true, 64, true"})
+  void onlyTheFirstJobThatFitsHasACycle(boolean claims, int limit, boolean lowerPriority) throws IOException {
+    GpuStory story = cluster(1, claims).queue("a", 8, limit, "")
+        .at("0s", job("x", "a", 4), job("z", "a", 4).runs("3m"), job("cpu", "a", 0).priority(lowerPriority ? "best-effort" : "train"))
+        .at("30s", different(8)).at("40s", job("first", "a", 4)).at("50s", job("second", "a", 4).cpus(2));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "4m", folder);
+
+    assertThat(outcome.starts("first")).containsExactly(3);
+    assertThat(outcome.minutes("preempted", "cpu")).isEmpty();
+    assertThat(outcome.minutes("cycle", "second")).contains(0).doesNotContain(3);
+    assertThat(Set.copyOf(outcome.minutes("cycle", "w"))).contains(0).doesNotContain(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aHigherPriorityGoesBeforeOlderJobs(boolean claims) throws IOException {
+    GpuStory story = cluster(1, claims).queue("a", 8).at("0s", job("z", "a", 8).priority("urgent").runs("3m")).at("30s", different(4))
+        .at("1m", job("hot", "a", 4).priority("urgent")).at("90s", job("late", "a", 4));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "4m", folder);
+
+    assertThat(outcome.starts("hot")).containsExactly(3);
+    assertThat(outcome.starts("w")).containsExactly(3);
+    assertThat(outcome.starts("late")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobPreemptsAsSoonAsAnEndLeavesOnlyLowerPrioritiesOnANode(boolean claims) throws IOException {
+    GpuStory story = cluster(1, claims).queue("a", 8).at("0s", job("low", "a", 4).priority("best-effort"), job("z", "a", 4).runs("3m"))
+        .at("1m", different(8));
+
+    assertThat(GpuOutcome.of(story, "5m", folder).minutes("preempted", "low")).containsExactly(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangHasNoCycleUntilThereArePlacesForAllMembers(boolean claims) throws IOException {
+    GpuStory story = cluster(2, claims).queue("a", 16)
+        .at("0s", job("x", "a", 8).priority("urgent").runs("2m"), job("z", "a", 8).priority("urgent").runs("4m"))
+        .at("1m", IntStream.range(0, MANY / 2).mapToObj(i -> job("w-" + i, "a", 8).cpus(1 + i).gang(2)).toArray(Work[]::new))
+        .at("90s", job("me", "a", 8).gang(2).priority("urgent"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "5m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(4, 4);
+    assertThat(outcome.minutes("cycle", "me")).doesNotContain(2);
+    assertThat(outcome.minutes("cycle", "w")).doesNotContain(2, 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRoomOfATurnThatEndsGoesToTheJobsThatItHasKeptOut(boolean claims) throws IOException {
+    GpuStory story = cluster(1, claims).queue("a", 8).at("0s", job("x", "a", 4), job("z", "a", 4).runs("8m"))
+        .at("30s", notebook("me", "a", 8).priority("train"))
+        .at("1m", different(4)).step("9m", "delete: statefulset/me");
+
+    GpuOutcome outcome = GpuOutcome.of(story, "10m", folder);
+
+    assertThat(outcome.starts("w")).containsExactly(9);
+    assertThat(outcome.minutes("cycle", "w").stream().filter(minute -> minute >= 8)).hasSizeLessThan(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobReclaimsAsSoonAsItsQueueIsFarEnoughBelowItsShare(boolean claims) throws IOException {
+    GpuStory story = cluster(2, claims).queue("a", 8).queue("b", 8)
+        .at("0s", job("z", "a", 4).on("n0").runs("3m"), job("near", "b", 4).on("n0"), job("far", "b", 8).on("n1")).at("1m", different(8));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "5m", folder);
+
+    assertThat(outcome.minutes("preempted", "near")).containsExactly(3);
+    assertThat(outcome.starts("w")).containsExactly(3);
+  }
+
+  @Test
+  void aRefusalThatStandsIsToldWithTheLatestFigures() throws IOException {
+    GpuStory story = cluster(2, false).queue("a", 8).queue("b", 8)
+        .at("0s", job("x", "a", 5).on("n0"), job("z", "a", 3).on("n0").runs("3m"), job("far", "b", 8).on("n1")).at("1m", different(8));
+
+    assertThat(GpuOutcome.of(story, "4m", folder).message("w")).contains("Queue a uses 5 GPUs, and 8 more would exceed its fair share");
+  }
+}

@@ -1,0 +1,118 @@
+package io.berth.resize.plugins.internal.accounting;
+
+import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pending pods of a queue that need room together: the missing core of a gang, or one pod. It is replaced when any of its facts
+ * changes, so an answer that is kept with its identity holds only for this very job.
+ */
+public final class PendingJob {
+  private final List<PodInfo> core;
+  private final @Nullable PodGroupState gang;
+  private final Membership membership;
+  private final int priority;
+  private final QueueAmounts demand;
+  private final boolean sharesClaims;
+  private final boolean hasSpares;
+  private final boolean dependsOnNodes;
+  private final Map<String, Double> gpusByUid = new HashMap<>();
+  private double leastGpus = Double.POSITIVE_INFINITY;
+  private int membersWithGpus;
+
+  PendingJob(List<PodInfo> core, @Nullable PodGroupState gang, SchedulerQueues queues) {
+    this.core = core;
+    this.gang = gang;
+    membership = queues.job(core.get(0)).membership();
+    priority = core.stream().mapToInt(queues::priority).max().orElseThrow();
+    demand = queues.demandOf(core);
+    sharesClaims = core.stream().anyMatch(pod -> NodeNeeds.namedClaims(pod).findAny().isPresent());
+    hasSpares = gang != null && gang.pending().size() > core.size();
+    dependsOnNodes =
+        core.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).anyMatch(queues.accounting()::demandDependsOnNode);
+    Set<String> ownClaims = queues.ownClaimsOf(core);
+    for (PodInfo member : core) {
+      double gpus = queues.gpuUses(member).stream().filter(use -> ownClaims.contains(use.holder())).mapToDouble(GpuUse::amount).sum();
+      gpusByUid.put(member.uid(), gpus);
+      if (gpus > 0) {
+        leastGpus = Math.min(leastGpus, gpus);
+        membersWithGpus++;
+      }
+    }
+  }
+
+  /** Returns the pods that the job's queues must admit together. */
+  public List<PodInfo> core() {
+    return core;
+  }
+
+  public boolean isInCore(PodInfo pod) {
+    return gpusByUid.containsKey(pod.uid());
+  }
+
+  /** Returns the gang whose missing core this is, or {@code null} for a pod that needs no other. */
+  public @Nullable PodGroupState gang() {
+    return gang;
+  }
+
+  /** Returns the queue and the preemptibility of the first member. */
+  public Membership membership() {
+    return membership;
+  }
+
+  /** Returns the highest priority of a member. */
+  public int priority() {
+    return priority;
+  }
+
+  /** Returns what the core adds to its queues. */
+  public QueueAmounts demand() {
+    return demand;
+  }
+
+  /** Returns whether a member names a claim, which other pods may use too. Its demand and its nodes then depend on those pods. */
+  public boolean sharesClaims() {
+    return sharesClaims;
+  }
+
+  /** Returns whether the gang could also start with other members than its core. */
+  public boolean hasSpares() {
+    return hasSpares;
+  }
+
+  /** Returns whether the job may take more than its {@link #demand}, on some nodes or with other members. */
+  boolean mayTakeMore() {
+    return hasSpares || dependsOnNodes;
+  }
+
+  /** Returns the least GPUs that a member takes from its node. It is 0 for a pod outside the core. */
+  public double gpusOf(PodInfo member) {
+    Double gpus = gpusByUid.get(member.uid());
+    return gpus == null ? 0 : gpus;
+  }
+
+  public int membersWithGpus() {
+    return membersWithGpus;
+  }
+
+  /** Returns the GPUs of the smallest member that has any. */
+  public double leastGpus() {
+    return leastGpus;
+  }
+
+  @Override
+  public String toString() {
+    return core.stream().map(PodInfo::key).toList() + " in " + membership + " at priority " + priority + " with " + demand + " and "
+        + new TreeMap<>(gpusByUid);
+  }
+}

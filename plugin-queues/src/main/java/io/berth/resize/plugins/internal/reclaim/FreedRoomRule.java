@@ -1,0 +1,198 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.internal.NeedlessCycles;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.NodeGpus;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.plugins.internal.accounting.ObjectChanges;
+import io.berth.resize.plugins.internal.accounting.PendingJob;
+import io.berth.resize.plugins.internal.accounting.PlannedUsage;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a job is retried after departures have freed some nodes. Its refusal stands, and it has no cycle, unless a member fits
+ * one of these nodes without the pods that the job could preempt there. The rounds of reclaims serve the job without a cycle.
+ *
+ * <p>For example, a job of eight GPUs waits, and a pod of one GPU ends. If the other seven GPUs of that node run lower priorities of the
+ * job's queue, the job is retried and preempts them. If they run another queue's pods, it is not. Lower priorities on other nodes do not
+ * matter, since the job's last cycle has seen them.
+ */
+final class FreedRoomRule implements NeedlessCycles.Rule {
+  private final Handle handle;
+  private final SharedFairShare shared;
+  private final SchedulerQueues queues;
+  private final RejectionKinds kinds;
+  private final HeldRoom held;
+  private final ShortcutCheck check;
+  /** The slices whose devices more than one node can use. */
+  private int sharedSlices;
+
+  FreedRoomRule(Handle handle, SharedFairShare shared) {
+    this.handle = handle;
+    this.shared = shared;
+    this.queues = shared.queues;
+    kinds = RejectionKinds.of(handle);
+    held = HeldRoom.of(handle);
+    check = held.shortcutCheck();
+    ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES),
+        (before, after) -> sharedSlices += (isShared(after) ? 1 : 0) - (isShared(before) ? 1 : 0));
+  }
+
+  private static boolean isShared(@Nullable ResourceSlice slice) {
+    return slice != null && slice.getSpec() != null && requireNonNullElse(slice.getSpec().getNodeName(), "").isEmpty();
+  }
+
+  @Override
+  public @Nullable String lineOf(PodInfo pod) {
+    PendingJob job = pod.isSystemCritical() ? null : queues.pending().of(pod);
+    return job == null || job.sharesClaims() ? null : job.membership().queue();
+  }
+
+  @Override
+  public boolean isAboutOneNode(String plugin, PodInfo pod) {
+    RejectionKind kind = kinds.kindOf(plugin);
+    return switch (kind) {
+      case DEVICES -> sharedSlices == 0;
+      case PRECEDENCE -> true; // a hold retries the pods that it has kept out when it ends
+      case QUEUE -> !queues.pending().mayMeetBoundInCycle(pod); // otherwise it rejects other node pools, shared GPUs and victims
+      default -> kind.isAboutOneNode();
+    };
+  }
+
+  @Override
+  public boolean isRuledOut(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+    PendingJob job = judgedJobOf(pod);
+    boolean isRuledOut = job != null && lacksRoom(job, pod, rejectedBy, nodes);
+    if (job != null && isRuledOut && check.isOn()) {
+      check.run(() -> checkGainsNothing(job, pod, rejectedBy, nodes));
+    }
+    return isRuledOut;
+  }
+
+  @Override
+  public boolean mayGain(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+    PendingJob job = judgedJobOf(pod);
+    if (job == null || (!lacksRoom(job, pod, rejectedBy, nodes) && mayFit(job, pod, rejectedBy, nodes))) {
+      return true;
+    }
+    check.run(() -> checkGainsNothing(job, pod, rejectedBy, nodes));
+    return false;
+  }
+
+  /** Returns {@code null} if the pod may fit other nodes too. A departure may bring its queue within its quota, which opens held room. */
+  private @Nullable PendingJob judgedJobOf(PodInfo pod) {
+    return EnginePlanning.canBeginTrial(handle) && held.ownNode(pod).isEmpty() && !held.hasOpenedTo(pod) ? queues.pending().of(pod) : null;
+  }
+
+  private boolean mayPreempt(PendingJob job) {
+    return shared.hasPlaceholders() || queues.placed().hasBelow(job.membership().queue(), job.priority());
+  }
+
+  private boolean hasKind(Set<String> plugins, RejectionKind kind) {
+    for (String plugin : plugins) {
+      if (kinds.kindOf(plugin) == kind) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A lack counts only if its plugin has rejected the pod before. Otherwise the pod needs a cycle, to hear that plugin's events. */
+  private boolean lacksRoom(PendingJob job, PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    boolean countsResources = hasKind(rejectedBy, RejectionKind.RESOURCES);
+    boolean countsGpus = NodeNeeds.hasClaims(pod) ? hasKind(rejectedBy, RejectionKind.DEVICES) : countsResources;
+    for (String name : nodes) {
+      NodeInfo node = snapshot.node(name);
+      if (node == null || !pod.requiredNodeAffinity().matches(name, node.labels())) {
+        continue;
+      }
+      List<PodInfo> gone = yieldingTo(job, node);
+      boolean hasResources = PlannedUsage.mayFit(pod, node, gone.isEmpty() ? node.requested()
+          : node.requested().minus(PlannedUsage.requests(gone.stream())));
+      if (hasResources ? !(countsGpus && lacksGpus(job.gpusOf(pod), node, gone)) : !countsResources) {
+        return countsGpus && lacksPlaces(job, snapshot);
+      }
+    }
+    return true;
+  }
+
+  /** Returns the pods on a node that the job could preempt, and those whose room it would then await. */
+  private List<PodInfo> yieldingTo(PendingJob job, NodeInfo node) {
+    if (!mayPreempt(job)) {
+      return List.of();
+    }
+    List<PodInfo> yielding = new ArrayList<>(0);
+    for (PodInfo other : node.pods()) {
+      boolean isLower = queues.counted(other) == null ? queues.isPlaceholder(other)
+          : queues.job(other).membership().queue().equals(job.membership().queue()) && queues.priority(other) < job.priority();
+      if (isLower || queues.planned().isLeaving(other)) {
+        yielding.add(other);
+      }
+    }
+    return yielding;
+  }
+
+  private boolean lacksGpus(double needed, NodeInfo node, List<PodInfo> gone) {
+    double freed = gone.isEmpty() ? 0 : queues.gpuUses(gone).stream().mapToDouble(GpuUse::amount).sum();
+    return needed > queues.nodes().of(node).free() + freed + NodeGpus.TOLERANCE;
+  }
+
+  /** Without this count, each node that comes free would cost a cycle for every gang that needs several. */
+  private boolean lacksPlaces(PendingJob job, Snapshot snapshot) {
+    return job.membersWithGpus() > 1 && !job.hasSpares() && !mayPreempt(job)
+        && queues.nodes().placesFor(job.leastGpus(), snapshot) < job.membersWithGpus();
+  }
+
+  /** Another plugin's rejection needs a cycle too, so that the pod hears that plugin's events. */
+  private boolean mayFit(PendingJob job, PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    List<PodInfo> gone =
+        nodes.stream().flatMap(name -> Stream.ofNullable(snapshot.node(name))).flatMap(node -> yieldingTo(job, node).stream()).toList();
+    TrialView asInCycle = queues.nodeView().assuming(Assumption.LOWER_PREEMPTORS_YIELD);
+    Predicate<TrialView> fits = view -> view.trial(handle, trial -> trial.fits(pod, nodes).values().stream()
+        .anyMatch(status -> !status.isRejected() || !rejectedBy.contains(String.valueOf(status.plugin()))));
+    return fits.test(asInCycle.without(gone)) || (!gone.isEmpty() && fits.test(asInCycle)); // the pod may need one of them as company
+  }
+
+  /** A gang is retried if any of its members may gain. */
+  private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+    WaitingJob job = WaitingJob.of(pod, handle);
+    if (job == null || job.pods().stream().anyMatch(member -> !member.uid().equals(pod.uid()) && mayGain(member, rejectedBy, nodes))) {
+      return;
+    }
+    TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);
+    if (!job.placeIn(handle, view).isEmpty()) {
+      check.fail(job.name() + " is spared its cycle, but it fits");
+    }
+    List<PodInfo> lower = mayPreempt(pending) && job.isSingle() ? queues.lowerInQueueOf(pod) : List.of();
+    for (String node : lower.isEmpty() ? Set.<String>of() : nodes) {
+      List<PodInfo> victims = lower.stream().filter(victim -> victim.nodeName().equals(node)).toList();
+      if (!victims.isEmpty() && view.without(victims).trial(handle, trial -> trial.fits(pod, node).isSuccess())) {
+        check.fail(job.name() + " is spared its cycle, but it could preempt on node " + node);
+      }
+    }
+  }
+}

@@ -1,0 +1,309 @@
+package io.berth.scheduler.internal.queue;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.NeedlessCycles;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets room that has come free pull the pods that can use it, instead of waking all that wait. A <em>departure</em> is any change of a pod
+ * that has a node, or of a claim that has the devices of one node. The end of a job's hold counts as one on each of its nodes.
+ *
+ * <ol>
+ *   <li>A pod for which a departure changes only that node stays in the pool, and joins the <em>line</em> of its tenant queue.
+ *   <li>Before a pop, each line without a pod in the active queue wakes its first pod that could use the freed nodes. The pods before that
+ *       one leave the line, and keep their refusals.
+ *   <li>The order of tenant queues decides among the woken pods. One that is next when the room is gone rests again without a cycle.
+ * </ol>
+ *
+ * <p>For example, 1,000 different jobs wait in 20 queues, and one GPU comes free. Each queue's first job of one GPU is woken, and the first
+ * of these 20 takes it. The other 19 rest again, and 980 jobs have only had their sizes compared with that node.
+ */
+final class FreedRoom {
+  /** Asking about more nodes would save nothing. */
+  private static final int MOST_NODES = 32;
+
+  private final Places places;
+  private final HintRunner hints;
+  private final Comparator<QueuedPod> order;
+  private final Map<String, Line> lines = new LinkedHashMap<>();
+  /** The nodes that have been freed since each pod joined its line. The pods of one departure share the set. */
+  private final IdentityHashMap<QueuedPod, Set<String>> inLines = new IdentityHashMap<>();
+  /** By UID, the pods that have left the pool only because of departures. They go on hearing events. */
+  private final Map<String, Woken> woken = new LinkedHashMap<>();
+  private NeedlessCycles.@Nullable Rule rule;
+
+  private record Woken(QueuedPod queued, PodInfo version, Object signature, Set<String> nodes) {}
+
+  /**
+   * An event, as far as this class tells events apart.
+   *
+   * @param nodes the node that it frees, if it is a departure
+   */
+  record Change(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after, Set<String> nodes) {}
+
+  private final class Line {
+    /** The pods that have not been counted against their nodes yet. Most are ruled out then, and need not be sorted. */
+    final List<QueuedPod> newcomers = new ArrayList<>();
+    final Queue<QueuedPod> candidates = new PriorityQueue<>(order);
+    @Nullable QueuedPod lastWoken;
+    /** The label of the latest departure, for metrics and observers. */
+    String event = "";
+  }
+
+  FreedRoom(Places places, HintRunner hints, PodHeap.Order podOrder) {
+    this.places = places;
+    this.hints = hints;
+    this.order = ((Comparator<QueuedPod>) podOrder::compare).thenComparingLong(pod -> pod.sequence);
+  }
+
+  void judgeBy(NeedlessCycles.Rule value) {
+    rule = value;
+  }
+
+  boolean isInUse() {
+    return rule != null;
+  }
+
+  /** Must be called for each event, before it wakes the pods in the pool. */
+  Change note(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after) {
+    String node = rule == null ? "" : nodeFreedBy(event, before, after);
+    var change = new Change(event, before, after, node.isEmpty() ? Set.of() : new LinkedHashSet<>(List.of(node)));
+    if (!node.isEmpty()) {
+      freed(node);
+    }
+    for (Woken entry : woken.isEmpty() ? List.<Woken>of() : List.copyOf(woken.values())) {
+      if (helpsElsewhere(change, entry.queued, Narrowing.NONE) != QueueingStrategy.SKIP) {
+        forget(entry.queued.uid());
+      }
+    }
+    return change;
+  }
+
+  private void freed(String node) {
+    inLines.values().forEach(nodes -> addTo(nodes, node));
+    woken.values().forEach(entry -> addTo(entry.nodes, node));
+  }
+
+  private static void addTo(Set<String> nodes, String node) {
+    if (nodes.size() <= MOST_NODES) {
+      nodes.add(node);
+    }
+  }
+
+  /** Returns the node of a departure, or the empty string. A pod that has lost its nomination counts as deleted. */
+  private static String nodeFreedBy(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after) {
+    if (before instanceof ResourceClaim) {
+      List<String> nodes = Stream.concat(allocationOf(before), allocationOf(after)).map(FreedRoom::onlyNodeOf).distinct().toList();
+      return nodes.size() == 1 ? nodes.get(0) : "";
+    }
+    if (!(before instanceof PodInfo pod) || !event.resource().equals(EventResource.ASSIGNED_POD)) {
+      return "";
+    }
+    return pod.nodeName().isEmpty() ? pod.nominatedNodeName() : pod.nodeName();
+  }
+
+  private static Stream<AllocationResult> allocationOf(@Nullable Object object) {
+    return Stream.ofNullable(object instanceof ResourceClaim claim && claim.getStatus() != null ? claim.getStatus().getAllocation() : null);
+  }
+
+  private static String onlyNodeOf(AllocationResult allocation) {
+    List<NodeSelectorTerm> terms =
+        Stream.ofNullable(allocation.getNodeSelector()).flatMap(selector -> stream(selector.getNodeSelectorTerms())).toList();
+    List<String> names = terms.size() != 1 ? List.of() : stream(terms.get(0).getMatchFields())
+        .filter(field -> "metadata.name".equals(field.getKey()) && "In".equals(field.getOperator()))
+        .flatMap(field -> stream(field.getValues())).toList();
+    return names.size() == 1 ? names.get(0) : "";
+  }
+
+  private static <T> Stream<T> stream(@Nullable List<T> list) {
+    return list == null ? Stream.empty() : list.stream();
+  }
+
+  /** Asks the hints of the plugins whose rejections the change may lift on other nodes than one that it frees. */
+  private QueueingStrategy helpsElsewhere(Change change, QueuedPod pod, Narrowing narrowing) {
+    return hints.worthRequeuing(pod, change.event, change.before, change.after, narrowing,
+        plugin -> change.nodes.isEmpty() || !isAboutOneNode(plugin, pod));
+  }
+
+  private boolean isAboutOneNode(String plugin, QueuedPod pod) {
+    return requireNonNull(rule).isAboutOneNode(plugin, pod.pod());
+  }
+
+  /** Returns what the change means for a pod in the pool. A pod that joins a line stays there for now. */
+  QueueingStrategy strategyFor(QueuedPod pod, Change change, Narrowing narrowing) {
+    String name = change.nodes.isEmpty() || pod.cohort == null ? null : requireNonNull(rule).lineOf(pod.pod());
+    if (name == null) {
+      return hints.worthRequeuing(pod, change.event, change.before, change.after, narrowing);
+    }
+    QueueingStrategy elsewhere = helpsElsewhere(change, pod, narrowing);
+    if (elsewhere != QueueingStrategy.SKIP || inLines.containsKey(pod)) {
+      return elsewhere;
+    }
+    QueueingStrategy here = hints.worthRequeuing(pod, change.event, change.before, change.after, narrowing,
+        plugin -> isAboutOneNode(plugin, pod));
+    if (here == QueueingStrategy.SKIP) {
+      return here;
+    }
+    if (places.backoff.isBackingOff(pod)) { // the end of its backoff decides when it is next, and not its line
+      noteWoken(pod, change.nodes);
+      return here;
+    }
+    join(name, pod, change.nodes, change.event.label());
+    return QueueingStrategy.SKIP;
+  }
+
+  /** Returns whether the pod needs no other wake-up, although the change concerns a plugin that has refused its search for victims. */
+  boolean takesCareOf(QueuedPod pod, String plugin, Change change) {
+    if (change.nodes.isEmpty() || !isAboutOneNode(plugin, pod)) {
+      return false;
+    }
+    String name = rests(pod) && pod.cohort != null ? requireNonNull(rule).lineOf(pod.pod()) : null;
+    if (name != null) {
+      join(name, pod, change.nodes, change.event.label());
+    }
+    return name != null || woken.containsKey(pod.uid());
+  }
+
+  private void join(String name, QueuedPod pod, Set<String> nodes, String event) {
+    if (inLines.putIfAbsent(pod, nodes) == null) {
+      Line line = lines.computeIfAbsent(name, unused -> new Line());
+      line.newcomers.add(pod);
+      line.event = event;
+    }
+  }
+
+  /** Offers the nodes of a hold that has ended to the pods that it has kept out. The callback activates a pod that cannot join a line. */
+  void offer(List<PodInfo> keptOut, Set<String> held, Consumer<PodInfo> activate) {
+    Set<String> nodes = new LinkedHashSet<>(held);
+    held.stream().limit(MOST_NODES + 1).forEach(this::freed);
+    for (PodInfo known : keptOut) {
+      QueuedPod pod = places.known.find(known.uid());
+      String name = pod == null || !isKeptOutOnlyThere(pod) ? null : requireNonNull(rule).lineOf(pod.pod());
+      if (pod == null || name == null) {
+        activate.accept(known);
+      } else if (rests(pod) && !places.backoff.isBackingOff(pod)) {
+        join(name, pod, nodes, QueueEvents.FORCE_ACTIVATE.label());
+      } else {
+        if (rests(pod)) {
+          noteWoken(pod, inLines.getOrDefault(pod, nodes));
+        }
+        Woken entry = requireNonNull(woken.get(pod.uid()));
+        activate.accept(known);
+        if (pod.place == QueuePlace.ACTIVE) {
+          woken.put(pod.uid(), entry);
+        }
+      }
+    }
+  }
+
+  /** A hold closes whole topology domains to a pod with a required anti-affinity. */
+  private boolean isKeptOutOnlyThere(QueuedPod pod) {
+    return rule != null && ((rests(pod) && pod.cohort != null) || woken.containsKey(pod.uid())) && !pod.pod().hasRequiredAntiAffinity()
+        && pod.unschedulablePlugins().stream().allMatch(plugin -> isAboutOneNode(plugin, pod));
+  }
+
+  private void noteWoken(QueuedPod pod, Set<String> nodes) {
+    Cohorts.Cohort cohort = pod.cohort;
+    if (cohort != null) {
+      woken.put(pod.uid(), new Woken(pod, pod.pod(), cohort.signature(), nodes));
+    }
+  }
+
+  /** Returns whether any pod in the pool may be woken before the next pop. */
+  boolean hasLines() {
+    return !lines.isEmpty();
+  }
+
+  boolean isInLine(QueuedPod pod) {
+    return inLines.containsKey(pod) && rests(pod);
+  }
+
+  /** Must be called before each poll. */
+  void pull() {
+    for (Line line : lines.isEmpty() ? List.<Line>of() : List.copyOf(lines.values())) {
+      if (!line.newcomers.isEmpty() || line.lastWoken == null || line.lastWoken.place != QueuePlace.ACTIVE) {
+        sortNewcomers(line);
+        wakeNext(line);
+      }
+    }
+    lines.values().removeIf(line -> line.newcomers.isEmpty() && line.candidates.isEmpty());
+  }
+
+  private void sortNewcomers(Line line) {
+    List<QueuedPod> newcomers = List.copyOf(line.newcomers);
+    line.newcomers.clear();
+    for (QueuedPod pod : newcomers) {
+      Set<String> nodes = requireNonNull(inLines.get(pod));
+      if (rests(pod) && (mustBeRetried(pod, nodes) || !requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes))) {
+        line.candidates.add(pod);
+      } else {
+        inLines.remove(pod);
+      }
+    }
+  }
+
+  private void wakeNext(Line line) {
+    for (QueuedPod pod = line.candidates.poll(); pod != null; pod = line.candidates.poll()) {
+      Set<String> nodes = requireNonNull(inLines.remove(pod));
+      if (rests(pod) && mayGain(pod, nodes) && rests(pod)) { // the rule calls plugins, which may activate the pod
+        noteWoken(pod, nodes);
+        places.pool.remove(pod);
+        places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, line.event);
+        line.lastWoken = pod;
+        if (pod.place == QueuePlace.ACTIVE) {
+          return;
+        }
+      }
+    }
+  }
+
+  /** A pod keeps its entry in a line when something else wakes it, or when an equal pod fails for it. */
+  private static boolean rests(QueuedPod pod) {
+    return pod.place == QueuePlace.UNSCHEDULABLE && !pod.isFollower();
+  }
+
+  /** A pod leaves its cohort when it changes. */
+  private static boolean mustBeRetried(QueuedPod pod, Set<String> nodes) {
+    return pod.cohort == null || nodes.size() > MOST_NODES;
+  }
+
+  private boolean mayGain(QueuedPod pod, Set<String> nodes) {
+    return mustBeRetried(pod, nodes) || requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), nodes);
+  }
+
+  /** Must be called when a woken pod has another reason for a cycle, or leaves its place. */
+  void forget(String uid) {
+    woken.remove(uid);
+  }
+
+  /** Forgets a pod that is next. Returns the signature of its last failure if a cycle would only repeat that, or else {@code null}. */
+  @Nullable Object take(QueuedPod pod) {
+    Woken entry = woken.get(pod.uid());
+    if (entry == null) {
+      return null;
+    }
+    boolean mayGain = entry.nodes.size() > MOST_NODES || !Places.isScheduledAlike(entry.version, pod.pod())
+        || requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), entry.nodes);
+    boolean wasActivated = woken.remove(pod.uid()) == null; // the rule calls plugins
+    return mayGain || wasActivated ? null : entry.signature;
+  }
+}
