@@ -40,12 +40,13 @@ class LongQueueScenarioTest {
         .at("0s", job("x", "a", 4), job("z", "a", 4).runs("3m"), job("cpu", "a", 0).priority(lowerPriority ? "best-effort" : "train"))
         .at("30s", different(8)).at("40s", job("first", "a", 4)).at("50s", job("second", "a", 4).cpus(2));
 
-    GpuOutcome outcome = GpuOutcome.of(story, "4m", folder);
+    GpuOutcome outcome = GpuOutcome.of(story, "8m", folder);
 
     assertThat(outcome.starts("first")).containsExactly(3);
     assertThat(outcome.minutes("preempted", "cpu")).isEmpty();
     assertThat(outcome.minutes("cycle", "second")).contains(0).doesNotContain(3);
     assertThat(Set.copyOf(outcome.minutes("cycle", "w"))).contains(0).doesNotContain(3);
+    assertThat(outcome.minutes("cycle", "w")).as("periodic retries").filteredOn(minute -> minute > 3).hasSizeGreaterThanOrEqualTo(MANY);
   }
 
   @ParameterizedTest
@@ -83,6 +84,22 @@ class LongQueueScenarioTest {
     assertThat(outcome.starts("me")).containsExactly(4, 4);
     assertThat(outcome.minutes("cycle", "me")).doesNotContain(2);
     assertThat(outcome.minutes("cycle", "w")).doesNotContain(2, 4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangStartsWhenANodeComesFreeThatItsFirstPodCannotUse(boolean claims) throws IOException {
+    GpuStory story = cluster(1, claims).node(0, "pool: cpu").queue("a", 8).add("""
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: ray},
+         spec: {queue: a, minMember: 2, priorityClassName: urgent}}""")
+        .at("0s", job("z", "a", 8).priority("urgent").runs("3m")).at("30s", different(8))
+        .at("1m", job("head", "a", 0).inPodGroup("ray").priority("urgent").spec("nodeSelector: {pool: cpu}"))
+        .at("70s", job("worker", "a", 8).inPodGroup("ray").priority("urgent"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "4m", folder);
+
+    assertThat(outcome.starts("worker")).containsExactly(3);
+    assertThat(outcome.starts("w")).isEmpty();
   }
 
   @ParameterizedTest

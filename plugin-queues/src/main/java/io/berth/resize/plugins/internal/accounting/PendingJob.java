@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PendingJob {
   private final List<PodInfo> core;
+  private final List<PodInfo> members;
   private final @Nullable PodGroupState gang;
   private final Membership membership;
   private final int priority;
   private final QueueAmounts demand;
   private final boolean sharesClaims;
-  private final boolean hasSpares;
   private final boolean dependsOnNodes;
   private final Map<String, Double> gpusByUid = new HashMap<>();
   private double leastGpus = Double.POSITIVE_INFINITY;
@@ -33,11 +33,11 @@ public final class PendingJob {
   PendingJob(List<PodInfo> core, @Nullable PodGroupState gang, SchedulerQueues queues) {
     this.core = core;
     this.gang = gang;
+    members = gang == null ? core : gang.pending();
     membership = queues.job(core.get(0)).membership();
-    priority = core.stream().mapToInt(queues::priority).max().orElseThrow();
+    priority = members.stream().mapToInt(queues::priority).max().orElseThrow();
     demand = queues.demandOf(core);
-    sharesClaims = core.stream().anyMatch(pod -> NodeNeeds.namedClaims(pod).findAny().isPresent());
-    hasSpares = gang != null && gang.pending().size() > core.size();
+    sharesClaims = members.stream().anyMatch(pod -> NodeNeeds.namedClaims(pod).findAny().isPresent());
     dependsOnNodes =
         core.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).anyMatch(queues.accounting()::demandDependsOnNode);
     Set<String> ownClaims = queues.ownClaimsOf(core);
@@ -54,6 +54,11 @@ public final class PendingJob {
   /** Returns the pods that the job's queues must admit together. */
   public List<PodInfo> core() {
     return core;
+  }
+
+  /** Returns the core, and the spare members of its gang. */
+  public List<PodInfo> members() {
+    return members;
   }
 
   public boolean isInCore(PodInfo pod) {
@@ -87,12 +92,12 @@ public final class PendingJob {
 
   /** Returns whether the gang could also start with other members than its core. */
   public boolean hasSpares() {
-    return hasSpares;
+    return members.size() > core.size();
   }
 
   /** Returns whether the job may take more than its {@link #demand}, on some nodes or with other members. */
   boolean mayTakeMore() {
-    return hasSpares || dependsOnNodes;
+    return hasSpares() || dependsOnNodes;
   }
 
   /** Returns the least GPUs that a member takes from its node. It is 0 for a pod outside the core. */

@@ -84,26 +84,45 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   @Override
   public boolean isRuledOut(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
     PendingJob job = judgedJobOf(pod);
-    boolean isRuledOut = job != null && lacksRoom(job, pod, rejectedBy, nodes);
-    if (job != null && isRuledOut && check.isOn()) {
-      check.run(() -> checkGainsNothing(job, pod, rejectedBy, nodes));
+    if (job == null || !membersWithRoom(job, rejectedBy, nodes).isEmpty()) {
+      return false;
     }
-    return isRuledOut;
+    if (check.isOn()) {
+      check.run(() -> checkGainsNothing(job, pod, nodes));
+    }
+    return true;
   }
 
   @Override
   public boolean mayGain(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
     PendingJob job = judgedJobOf(pod);
-    if (job == null || (!lacksRoom(job, pod, rejectedBy, nodes) && mayFit(job, pod, rejectedBy, nodes))) {
+    if (job == null || mayFit(job, membersWithRoom(job, rejectedBy, nodes), rejectedBy, nodes)) {
       return true;
     }
-    check.run(() -> checkGainsNothing(job, pod, rejectedBy, nodes));
+    check.run(() -> checkGainsNothing(job, pod, nodes));
     return false;
   }
 
-  /** Returns {@code null} if the pod may fit other nodes too. A departure may bring its queue within its quota, which opens held room. */
+  /** Returns {@code null} if a member may fit other nodes too. A departure may bring its queue within its quota, which opens held room. */
   private @Nullable PendingJob judgedJobOf(PodInfo pod) {
-    return EnginePlanning.canBeginTrial(handle) && held.ownNode(pod).isEmpty() && !held.hasOpenedTo(pod) ? queues.pending().of(pod) : null;
+    PendingJob job = EnginePlanning.canBeginTrial(handle) ? queues.pending().of(pod) : null;
+    for (PodInfo member : job == null ? List.<PodInfo>of() : job.members()) {
+      if (!held.ownNode(member).isEmpty() || held.hasOpenedTo(member)) {
+        return null;
+      }
+    }
+    return job;
+  }
+
+  /** Only the first pod of a gang is asked about, since the others follow it. They may differ from it, as workers do from their head. */
+  private List<PodInfo> membersWithRoom(PendingJob job, Set<String> rejectedBy, Set<String> nodes) {
+    List<PodInfo> members = new ArrayList<>(0);
+    for (PodInfo member : job.members()) {
+      if (!lacksRoom(job, member, rejectedBy, nodes)) {
+        members.add(member);
+      }
+    }
+    return members;
   }
 
   private boolean mayPreempt(PendingJob job) {
@@ -167,20 +186,23 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   }
 
   /** Another plugin's rejection needs a cycle too, so that the pod hears that plugin's events. */
-  private boolean mayFit(PendingJob job, PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+  private boolean mayFit(PendingJob job, List<PodInfo> members, Set<String> rejectedBy, Set<String> nodes) {
+    if (members.isEmpty()) {
+      return false;
+    }
     Snapshot snapshot = handle.planning().currentSnapshot();
     List<PodInfo> gone =
         nodes.stream().flatMap(name -> Stream.ofNullable(snapshot.node(name))).flatMap(node -> yieldingTo(job, node).stream()).toList();
     TrialView asInCycle = queues.nodeView().assuming(Assumption.LOWER_PREEMPTORS_YIELD);
-    Predicate<TrialView> fits = view -> view.trial(handle, trial -> trial.fits(pod, nodes).values().stream()
-        .anyMatch(status -> !status.isRejected() || !rejectedBy.contains(String.valueOf(status.plugin()))));
+    Predicate<TrialView> fits =
+        view -> view.trial(handle, trial -> members.stream().flatMap(pod -> trial.fits(pod, nodes).values().stream())
+            .anyMatch(status -> !status.isRejected() || !rejectedBy.contains(String.valueOf(status.plugin()))));
     return fits.test(asInCycle.without(gone)) || (!gone.isEmpty() && fits.test(asInCycle)); // the pod may need one of them as company
   }
 
-  /** A gang is retried if any of its members may gain. */
-  private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
+  private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || job.pods().stream().anyMatch(member -> !member.uid().equals(pod.uid()) && mayGain(member, rejectedBy, nodes))) {
+    if (job == null) {
       return;
     }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);

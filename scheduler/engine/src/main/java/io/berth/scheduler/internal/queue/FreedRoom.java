@@ -9,7 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -62,7 +62,7 @@ final class FreedRoom {
 
   private final class Line {
     /** The pods that have not been counted against their nodes yet. Most are ruled out then, and need not be sorted. */
-    final List<QueuedPod> newcomers = new ArrayList<>();
+    final Queue<QueuedPod> newcomers = new ArrayDeque<>();
     final Queue<QueuedPod> candidates = new PriorityQueue<>(order);
     @Nullable QueuedPod lastWoken;
     /** The label of the latest departure, for metrics and observers. */
@@ -249,14 +249,21 @@ final class FreedRoom {
   }
 
   private void sortNewcomers(Line line) {
-    List<QueuedPod> newcomers = List.copyOf(line.newcomers);
-    line.newcomers.clear();
-    for (QueuedPod pod : newcomers) {
-      Set<String> nodes = requireNonNull(inLines.get(pod));
+    for (QueuedPod pod = line.newcomers.poll(); pod != null; pod = line.newcomers.poll()) {
+      Set<String> nodes = requireNonNull(inLines.remove(pod));
       if (rests(pod) && (mustBeRetried(pod, nodes) || !requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes))) {
+        inLines.put(pod, nodes);
         line.candidates.add(pod);
-      } else {
-        inLines.remove(pod);
+      }
+    }
+  }
+
+  /** Must be called when what a pod is ordered by has changed, or is gone. */
+  void keyChanged(QueuedPod pod) {
+    if (inLines.containsKey(pod)) {
+      for (Line line : lines.values()) {
+        line.newcomers.addAll(line.candidates);
+        line.candidates.clear();
       }
     }
   }

@@ -352,6 +352,7 @@ final class Places {
 
   /** The pod is gone for good. */
   void forget(QueuedPod pod) {
+    freedRoom.keyChanged(pod);
     known.remove(pod);
     cohorts.remove(pod);
     takeOut(pod);
@@ -405,6 +406,7 @@ final class Places {
     for (String uid : new LinkedHashSet<>(uids)) {
       QueuedPod pod = known.find(uid);
       if (pod != null) {
+        freedRoom.keyChanged(pod);
         cohorts.release(pod);
       }
       if (pod != null && pod.place == QueuePlace.ACTIVE) {
