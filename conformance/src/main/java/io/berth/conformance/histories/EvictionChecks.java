@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -152,6 +153,15 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   /** Returns the requests whose room is held now. */
   List<Promise> held() {
     return promises.stream().filter(Promise::isHeld).toList();
+  }
+
+  /** Returns whether both pods are winners, and the latest request of the first is the earlier one. */
+  boolean hasWonBefore(String uid, String otherUid) {
+    return latestRequestOf(uid) >= 0 && latestRequestOf(uid) < latestRequestOf(otherUid);
+  }
+
+  private int latestRequestOf(String uid) {
+    return IntStream.range(0, promises.size()).filter(i -> promises.get(i).room.isFor(uid)).max().orElse(-1);
   }
 
   /** Returns whether a request with this cause holds room for the pod on the node. */

@@ -67,6 +67,9 @@ final class NaiveFit {
     }
     if (!beside.isEmpty()) {
       String objection = seen.careForPods(pod) ? more.objection(pod, node) : more.objectionOfNode(pod, node);
+      if (objection != null && objection.startsWith("spread over") && !asks.surely && goesBeforeAll(pod, beside)) {
+        objection = seen.careForPods(pod) ? more.affinity(pod, node) : null;
+      }
       objection = objection != null ? objection : objectionOfThemes(asks, pod, node, beside);
       if (objection != null) {
         return objection + " (beside nominated pods)";
@@ -74,6 +77,15 @@ final class NaiveFit {
     }
     String objection = seen.objection(pod, node);
     return objection != null ? objection : objectionOfThemes(asks, pod, node, List.of());
+  }
+
+  /**
+   * Beside queues, a winner's spread need not count the equals that have won its node later. If each counted the others, none could start;
+   * see {@code ConstrainedSearchScenarioTest.spreadReplicasCountTheWinnersBeforeThem}. The spread without them is still checked.
+   */
+  private boolean goesBeforeAll(NaivePod pod, List<PodInfo> beside) {
+    return themes.stream().anyMatch(QueuesRun.class::isInstance) && beside.stream()
+        .allMatch(other -> other.priority() == pod.priority() && EvictionChecks.among(themes).hasWonBefore(pod.uid(), other.uid()));
   }
 
   /** Returns the pod without its requests for the resources that a theme's plugins provide on the node. */

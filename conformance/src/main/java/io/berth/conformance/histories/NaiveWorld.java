@@ -190,7 +190,7 @@ record NaiveWorld(
     return counts.getOrDefault(domain, 0L) + self - least > constraint.getMaxSkew();
   }
 
-  private @Nullable String affinity(NaivePod pod, NaiveNode node) {
+  @Nullable String affinity(NaivePod pod, NaiveNode node) {
     for (NaiveNode there : nodes) {
       for (NaivePod other : podsOn(there.name())) {
         for (PodAffinityTerm term : pod.antiAffinity()) {
