@@ -30,6 +30,8 @@ import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.refusals.Refusals;
@@ -53,6 +55,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The plugin that places pending pods by moving running ones. A solver proposes a plan for the whole cluster. The plugin checks it
@@ -88,6 +91,7 @@ public final class Opsche
       ReservePlugin,
       PermitPlugin,
       PreemptionExtensions,
+      FailureSigner,
       RejectionSource {
   /** The name under which the plugin is configured. */
   public static final String NAME = SnapshotReader.PLUGIN;
@@ -232,6 +236,15 @@ public final class Opsche
     return members.stream().filter(pod -> !Pods.isProtected(pod)).findFirst()
         .map(member -> withPluginFailure(parts.trigger().gangFailed(member), member))
         .orElseGet(PostFilterResult::unschedulable);
+  }
+
+  /**
+   * A plan may place one of two equal pods and hold the other, so no pod stands for another. A pod that fails during a plan is retried as
+   * usual, since the plan may have kept it from victims on any node.
+   */
+  @Override
+  public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
+    return NeedlessCycles.of(handle).rule().isPresent() && !state().isActive() ? pod.uid() : null;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.berth.app.simulate;
 
+import static io.berth.app.simulate.GpuStory.deployment;
 import static io.berth.app.simulate.GpuStory.job;
 import static io.berth.app.simulate.GpuStory.notebook;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -125,6 +126,27 @@ class LongQueueScenarioTest {
 
     assertThat(outcome.minutes("preempted", "near")).containsExactly(3);
     assertThat(outcome.starts("w")).containsExactly(3);
+  }
+
+  @Test
+  void aJobIsComparedWithFreedNodesByItsLatestTolerations() throws IOException {
+    String toleration = "tolerations: [{key: spot, operator: Exists}]";
+    GpuStory story = cluster(1, false).node(8, "", "taints: [{key: spot, effect: NoSchedule}]").queue("a", 16)
+        .node(0, "", "taints: [{key: other, effect: NoSchedule}]").at("0s", job("x", "a", 8))
+        .at("10s", job("z", "a", 8).spec(toleration).runs("3m")).at("30s", different(8)).at("1m", job("me", "a", 8))
+        .step("2m", "patch: pod/me-*, with: {spec: {" + toleration + "}}");
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("me")).containsExactly(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPlanGathersTheFreedRoomForJobsThatHadNoCycle(boolean claims) throws IOException {
+    GpuStory story = cluster(2, claims).queue("a", 16).withPlans()
+        .at("0s", deployment("x", "a", 4), job("f", "a", 4).runs("3m")).at("10s", deployment("z", "a", 4), job("g", "a", 4).runs("4m"))
+        .at("30s", different(8));
+    GpuOutcome outcome = GpuOutcome.of(story, "5m", folder);
+    assertThat(outcome.starts("w")).containsExactly(4);
+    assertThat(outcome.minutes("cycle", "w")).contains(0).doesNotContain(3);
   }
 
   @Test

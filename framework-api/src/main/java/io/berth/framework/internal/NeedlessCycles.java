@@ -3,6 +3,7 @@ package io.berth.framework.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.PodActivator;
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lets a plugin spare a pod of a {@linkplain Followers#LONG_QUEUE long queue} the cycle for which the end of other pods has woken it. */
 public final class NeedlessCycles {
+  private final List<Runnable> listeners = new ArrayList<>();
   private @Nullable Rule rule;
   private @Nullable BiConsumer<List<PodInfo>, Set<String>> offers;
 
@@ -43,6 +45,16 @@ public final class NeedlessCycles {
 
   public Optional<Rule> rule() {
     return Optional.ofNullable(rule);
+  }
+
+  /** Adds a callback for each cycle that is spared, for a plugin that could use the freed room on other nodes. It must be cheap. */
+  public void onSpared(Runnable callback) {
+    listeners.add(callback);
+  }
+
+  /** Reports that the rule has spared a cycle. */
+  public void spared() {
+    listeners.forEach(Runnable::run);
   }
 
   /** Sets the scheduling queue's receiver of {@link #offer}. */

@@ -6,7 +6,6 @@ import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanObserver;
-import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.time.Duration;
 import java.util.Set;
@@ -61,10 +60,7 @@ final class BackgroundTrigger implements Trigger {
     long now = handle.timers().nanoTime();
     if (launcher.isReady() && (args.mode() == Mode.PERIODIC || now - windowStart >= args.stableIdleWindow().toNanos())) {
       windowStart = now; // a queue that stays stable costs one snapshot a window, not one a poll
-      PlanSnapshot snapshot = launcher.snapshot();
-      if (launcher.isUnsolved(snapshot)) {
-        launcher.launch(snapshot, PlanObserver.NONE);
-      }
+      launcher.launchIfUnsolved(PlanObserver.NONE);
     }
   }
 

@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
+import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
@@ -14,6 +15,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,9 +27,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Starts a run in PostFilter. A pod that fails while no run can start is retried as soon as one can. */
+/**
+ * Starts a run in PostFilter. A pod that fails while no run can start is retried as soon as one can.
+ *
+ * <p>In a long queue, a pod that fits no freed node is {@linkplain NeedlessCycles spared} its cycle, although a plan could gather that room
+ * on one node. For example, one GPU comes free on each of two nodes, and only jobs of two GPUs wait. One run a second stands in for all such
+ * cycles.
+ */
 final class FailureTrigger implements Trigger {
   private static final long BURST_NANOS = Duration.ofMillis(250).toNanos();
+  private static final Duration AFTER_SPARED_CYCLE = Duration.ofSeconds(1);
   private static final PostFilterResult SEARCHING =
       new PostFilterResult(Status.of(Code.SUCCESS, "plan: a placement plan is being computed."), NominatingInfo.NOOP);
 
@@ -37,6 +46,7 @@ final class FailureTrigger implements Trigger {
   private final PlanRefusals refusals;
   private final Map<String, PodInfo> postponed = new LinkedHashMap<>();
   private @Nullable Burst burst;
+  private boolean owesRun;
   private String refusedMember = "";
 
   /** The pending pods of a solved state. They fail one after the other, and share one snapshot. */
@@ -47,6 +57,7 @@ final class FailureTrigger implements Trigger {
     this.launcher = launcher;
     this.enforcer = enforcer;
     this.refusals = new PlanRefusals(handle);
+    NeedlessCycles.of(handle).onSpared(this::runSoon);
   }
 
   @Override
@@ -145,6 +156,10 @@ final class FailureTrigger implements Trigger {
     if (outcome != PlanState.NO_PLAN) {
       postponed.put(pod.uid(), pod);
     }
+    retryPostponedLater();
+  }
+
+  private void retryPostponedLater() {
     if (!postponed.isEmpty()) {
       handle.timers().schedule(launcher.remainingBackoff(), () -> handle.schedulingExecutor().execute(this::retryPostponed));
     }
@@ -158,8 +173,35 @@ final class FailureTrigger implements Trigger {
     }
   }
 
+  private void runSoon() {
+    if (!owesRun) {
+      owesRun = true;
+      Duration delay = Collections.max(List.of(AFTER_SPARED_CYCLE, launcher.remainingBackoff()));
+      handle.timers().schedule(delay, () -> handle.schedulingExecutor().execute(this::runForSparedCycles));
+    }
+  }
+
+  private void runForSparedCycles() {
+    owesRun = false;
+    if (!handle.planning().isRunning()) {
+      return;
+    }
+    if (!launcher.isReady()) {
+      runSoon();
+      return;
+    }
+    launcher.launchIfUnsolved(event -> {
+      if (event.state().isEnd()) {
+        retryPostponedLater();
+      }
+      if (event.state().isEnd() && event.state() != PlanState.NO_PLAN) {
+        runSoon();
+      }
+    });
+  }
+
   @Override
   public boolean isDue() {
-    return !postponed.isEmpty() && launcher.hasWork();
+    return (owesRun || !postponed.isEmpty()) && launcher.hasWork();
   }
 }

@@ -125,6 +125,13 @@ final class Launcher {
     return !(snapshot.pending().isEmpty() && snapshot.gangs().isEmpty()) && !solved.contains(snapshot.fingerprint());
   }
 
+  void launchIfUnsolved(PlanObserver progress) {
+    PlanSnapshot snapshot = snapshot();
+    if (isUnsolved(snapshot)) {
+      launch(snapshot, progress);
+    }
+  }
+
   void launch(PlanSnapshot snapshot, PlanObserver progress) {
     long fingerprint = snapshot.fingerprint();
     metHeldRoom |= !HeldRoom.of(handle).isEmpty();

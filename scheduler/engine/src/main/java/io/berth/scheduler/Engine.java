@@ -250,7 +250,7 @@ final class Engine {
 
   private void connect(NeedlessCycles cycles) {
     cycles.rule().ifPresent(rule -> {
-      queue.judgeDeparturesBy(rule);
+      queue.judgeDeparturesBy(rule, cycles::spared);
       cycles.connect(queue::offer);
     });
   }

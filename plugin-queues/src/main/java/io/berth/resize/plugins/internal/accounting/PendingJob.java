@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.queues.Membership;
@@ -14,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pending pods of a queue that need room together: the missing core of a gang, or one pod. It is replaced when any of its facts
- * changes, so an answer that is kept with its identity holds only for this very job.
+ * The pending pods of a queue that need room together: the missing core of a gang or of one of its subgroups, or one pod. It is replaced
+ * when any of its facts changes, so its last refusal holds only for this very job.
  */
 public final class PendingJob {
   private final List<PodInfo> core;
@@ -29,11 +30,20 @@ public final class PendingJob {
   private final Map<String, Double> gpusByUid = new HashMap<>();
   private double leastGpus = Double.POSITIVE_INFINITY;
   private int membersWithGpus;
+  private @Nullable Shape shape;
+  private @Nullable Refusal lastRefusal;
 
-  PendingJob(List<PodInfo> core, @Nullable PodGroupState gang, SchedulerQueues queues) {
+  /**
+   * A value that is equal for jobs whose searches for victims have the same result.
+   *
+   * @param spec the gang, or else the {@link PodShape}
+   */
+  public record Shape(String queue, boolean preemptible, int priority, QueueAmounts demand, Object spec) {}
+
+  PendingJob(List<PodInfo> core, List<PodInfo> members, @Nullable PodGroupState gang, SchedulerQueues queues) {
     this.core = core;
+    this.members = members;
     this.gang = gang;
-    members = gang == null ? core : gang.pending();
     membership = queues.job(core.get(0)).membership();
     priority = members.stream().mapToInt(queues::priority).max().orElseThrow();
     demand = queues.demandOf(core);
@@ -56,7 +66,7 @@ public final class PendingJob {
     return core;
   }
 
-  /** Returns the core, and the spare members of its gang. */
+  /** Returns the core, and the spare members of a gang that lacks its minimum. */
   public List<PodInfo> members() {
     return members;
   }
@@ -65,9 +75,14 @@ public final class PendingJob {
     return gpusByUid.containsKey(pod.uid());
   }
 
-  /** Returns the gang whose missing core this is, or {@code null} for a pod that needs no other. */
+  /** Returns the group whose search must place the job, or {@code null} for a pod that is placed alone. */
   public @Nullable PodGroupState gang() {
     return gang;
+  }
+
+  /** Returns false for the member of a gang that has too few pods. Each such member is a job by itself. */
+  public boolean isComplete() {
+    return gang == null || core.size() > 1 || !gang.neededWith(core.get(0)).isEmpty();
   }
 
   /** Returns the queue and the preemptibility of the first member. */
@@ -83,6 +98,23 @@ public final class PendingJob {
   /** Returns what the core adds to its queues. */
   public QueueAmounts demand() {
     return demand;
+  }
+
+  public Shape shape() {
+    if (shape == null) {
+      shape =
+          new Shape(membership.queue(), membership.preemptible(), priority, demand, gang != null ? gang : PodShape.of(core.get(0).pod()));
+    }
+    return shape;
+  }
+
+  /** Returns the refusal of the job's last attempt to reclaim, or {@code null} if the job must ask again. */
+  public @Nullable Refusal lastRefusal() {
+    return lastRefusal;
+  }
+
+  public void setLastRefusal(@Nullable Refusal refusal) {
+    lastRefusal = refusal;
   }
 
   /** Returns whether a member names a claim, which other pods may use too. Its demand and its nodes then depend on those pods. */

@@ -2,11 +2,14 @@ package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.queues.QueuePod;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +21,7 @@ public final class PendingJobs {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final ShortcutCheck check;
+  private final Set<String> podKeys = new LinkedHashSet<>();
   private final Map<String, Entry> byPodKey = new HashMap<>();
   private final Map<String, Set<String>> podKeysByClaim = new HashMap<>();
 
@@ -27,16 +31,28 @@ public final class PendingJobs {
     final @Nullable PodGroupState group;
     final List<PodInfo> missingCore;
     boolean isOutdated;
+    /** The latest version of the first pod that is known to be like that of the job. */
+    PodInfo first;
 
     Entry(PendingJob job, @Nullable PodGroupState group) {
       this.job = job;
       this.group = group;
       this.missingCore = missingCoreOf(group);
+      this.first = job.core().get(0);
     }
 
     @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
     boolean isCurrent(@Nullable PodGroupState now) {
       return !isOutdated && group == now && missingCore == missingCoreOf(now);
+    }
+
+    /** The accounting reports no change that leaves a pod's charge the same, such as a new toleration. A group notices those itself. */
+    @SuppressWarnings("ReferenceEquality") // the same object need not be compared
+    void noteVersion(PodInfo latest) {
+      if (job.gang() == null && latest.pod() != first.pod()) {
+        isOutdated |= !PodVersions.areScheduledAlike(first, latest);
+        first = latest;
+      }
     }
   }
 
@@ -58,14 +74,29 @@ public final class PendingJobs {
     }
     PodGroupState group = handle.podGroups().of(pod);
     Entry entry = byPodKey.get(pod.key());
+    if (entry != null) {
+      entry.noteVersion(queues.info(counted));
+    }
     if (entry == null || !entry.isCurrent(group)) {
       entry = build(queues.info(counted), group);
       byPodKey.put(pod.key(), entry);
     } else if (check.isOn()) {
       PendingJob job = entry.job;
-      check.expectSame("the job of pod " + pod.key(), job.toString(), () -> new PendingJob(job.core(), job.gang(), queues).toString());
+      check.expectSame("the job of pod " + pod.key(), job.toString(),
+          () -> new PendingJob(job.core(), job.members(), job.gang(), queues).toString());
     }
     return entry.job;
+  }
+
+  /** Returns the keys of all pending pods that queues count. The set is read live. */
+  public Set<String> podKeys() {
+    return Collections.unmodifiableSet(podKeys);
+  }
+
+  /** Returns a value that is equal for pods whose searches for victims have the same result. A pod without a job is like no other. */
+  public Object shapeOf(PodInfo pod) {
+    PendingJob job = of(pod);
+    return job == null ? pod.uid() : job.shape();
   }
 
   /** Returns whether a bound of the pod's queues can reject it in a cycle, although they have admitted its job at PreEnqueue. */
@@ -75,15 +106,16 @@ public final class PendingJobs {
   }
 
   private Entry build(PodInfo pod, @Nullable PodGroupState group) {
-    List<PodInfo> core = handle.podGroups().canBePlacedAlone(pod) ? List.of() : missingCoreOf(group);
-    if (core.isEmpty()) {
-      return file(new PendingJob(List.of(pod), null, queues), group);
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : group;
+    List<PodInfo> core = gang == null ? List.of() : gang.neededWith(pod);
+    if (gang == null || core.isEmpty()) {
+      return file(new PendingJob(List.of(pod), List.of(pod), gang, queues), group);
     }
     Entry ofCore = byPodKey.get(core.get(0).key());
     if (ofCore != null && ofCore.isCurrent(group) && ofCore.job.gang() != null) {
       return ofCore;
     }
-    return file(new PendingJob(core, group, queues), group);
+    return file(new PendingJob(core, gang.hasMinimum() ? core : gang.pending(), gang, queues), group);
   }
 
   private Entry file(PendingJob job, @Nullable PodGroupState group) {
@@ -101,6 +133,12 @@ public final class PendingJobs {
   }
 
   void podChanged(String key) {
+    QueuePod pod = queues.accounting().pod(key);
+    if (pod == null || pod.placed()) {
+      podKeys.remove(key);
+    } else {
+      podKeys.add(key);
+    }
     Entry entry = byPodKey.remove(key);
     if (entry != null) {
       entry.isOutdated = true;

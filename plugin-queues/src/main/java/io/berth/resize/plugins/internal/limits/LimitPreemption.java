@@ -55,8 +55,8 @@ public final class LimitPreemption implements QueueListener {
   private final Set<String> waiting = new LinkedHashSet<>();
   /** By queue, a priority that none of its waiting pods exceeds. */
   private final Map<String, Integer> highest = new HashMap<>();
-  /** The kinds of pod whose search has failed since the last change. */
-  private final Set<WaitingJob.Shape> refused = new HashSet<>();
+  /** The shapes of the jobs whose search has failed since the last change. */
+  private final Set<Object> refused = new HashSet<>();
   /** True if a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
   private boolean isPassUnfinished;
   private boolean hasMissedChange;
@@ -172,7 +172,7 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     String queue = queues.job(pod).membership().queue();
-    WaitingJob.Shape shape = job.shape(queues);
+    Object shape = queues.pending().shapeOf(pod);
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     if (refused.contains(shape)) {
       ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));

@@ -154,7 +154,8 @@ public final class NodeDemand implements QueueListener {
 
   private Job jobOf(PodInfo pod, QueuePod counted) {
     PendingJob pending = requireNonNull(queues.pending().of(pod));
-    PodGroupState gang = pending.core().size() < 2 ? null : pending.gang();
+    PodGroupState group = pending.gang();
+    PodGroupState gang = group == null || group.hasMinimum() || pending.core().size() < 2 ? null : group;
     String coreKey = gang == null ? "" : gang.root().toString();
     boolean inCore = gang != null && pending.isInCore(pod);
     Membership member = queues.accounting().membership(counted);

@@ -217,7 +217,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Leaves the other pods to a later task once the budget is spent. */
   private void checkAll(Set<String> keys) {
-    Map<WaitingJob.Shape, Optional<Refusal>> objectionsByShape = new HashMap<>();
+    Map<Object, Optional<Refusal>> objectionsByShape = new HashMap<>();
     StepBudget steps = StepBudget.ofTask(queues);
     for (String key : keys) {
       if (steps.isSpent()) {
@@ -228,7 +228,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
   }
 
-  private void check(String key, Map<WaitingJob.Shape, Optional<Refusal>> objectionsByShape, StepBudget steps) {
+  private void check(String key, Map<Object, Optional<Refusal>> objectionsByShape, StepBudget steps) {
     PodInfo pod = uncleared.remove(key) ? handle.pod(key) : null;
     if (pod == null) {
       return;
@@ -245,7 +245,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       return;
     }
     Refusal objection = !mayMeetObjection(pod) ? null
-        : objectionsByShape.computeIfAbsent(job.shape(queues), shape -> Optional.ofNullable(objectionToPreemption(job, pod, steps)))
+        : objectionsByShape
+            .computeIfAbsent(queues.pending().shapeOf(pod), shape -> Optional.ofNullable(objectionToPreemption(job, pod, steps)))
             .orElse(null);
     ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);

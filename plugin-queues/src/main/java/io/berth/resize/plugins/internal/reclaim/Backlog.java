@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
@@ -13,7 +15,6 @@ import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -21,20 +22,15 @@ import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
-import io.berth.resize.queues.Hold;
-import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -64,7 +60,7 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean refusedWhileHeld;
     boolean askedAgain;
     boolean triedToPreempt;
-    /** Whether the present round passes over the pod, because its refusal stands. */
+    /** True if the present round passes over the pod, because its refusal stands. */
     boolean stands;
 
     Entry(PodInfo pod, Instant since) {
@@ -149,9 +145,9 @@ public final class Backlog implements Remedies.Reclaiming {
     QueuePod head = queues.counted(job.head());
     Stream<QueuePod> siblings = head == null || queues.accounting().minMember(head) == 1 ? Stream.empty()
         : queues.accounting().members(head).stream().filter(member -> !member.placed());
-    Deque<Asker> askers = Stream.concat(job.core().stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))), siblings).distinct()
-        .flatMap(counted -> askerInItsQueue(counted).stream()).collect(Collectors.toCollection(ArrayDeque::new));
-    return askers.isEmpty() ? null : new LiftedAttempts(shared, AskingJob.takeFirst(askers, queues, handle.podGroups()), steps);
+    Stream<QueuePod> core = job.core().stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)));
+    List<AskingJob> asking = AskingJob.allOf(Stream.concat(core, siblings).distinct(), shared);
+    return asking.isEmpty() ? null : new LiftedAttempts(shared, asking.get(0), steps);
   }
 
   @Override
@@ -218,10 +214,10 @@ public final class Backlog implements Remedies.Reclaiming {
     List<Entry> open = withoutStandingRefusals();
     List<Entry> first = withGangs(open.stream().filter(entry -> followers.leaderOf(entry.pod) == null).toList());
     if (first.size() == byUid.size()) {
-      return shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
+      return shared.runRound(jobsOf(first), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
     }
     Set<String> servedEarlier = Set.copyOf(served);
-    ReclaimRound.End end = shared.runRound(askers(first), this::refuse, ReclaimRound.Mode.UP_TO_FIRST_RECLAIM);
+    ReclaimRound.End end = shared.runRound(jobsOf(first), this::refuse, ReclaimRound.Mode.UP_TO_FIRST_RECLAIM);
     if (end != ReclaimRound.End.AT_RECLAIM) {
       open.forEach(this::answerAsItsLeader);
       return end == ReclaimRound.End.COMPLETE;
@@ -229,7 +225,7 @@ public final class Backlog implements Remedies.Reclaiming {
     served.retainAll(servedEarlier); // the jobs that were passed may have to be charged for this reclaim
     Set<String> asking = open.stream().map(this::queueOf).collect(Collectors.toSet());
     List<Entry> second = withGangs(byUid.values().stream().filter(entry -> asking.contains(queueOf(entry))).toList());
-    return shared.runRound(askers(second), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
+    return shared.runRound(jobsOf(second), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
   }
 
   private String queueOf(Entry entry) {
@@ -242,7 +238,7 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean isLong = isLong();
     List<Entry> open = new ArrayList<>();
     for (Entry entry : byUid.values()) {
-      PendingJob job = isLong ? standing.standingJobOf(entry.pod) : null;
+      PendingJob job = isLong && answerTo(entry.pod) != null ? standing.standingJobOf(entry.pod) : null;
       entry.stands = job != null;
       if (job == null) {
         open.add(entry);
@@ -257,10 +253,10 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   private void checkStandingRefusals() {
-    Deque<Asker> askers = byUid.values().stream().filter(entry -> entry.stands && !awaitsRoom(entry.pod))
-        .flatMap(entry -> Stream.ofNullable(queues.counted(entry.pod))).flatMap(counted -> asker(counted).stream())
-        .collect(Collectors.toCollection(ArrayDeque::new));
-    new ReclaimRound(shared, handle, StepBudget.ofTask(queues), (pod, reason) -> {}).checkAllAreRefused(askers);
+    Stream<QueuePod> passedOver = byUid.values().stream().filter(entry -> entry.stands && !awaitsRoom(entry.pod))
+        .flatMap(entry -> Stream.ofNullable(queues.counted(entry.pod))).filter(counted -> !isHeldByAnotherPlugin(counted));
+    new ReclaimRound(shared, handle, StepBudget.ofTask(queues), (pod, reason) -> {})
+        .checkAllAreRefused(AskingJob.allOf(passedOver, shared));
   }
 
   /** Gives a follower its leader's answer. */
@@ -294,9 +290,9 @@ public final class Backlog implements Remedies.Reclaiming {
     return byUid.values().stream().filter(entry -> kept.contains(entry.pod.uid())).toList();
   }
 
-  /** Returns the pods that ask in this round, by priority, and drops the entries of those that no longer wait. */
-  private List<Asker> askers(List<Entry> entries) {
-    List<Asker> askers = new ArrayList<>();
+  /** Returns the jobs that ask in this round, by priority, and drops the entries of the pods that no longer wait. */
+  private List<AskingJob> jobsOf(List<Entry> entries) {
+    List<Entry> unserved = new ArrayList<>();
     for (Entry entry : entries) {
       QueuePod counted = queues.counted(entry.pod);
       if (counted == null || (hasNothingToAsk(counted, entry.pod) && !queues.planned().isReserved(counted))) {
@@ -304,12 +300,16 @@ public final class Backlog implements Remedies.Reclaiming {
         standing.forget(entry.pod);
         refusals.withdraw(entry.pod, Remedy.RECLAIM);
       } else if (shared.args.reclaim() && mayAsk(counted) && !awaitsRoom(entry.pod) && !served.contains(counted.uid())) {
-        asker(counted).ifPresentOrElse(askers::add, () -> refuse(entry.pod, Refusal.NOT_NEEDED));
+        unserved.add(entry);
       }
     }
-    askers.sort(Comparator.comparingInt((Asker asker) -> queues.priority(asker.pod())).reversed()
-        .thenComparing(asker -> entry(asker.pod()).since));
-    return askers;
+    Comparator<Entry> order =
+        Comparator.comparingInt((Entry entry) -> queues.priority(entry.pod)).reversed().thenComparing(entry -> entry.since);
+    List<AskingJob> jobs = AskingJob.allOf(unserved.stream().sorted(order).map(entry -> requireNonNull(queues.counted(entry.pod)))
+        .filter(counted -> !isHeldByAnotherPlugin(counted)), shared);
+    Set<String> asking = jobs.stream().flatMap(job -> job.members().stream()).map(PodInfo::uid).collect(Collectors.toSet());
+    unserved.stream().filter(entry -> !asking.contains(entry.pod.uid())).forEach(entry -> refuse(entry.pod, Refusal.NOT_NEEDED));
+    return jobs;
   }
 
   /** A pod that its own queue holds gets a new entry when it fails a cycle, has victims at the limit, or is held by an ancestor instead. */
@@ -330,29 +330,14 @@ public final class Backlog implements Remedies.Reclaiming {
     return reservation != null && !reservation.isReplaceable();
   }
 
-  /** Evictions cannot help a pod that its own queue or another plugin holds. */
-  private Optional<Asker> asker(QueuePod counted) {
+  /** Evictions cannot help such a pod. */
+  private boolean isHeldByAnotherPlugin(QueuePod counted) {
     PodWait wait = handle.podWait(counted.uid());
-    boolean held = !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME)));
-    return held ? Optional.empty() : askerInItsQueue(counted);
-  }
-
-  /** Returns the pod as one that asks for a reclaim, unless it is leaving, or its own queue holds it and it cannot preempt there. */
-  Optional<Asker> askerInItsQueue(QueuePod counted) {
-    PodInfo pod = queues.info(counted);
-    Membership member = queues.accounting().membership(counted);
-    QueueShare queue = shared.shares.byName().get(member.queue());
-    Handle profile = shared.profiles.get(pod.schedulerName());
-    Hold hold = shared.limits.gangs().hold(pod, counted);
-    boolean held = !counted.placed() && hold != null && hold.queue().equals(member.queue());
-    return (held && !shared.limits.preemption().hasVictims(pod)) || queue == null || profile == null || pod.terminating()
-        ? Optional.empty()
-        : Optional.of(new Asker(pod, counted, queue, member.preemptible(), held, profile));
+    return !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME)));
   }
 
   /** Forgets the pods that are gone, in a scheduler that runs no rounds. */
   void dropDeleted() {
-    byUid.values().stream().filter(entry -> queues.counted(entry.pod) == null).forEach(entry -> standing.forget(entry.pod));
     byUid.values().removeIf(entry -> queues.counted(entry.pod) == null);
   }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
  * four may not reclaim, because its queue would then use six. If it also preempts the small pods, it may.
  */
 final class Entitlement {
-  final Asker asker;
+  final AskingJob job;
   final QueueAmounts demand;
   private final SharedFairShare shared;
   private final Scope scope;
@@ -32,12 +32,12 @@ final class Entitlement {
     OWN_QUEUE
   }
 
-  Entitlement(SharedFairShare shared, StartingJobs starting, Asker asker, QueueAmounts demand, Scope scope) {
+  Entitlement(SharedFairShare shared, StartingJobs starting, AskingJob job, QueueAmounts demand, Scope scope) {
     this.shared = shared;
-    this.asker = asker;
+    this.job = job;
     this.demand = demand;
     this.scope = scope;
-    usage = readOnce(shared.shares.inPoolOf(asker.queue(), starting.addedTo(shared.queues.planned()::of)));
+    usage = readOnce(shared.shares.inPoolOf(job.queue(), starting.addedTo(shared.queues.planned()::of)));
     reserved = readOnce(starting.addedTo(shared.queues.planned()::reserved));
   }
 
@@ -55,7 +55,7 @@ final class Entitlement {
   }
 
   boolean isFreedBy(QueueShare leaf) {
-    QueueShare own = asker.queue();
+    QueueShare own = job.queue();
     if (leaf.equals(own)) {
       return preempts();
     }
@@ -69,7 +69,7 @@ final class Entitlement {
 
   /** Returns the rules as if the job's queue used this much less, and the siblings that free quota nothing. */
   ReclaimCheck checkAtBest(QueueAmounts ownVictims) {
-    QueueAmounts ofLeaf = usage.apply(asker.queue().name()).allocated();
+    QueueAmounts ofLeaf = usage.apply(job.queue().name()).allocated();
     return checkWithout(level -> countsSiblings() ? usage.apply(level.name()).allocated().minus(ofLeaf).plus(ownVictims) : ownVictims,
         demand);
   }
@@ -77,11 +77,11 @@ final class Entitlement {
   /** Returns the rules for a job of this demand, if each level of its path used so much less. */
   ReclaimCheck checkWithout(Function<QueueShare, QueueAmounts> freed, QueueAmounts ofJob) {
     Map<String, QueueUsage> lowered = new HashMap<>();
-    for (QueueShare level : scope == Scope.NONE ? List.<QueueShare>of() : asker.queue().path()) {
+    for (QueueShare level : scope == Scope.NONE ? List.<QueueShare>of() : job.queue().path()) {
       lowered.put(level.name(), usage.apply(level.name()).minus(QueueUsage.placed(freed.apply(level), true)));
     }
     Function<String, QueueUsage> judged = queue -> lowered.containsKey(queue) ? lowered.get(queue) : usage.apply(queue);
-    return shared.shares.check(asker.queue(), ofJob, asker.preemptible(), judged, reserved)
-        .withVisitors(shared.strays.visitorsOf(asker.queue()));
+    return shared.shares.check(job.queue(), ofJob, job.preemptible(), judged, reserved)
+        .withVisitors(shared.strays.visitorsOf(job.queue()));
   }
 }

@@ -12,7 +12,6 @@ import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueuePod;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +28,7 @@ final class HopelessPods {
   private final SchedulerQueues queues;
   private final EmptyCluster emptyCluster;
   // By the key of a pod.
-  private final Set<String> pending = new LinkedHashSet<>();
+  private final Set<String> pending;
   private final Set<String> unjudged = new LinkedHashSet<>();
   private final Set<String> hopeless = new LinkedHashSet<>();
   private final Set<PodGroupState> changedGangs = new LinkedHashSet<>();
@@ -38,6 +37,7 @@ final class HopelessPods {
   HopelessPods(Handle handle, SchedulerQueues queues, Runnable requestReview) {
     this.handle = handle;
     this.queues = queues;
+    pending = queues.pending().podKeys();
     emptyCluster = EmptyCluster.of(handle);
     emptyCluster.onChange(() -> {
       allOutdated = true;
@@ -49,11 +49,9 @@ final class HopelessPods {
   }
 
   void podChanged(String key) {
-    QueuePod counted = queues.accounting().pod(key);
-    if (counted != null && !counted.placed()) {
-      pending.add(key);
+    if (pending.contains(key)) {
       unjudged.add(key);
-    } else if (pending.remove(key)) {
+    } else {
       unjudged.remove(key);
       hopeless.remove(key);
     }

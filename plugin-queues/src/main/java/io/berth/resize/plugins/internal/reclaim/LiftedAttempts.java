@@ -20,11 +20,11 @@ final class LiftedAttempts implements Remedies.LiftedReclaim {
     this.shared = shared;
     this.job = job;
     this.steps = steps;
-    givers = Givers.seenBy(job.first().handle(), shared, steps);
+    givers = Givers.seenBy(job.handle(), shared, steps);
   }
 
   private ReclaimAttempt attemptAt(Instant time) {
-    var starting = new StartingJobs(shared.queues, job.first().handle());
+    var starting = new StartingJobs(shared.queues, job.handle());
     return new ReclaimAttempt(shared, givers, starting, job, new ReclaimAttempt.Lifted(time, true), steps);
   }
 

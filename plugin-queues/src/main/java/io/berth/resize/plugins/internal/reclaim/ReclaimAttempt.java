@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
@@ -99,7 +101,7 @@ final class ReclaimAttempt {
     this.job = job;
     this.lifted = lifted;
     this.steps = steps;
-    this.refusers = new Refusers(job.first().handle());
+    this.refusers = new Refusers(job.handle());
   }
 
   /** Returns an attempt that ignores the minimum run times which end by this time. It spends the same budget. */
@@ -110,7 +112,7 @@ final class ReclaimAttempt {
   Outcome run() {
     Outcome outcome = searchAllOffers();
     if (outcome instanceof Refused refused && refused.alone.isNeeded()) {
-      LOG.debug("pod {} reclaims nothing: {}", job.first().pod().key(), refused.alone.clause());
+      LOG.debug("pod {} reclaims nothing: {}", job.head().key(), refused.alone.clause());
     }
     if (outcome instanceof Refused) {
       retryAtEventsOfRefusers(job);
@@ -120,11 +122,11 @@ final class ReclaimAttempt {
 
   /** Has this attempt's job, or an equal one, retried at the events of the plugins that have refused. */
   void retryAtEventsOfRefusers(AskingJob refused) {
-    refusers.retryAtTheirEvents(refused.members().stream().map(Asker::pod).toList());
+    refusers.retryAtTheirEvents(refused.members());
   }
 
   Outcome searchAllOffers() {
-    boolean held = job.members().get(0).heldByOwnQueue();
+    boolean held = job.heldByOwnQueue();
     if (!job.isComplete()) {
       return new Refused(held ? Refusal.NOT_NEEDED : ReclaimRefusals.TOO_FEW_MEMBERS);
     }
@@ -149,11 +151,11 @@ final class ReclaimAttempt {
   }
 
   Entitlement entitlement(Entitlement.Scope scope) {
-    return new Entitlement(shared, starting, job.first(), job.demand(queues), scope);
+    return new Entitlement(shared, starting, job, job.demand(queues), scope);
   }
 
   private boolean borrowsOnlyThroughSiblings(ReclaimCheck check) {
-    QueueShare leaf = job.first().queue();
+    QueueShare leaf = job.queue();
     if (!shared.args.savesWork() || leaf.path().size() == 1 || !fitsQuotaOfTeam()) {
       return false;
     }
@@ -163,70 +165,70 @@ final class ReclaimAttempt {
   }
 
   private boolean fitsQuotaOfTeam() {
-    return !shared.limits.gangs().standingOf(job.first().pod()).borrowing().contains(job.first().queue().name());
+    return !shared.limits.gangs().standingOf(job.head()).borrowing().contains(job.queue().name());
   }
 
   /** A job preempts with its lowest priority. */
   private Outcome reclaimWithPreemption() {
-    Asker lowest = Collections.min(job.core(), Comparator.comparingInt(asker -> queues.priority(asker.pod())));
+    PodInfo lowest = Collections.min(job.core(), Comparator.comparingInt(queues::priority));
     Entitlement mixed = entitlement(Entitlement.Scope.OWN_QUEUE);
     List<PricedUnit> own = mayPreempt(lowest) && mayReclaimWithoutLowerPriorities(lowest, mixed) ? ownUnits(lowest) : List.of();
     return own.isEmpty() ? new Refused(Refusal.NOT_NEEDED) : search(mixed, own);
   }
 
   /** A job that a bound holds preempts only with {@code preemptAtLimit}. */
-  private boolean mayPreempt(Asker lowest) {
-    PodInfo pod = lowest.pod();
-    return !lowest.isResize() && lowest.hasLowerPriorities(queues)
-        && (lifted.rulesOfJob || (!pod.neverPreempts() && job.core().stream().map(Asker::pod).anyMatch(shared.backlog::hasTriedToPreempt)))
-        && (shared.limits.preemption().hasVictims(pod) || shared.limits.gangs().hold(pod, lowest.counted()) == null);
+  private boolean mayPreempt(PodInfo lowest) {
+    return !job.isResize() && queues.placed().hasBelow(job.queue().name(), queues.priority(lowest))
+        && (lifted.rulesOfJob || (!lowest.neverPreempts() && job.core().stream().anyMatch(shared.backlog::hasTriedToPreempt)))
+        && (shared.limits.preemption().hasVictims(lowest)
+            || shared.limits.gangs().hold(lowest, requireNonNull(queues.counted(lowest))) == null);
   }
 
-  private boolean mayReclaimWithoutLowerPriorities(Asker lowest, Entitlement mixed) {
-    ReclaimCheck check = mixed.checkAtBest(queues.placed().chargesBelow(lowest.queue().name(), queues.priority(lowest.pod())));
+  private boolean mayReclaimWithoutLowerPriorities(PodInfo lowest, Entitlement mixed) {
+    ReclaimCheck check = mixed.checkAtBest(queues.placed().chargesBelow(job.queue().name(), queues.priority(lowest)));
     return check.excess() == null && !givers.allowedBy(check).isEmpty();
   }
 
-  private List<PricedUnit> ownUnits(Asker lowest) {
-    VictimRules rules = lowest.handle().room().victimRules(EvictionCause.PREEMPTION, lowest.pod(), WITHOUT_ORDER_OF_REMEDIES);
+  private List<PricedUnit> ownUnits(PodInfo lowest) {
+    VictimRules rules = job.handle().room().victimRules(EvictionCause.PREEMPTION, lowest, WITHOUT_ORDER_OF_REMEDIES);
     if (!lifted.rulesOfJob && rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
       refusers.addRules(rules);
       return List.of();
     }
-    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest.pod(), lifted.horizon, lowest.handle(), refusers, steps);
+    List<PodInfo> possible = QueuePreemption.possibleVictims(lowest, lifted.horizon, job.handle(), refusers, steps);
     return givers.inventory.unitsWithin(possible.stream().filter(pod -> !shared.reclaims.failedToEvict(pod)).toList()).stream()
-        .filter(unit -> unit.queue().equals(job.first().queue().name())).toList();
+        .filter(unit -> unit.queue().equals(job.queue().name())).toList();
   }
 
   /** Returns whether the attempt may get as far as a search, whose refusal also holds for equal pods. */
   boolean mayBeShared() {
-    return (job.first().hasLowerPriorities(queues) || entitlement(Entitlement.Scope.NONE).check().excess() == null)
-        && refusalOf(job.first()) == null;
+    return (job.hasLowerPriorities(queues) || entitlement(Entitlement.Scope.NONE).check().excess() == null)
+        && refusalOf(job.head()) == null;
   }
 
   /** Returns why the job may not ask at all, or {@code null}. */
   private @Nullable Refusal entryRefusal(ReclaimCheck check) {
-    Refusal ofFirst = refusalOf(job.first());
+    Refusal ofFirst = refusalOf(job.head());
     ShareExcess excess = ofFirst == null ? check.excess() : null;
     return excess == null ? ofFirst : ReclaimRefusals.of(excess, queues.accounting().tree().queue(excess.queue()), wayOut());
   }
 
   private String wayOut() {
-    QueueShare leaf = job.first().queue();
+    QueueShare leaf = job.queue();
     return ReclaimRefusals.wayOut(leaf.name(), givers.advice.quotasToRaise(leaf, job.demand(queues)));
   }
 
-  private @Nullable Refusal refusalOf(Asker member) {
+  private @Nullable Refusal refusalOf(PodInfo member) {
     if (lifted.rulesOfJob) {
       return null;
     }
-    if (member.pod().neverPreempts()) {
+    if (member.neverPreempts()) {
       return ReclaimRefusals.NEVER_PREEMPTS;
     }
-    if (member.isResize() && queues.planned().isLeaving(member.pod())) {
+    if (job.isResize() && queues.planned().isLeaving(member)) {
       return ReclaimRefusals.BEING_EVICTED;
     }
-    VictimRules rules = member.rules();
+    VictimRules rules = job.rulesOf(member);
     Refusal refusal = rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not ? ReclaimRefusals.of(not) : null;
     refusers.addRules(rules);
     return refusal;
@@ -242,7 +244,7 @@ final class ReclaimAttempt {
       return new Refused(atEntry.get());
     }
     steps.spend(shared.shares.byName().size());
-    var offer = new ReclaimOffer(shared, givers, job.first(), atBest, lifted.horizon);
+    var offer = new ReclaimOffer(shared, givers, job, atBest, lifted.horizon);
     offer.firstEnd().ifPresent(this::retryAt);
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, refusers, steps);
     List<PricedUnit> units = offer.units();
@@ -252,7 +254,7 @@ final class ReclaimAttempt {
       return noRoom(offer);
     }
     WaitingJob waiting = job.asWaiting();
-    if (waiting.isHopeless(job.first().handle(), steps)) {
+    if (waiting.isHopeless(job.handle(), steps)) {
       return new Refused(noRoom(offer).alone);
     }
     var trials = new PlanningTrials(givers.inventory, waiting, TrialView.REAL, leaving, refusers, steps);
@@ -284,7 +286,7 @@ final class ReclaimAttempt {
   }
 
   private void retryAt(Instant end) {
-    Handle handle = job.first().handle();
+    Handle handle = job.handle();
     if (!handle.planning().isInTrial()) {
       shared.ticker.requestAt(end);
       ProtectionEnds.of(handle).reportProtection(end);
@@ -292,14 +294,13 @@ final class ReclaimAttempt {
   }
 
   private boolean fitsAlready(WaitingJob waiting, PlanningTrials trials) {
-    Asker first = job.first();
     if (!waiting.isSingle()) {
-      return shared.limits.gangs().hold(first.pod(), first.counted()) == null
-          && !waiting.placeIn(first.handle(), queues.nodeView().chargedTo(steps.quarterOfRest())).isEmpty();
+      return shared.limits.gangs().hold(job.head(), job.counted()) == null
+          && !waiting.placeIn(job.handle(), queues.nodeView().chargedTo(steps.quarterOfRest())).isEmpty();
     }
     CapacityCheck capacity = queues.planned().newCapacityCheck();
-    return trials.statusesOf(first.pod()).entrySet().stream()
-        .anyMatch(node -> node.getValue().isSuccess() && (first.isResize() || capacity.hold(first.counted(), node.getKey()) == null));
+    return trials.statusesOf(job.head()).entrySet().stream()
+        .anyMatch(node -> node.getValue().isSuccess() && (job.isResize() || capacity.hold(job.counted(), node.getKey()) == null));
   }
 
   private Refused gaveUp(ReclaimOffer offer) {
@@ -311,11 +312,11 @@ final class ReclaimAttempt {
 
   private Refused noRoom(ReclaimOffer offer) {
     PodGroupState gang = job.gang();
-    if (gang != null && gang.root().hasTopology() && job.first().handle().planning().trial(gang::placements).isEmpty()) {
+    if (gang != null && gang.root().hasTopology() && job.handle().planning().trial(gang::placements).isEmpty()) {
       return new Refused(ReclaimRefusals.NO_PLACEMENT);
     }
     Refusal refusal = !offer.hasGivers() ? ReclaimRefusals.NO_GIVER
-        : ReclaimRefusals.noRoom(job.first().queue().name(), job.demand(queues), obstaclesOf(offer), this::wayOut);
+        : ReclaimRefusals.noRoom(job.queue().name(), job.demand(queues), obstaclesOf(offer), this::wayOut);
     return new Refused(refusal, true, Refusal.NOT_NEEDED);
   }
 

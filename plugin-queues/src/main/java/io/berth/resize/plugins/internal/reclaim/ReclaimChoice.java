@@ -20,12 +20,12 @@ public record ReclaimChoice(PodInfo pod, String queue, String node, List<Victim>
    * Each unit goes to the member on its nodes that has the fewest so far.
    */
   static List<ReclaimChoice> divide(Choice choice, AskingJob job, Map<PricedUnit, List<Victim>> explained) {
-    Map<String, Asker> members = job.core().stream().collect(Collectors.toMap(member -> member.pod().uid(), member -> member));
+    Map<String, PodInfo> members = job.core().stream().collect(Collectors.toMap(PodInfo::uid, member -> member));
     List<ReclaimChoice> parts = new ArrayList<>();
     for (PodInfo placed : choice.placed()) {
-      Asker member = members.get(placed.uid());
+      PodInfo member = members.get(placed.uid());
       if (member != null) {
-        parts.add(new ReclaimChoice(member.pod(), member.queue().name(), placed.nodeName(), new ArrayList<>()));
+        parts.add(new ReclaimChoice(member, job.queue().name(), placed.nodeName(), new ArrayList<>()));
       }
     }
     Map<String, List<ReclaimChoice>> byNode = parts.stream().collect(Collectors.groupingBy(ReclaimChoice::node));

@@ -36,7 +36,7 @@ final class ReclaimOffer {
 
   private final SharedFairShare shared;
   private final Givers givers;
-  private final Asker asker;
+  private final AskingJob job;
   private final Instant horizon;
   private final ChainedReclaims chains;
   private final Set<Obstacle> obstacles = new LinkedHashSet<>();
@@ -50,17 +50,17 @@ final class ReclaimOffer {
    * @param check the rules in the best case for the job
    * @param horizon a protection that ends by this time is ignored
    */
-  ReclaimOffer(SharedFairShare shared, Givers givers, Asker asker, ReclaimCheck check, Instant horizon) {
+  ReclaimOffer(SharedFairShare shared, Givers givers, AskingJob job, ReclaimCheck check, Instant horizon) {
     this.shared = shared;
     this.givers = givers;
-    this.asker = asker;
+    this.job = job;
     this.horizon = horizon;
     chains = new ChainedReclaims(shared, givers, unprotected);
     givers.allowedBy(check).forEach(queue -> unprotected.put(queue, unprotectedIn(queue, check)));
   }
 
   private List<PricedUnit> unprotectedIn(QueueShare queue, ReclaimCheck check) {
-    boolean visits = shared.strays.visitorsOf(asker.queue()).test(queue);
+    boolean visits = shared.strays.visitorsOf(job.queue()).test(queue);
     boolean forLoan = !visits && shared.args.savesWork() && check.isLoanFrom(queue);
     Givers.Stock stock = givers.of(queue, forLoan);
     if (stock.hasLongRunning()) {
@@ -74,7 +74,7 @@ final class ReclaimOffer {
       if (endInQueue != null && !endInQueue.isBefore(firstEnd)) {
         break; // the other jobs are younger still
       }
-      boolean isInPool = !visits || entry.unit().pods().stream().anyMatch(pod -> shared.strays.runsInPoolOf(asker.queue(), pod.info()));
+      boolean isInPool = !visits || entry.unit().pods().stream().anyMatch(pod -> shared.strays.runsInPoolOf(job.queue(), pod.info()));
       if (forLoan && !LostWork.isLittleAfter(entry.unit().firstPod(), ofQueue)
           && running.protectedUntil(entry.started(), ofQueue, Instant.MIN) != null) {
         obstacles.add(Obstacle.TOO_MUCH_WORK); // by the time at which its protection ends
@@ -105,13 +105,13 @@ final class ReclaimOffer {
 
   private PricedUnit atPriceOfProtection(Givers.Entry entry) {
     PricedUnit unit = entry.unit();
-    Duration paying = Duration.between(entry.firstReclaim(), asker.handle().timers().now());
+    Duration paying = Duration.between(entry.firstReclaim(), job.handle().timers().now());
     Loss protection = LostWork.of(unit.charge(), paying.multipliedBy(FACTOR_OF_EARNED_PROTECTION), Loss.Effect.ENDS_JOB);
     return unit.withLoss(Collections.max(List.of(unit.price().loss(), protection)));
   }
 
   private Duration minRuntimeIn(QueueShare queue) {
-    QueueShare giver = shared.shares.inSamePool(asker.queue(), queue) ? queue.branchApartFrom(asker.queue()) : queue;
+    QueueShare giver = shared.shares.inSamePool(job.queue(), queue) ? queue.branchApartFrom(job.queue()) : queue;
     String branch = ReclaimCheck.isOrphan(queue) ? "" : giver.name();
     return givers.inventory.running().minRuntime(branch, QueueInfo::reclaimMinRuntime, shared.args.defaultReclaimMinRuntime());
   }

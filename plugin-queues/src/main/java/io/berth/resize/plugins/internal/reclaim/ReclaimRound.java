@@ -18,12 +18,12 @@ import io.berth.resize.plugins.internal.limits.CheaperVictims;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
-import io.berth.resize.plugins.internal.search.PodShape;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueueAmounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -36,7 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One pass over the waiting pods in queue order, right after a division. Each reclaim counts for the pods after it. */
+/** One pass over the waiting jobs in queue order, right after a division. Each reclaim counts for the jobs after it. */
 final class ReclaimRound {
   private static final long STEPS_TO_OPEN_FOR_A_POD = 30;
 
@@ -48,12 +48,11 @@ final class ReclaimRound {
   /** By profile, since its plugins define the groups of victims. */
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
-  private final Map<Shape, RefusedAttempt> refusedShapes = new HashMap<>();
+  private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
-  private record Shape(QueueShare queue, boolean preemptible, int priority, QueueAmounts demand, String nominatedNode, boolean held,
-      boolean triedToPreempt, Object spec) {}
+  private record Question(Object shape, QueueAmounts demandBesideWinners, String nominatedNode, boolean held, boolean triedToPreempt) {}
 
   private record RefusedAttempt(ReclaimAttempt attempt, ReclaimAttempt.Refused outcome) {}
 
@@ -71,8 +70,8 @@ final class ReclaimRound {
     AT_RECLAIM
   }
 
-  /** A leaf's pods, ranked when the round had made a number of reclaims. */
-  private record Turn(Deque<Asker> askers, List<QueueRank> ranks, int reclaims) {}
+  /** A leaf's jobs, ranked when the round had made a number of reclaims. */
+  private record Turn(Deque<AskingJob> jobs, List<QueueRank> ranks, int reclaims) {}
 
   ReclaimRound(SharedFairShare shared, Handle handle, StepBudget steps, BiConsumer<PodInfo, Refusal> refusals) {
     this.shared = shared;
@@ -82,72 +81,70 @@ final class ReclaimRound {
     this.steps = steps;
   }
 
-  /** Serves the pods, each leaf's in the given order. */
-  End run(List<Asker> askers, Mode mode) {
+  /** Serves the jobs, each leaf's in the given order. */
+  End run(List<AskingJob> jobs, Mode mode) {
     var turns = new PriorityQueue<Turn>((a, b) -> Shares.comparePaths(a.ranks, b.ranks));
-    Map<QueueShare, Deque<Asker>> byLeaf = new LinkedHashMap<>();
-    askers.forEach(asker -> byLeaf.computeIfAbsent(asker.queue(), leaf -> new ArrayDeque<>()).add(asker));
-    byLeaf.values().forEach(pods -> turns.add(turn(pods)));
+    Map<QueueShare, Deque<AskingJob>> byLeaf = new LinkedHashMap<>();
+    jobs.forEach(job -> byLeaf.computeIfAbsent(job.queue(), leaf -> new ArrayDeque<>()).add(job));
+    byLeaf.values().forEach(ofLeaf -> turns.add(turn(ofLeaf)));
     while (!turns.isEmpty() && !steps.isSpent()) {
       Turn turn = turns.remove();
       if (turn.reclaims == reclaims) {
-        Handle profile = turn.askers.element().handle();
-        ReclaimAttempt.Found found = searchForNext(turn.askers);
+        AskingJob job = turn.jobs.remove();
+        ReclaimAttempt.Found found = search(job, turn.jobs);
         if (found != null && mode == Mode.UP_TO_FIRST_RECLAIM) {
           return End.AT_RECLAIM;
         } else if (found != null) {
-          open(found, profile);
+          open(found, job.handle());
         }
       }
-      if (!turn.askers.isEmpty()) {
-        turns.add(turn(turn.askers));
+      if (!turn.jobs.isEmpty()) {
+        turns.add(turn(turn.jobs));
       }
     }
     return turns.isEmpty() ? End.COMPLETE : End.EXHAUSTED;
   }
 
   /** Returns the first pod that would, by the horizon, reclaim from a job which a trial has just started. Opens no request. */
-  Optional<PodInfo> firstToTake(List<PodInfo> winners, Deque<Asker> askers, Instant horizon) {
+  Optional<PodInfo> firstToTake(List<PodInfo> winners, List<AskingJob> jobs, Instant horizon) {
     Set<String> started = winners.stream().map(PodInfo::uid).collect(Collectors.toSet());
     QueueShare queue = shared.shares.byName().get(shared.queues.job(winners.get(0)).membership().queue());
-    askers.stream().map(this::giversFor).distinct().forEach(each -> each.inventory.addJob(new VictimGroup("", winners, winners.size(), 0)));
-    while (queue != null && !askers.isEmpty() && !steps.isSpent()) {
-      AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
+    jobs.stream().map(this::giversFor).distinct().forEach(each -> each.inventory.addJob(new VictimGroup("", winners, winners.size(), 0)));
+    for (AskingJob job : jobs) {
+      if (queue == null || steps.isSpent()) {
+        break;
+      }
       ReclaimAttempt attempt = newAttempt(job).lookingAheadTo(horizon);
-      boolean mayTake = !job.first().queue().equals(queue)
-          && !attempt.entitlement(Entitlement.Scope.NONE).check().isGuaranteed(queue, ShareAmounts.ZERO);
+      boolean mayTake =
+          !job.queue().equals(queue) && !attempt.entitlement(Entitlement.Scope.NONE).check().isGuaranteed(queue, ShareAmounts.ZERO);
       if (mayTake && outcomeOf(attempt, job) instanceof ReclaimAttempt.Found found
           && found.choice().victims().stream().map(PodInfo::uid).anyMatch(started::contains)) {
-        return Optional.of(job.members().get(0).pod());
+        return Optional.of(job.members().get(0));
       }
     }
     return Optional.empty();
   }
 
   /** Checks the jobs that rounds pass over. */
-  void checkAllAreRefused(Deque<Asker> askers) {
-    while (!askers.isEmpty()) {
-      AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
+  void checkAllAreRefused(List<AskingJob> jobs) {
+    for (AskingJob job : jobs) {
       if (newAttempt(job).searchAllOffers() instanceof ReclaimAttempt.Found) {
-        ShortcutCheck.of(handle).fail("the refusal of pod " + job.first().pod().key() + " stands, but it can reclaim");
+        ShortcutCheck.of(handle).fail("the refusal of pod " + job.head().key() + " stands, but it can reclaim");
       }
     }
   }
 
-  private Turn turn(Deque<Asker> askers) {
+  private Turn turn(Deque<AskingJob> jobs) {
     steps.spend(2);
-    Asker next = askers.element();
-    return new Turn(askers, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demand(shared.queues, ""))), reclaims);
+    AskingJob next = jobs.element();
+    return new Turn(jobs, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demandOfHead(shared.queues, ""))), reclaims);
   }
 
-  /** Takes the first job from the list, and returns its choice, or refuses it. */
-  private ReclaimAttempt.@Nullable Found searchForNext(Deque<Asker> askers) {
-    AskingJob job = AskingJob.takeFirst(askers, shared.queues, handle.podGroups());
-    steps.spend(job.isSingle() ? 0 : askers.size() / 50);
-    Asker first = job.members().get(0);
+  /** Returns the job's choice, or refuses it. The later jobs are those of its leaf. */
+  private ReclaimAttempt.@Nullable Found search(AskingJob job, Collection<AskingJob> later) {
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(first.queue(), askers, steps.forNextJob())) {
+    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), later, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
     if (outcome instanceof ReclaimAttempt.Refused refused) {
@@ -156,8 +153,8 @@ final class ReclaimRound {
       return null;
     }
     var found = (ReclaimAttempt.Found) outcome;
-    if (first.isResize() && endsBeforeItsVictims(first.pod(), found.choice())) {
-      refusals.accept(first.pod(), ReclaimRefusals.ENDS_FIRST);
+    if (job.isResize() && endsBeforeItsVictims(job.head(), found.choice())) {
+      refusals.accept(job.head(), ReclaimRefusals.ENDS_FIRST);
       return null;
     }
     return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice()) ? null : found;
@@ -165,8 +162,8 @@ final class ReclaimRound {
 
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */
   private ReclaimAttempt.Outcome outcomeOf(ReclaimAttempt attempt, AskingJob job) {
-    Shape shape = job.isSingle() && attempt.mayBeShared() ? shapeOf(job.first()) : null;
-    RefusedAttempt known = refusedShapes.get(shape);
+    Question question = job.isSingle() && attempt.mayBeShared() ? questionOf(job) : null;
+    RefusedAttempt known = refusedAttempts.get(question);
     if (known != null) {
       ShortcutCheck.of(handle).expectSame("that an equal pod's reclaim is refused", true,
           () -> attempt.searchAllOffers() instanceof ReclaimAttempt.Refused);
@@ -175,28 +172,28 @@ final class ReclaimRound {
     }
     ReclaimAttempt.Outcome outcome = attempt.run();
     if (!(outcome instanceof ReclaimAttempt.Refused refused)) {
-      refusedShapes.clear();
-    } else if (shape != null) {
-      refusedShapes.put(shape, new RefusedAttempt(attempt, refused));
+      refusedAttempts.clear();
+    } else if (question != null) {
+      refusedAttempts.put(question, new RefusedAttempt(attempt, refused));
     }
     return outcome;
   }
 
   private ReclaimAttempt newAttempt(AskingJob job) {
-    return new ReclaimAttempt(shared, giversFor(job.first()), starting, job, ReclaimAttempt.Lifted.NOTHING, steps.forNextJob());
+    return new ReclaimAttempt(shared, giversFor(job), starting, job, ReclaimAttempt.Lifted.NOTHING, steps.forNextJob());
   }
 
-  private Givers giversFor(Asker asker) {
-    return givers.computeIfAbsent(asker.handle().profileName(), unused -> Givers.seenBy(asker.handle(), shared, steps));
+  private Givers giversFor(AskingJob job) {
+    return givers.computeIfAbsent(job.handle().profileName(), unused -> Givers.seenBy(job.handle(), shared, steps));
   }
 
   /** A follower that is no gang's member has the shape of its leader. */
-  private Shape shapeOf(Asker asker) {
-    PodInfo pod = asker.pod();
+  private Question questionOf(AskingJob job) {
+    PodInfo pod = job.head();
     PodInfo leader = handle.podGroups().of(pod) == null ? Followers.of(handle).leaderOf(pod) : null;
-    return new Shape(asker.queue(), asker.preemptible(), shared.queues.priority(pod), asker.demand(shared.queues, ""),
-        pod.nominatedNodeName(), asker.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod),
-        asker.isResize() ? pod.uid() : PodShape.of(requireNonNullElse(leader, pod).pod()));
+    return new Question(shared.queues.pending().shapeOf(requireNonNullElse(leader, pod)), job.demand(shared.queues),
+        pod.nominatedNodeName(),
+        job.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
   }
 
   /** The deadline of a pod that grows is running already, so the pod may be gone when it has its room. */
@@ -209,15 +206,15 @@ final class ReclaimRound {
 
   /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
   private boolean awaitsCheaperVictims(ReclaimAttempt attempt, AskingJob job, Choice choice) {
-    Refusal wait = CheaperVictims.of(job.members().get(0).pod(), shared.queues, handle)
+    Refusal wait = CheaperVictims.of(job.members().get(0), shared.queues, handle)
         .map(rule -> rule.insteadOf(choice, horizon -> attempt.lookingAheadTo(horizon).run() instanceof ReclaimAttempt.Found later
             ? Optional.of(later.choice()) : Optional.empty()))
         .orElse(null);
     if (wait != null) {
       starting.charge(job);
       shared.ticker.requestAt(requireNonNull(wait.until()));
-      job.members().forEach(member -> refusals.accept(member.pod(), wait));
-      job.members().forEach(shared.owners::add);
+      job.members().forEach(member -> refusals.accept(member, wait));
+      shared.owners.add(job);
     }
     return wait != null;
   }
@@ -227,13 +224,12 @@ final class ReclaimRound {
    * more than the refusal of a reclaim alone, and so does a search that has given up.
    */
   private void refuse(AskingJob job, ReclaimAttempt.Refused refused) {
-    Asker first = job.members().get(0);
     Refusal mixed = refused.withPreemption();
     Refusal refusal = mixed.kind().isTimed() || mixed.subject().equals(PreemptionRefusals.GAVE_UP.subject()) ? mixed : refused.alone();
-    Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(first.counted()) > 1);
-    job.members().forEach(member -> refusals.accept(member.pod(), ofJob));
-    if (refused.lacksVictims() || ((refused.alone().isNeeded() || first.heldByOwnQueue()) && first.hasLowerPriorities(shared.queues))) {
-      job.members().forEach(shared.owners::add);
+    Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(job.counted()) > 1);
+    job.members().forEach(member -> refusals.accept(member, ofJob));
+    if (refused.lacksVictims() || ((refused.alone().isNeeded() || job.heldByOwnQueue()) && job.hasLowerPriorities(shared.queues))) {
+      shared.owners.add(job);
     }
   }
 

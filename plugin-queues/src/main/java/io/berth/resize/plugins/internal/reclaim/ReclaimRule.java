@@ -66,12 +66,12 @@ final class ReclaimRule implements VictimRule {
     this.shared = shared;
     this.givers = givers;
     this.entitlement = entitlement;
-    this.own = entitlement.asker.queue();
+    this.own = entitlement.job.queue();
     this.atBest = atBest;
     this.offer = offer;
     this.refusers = refusers;
     this.steps = steps;
-    plugins = entitlement.asker.rules();
+    plugins = entitlement.job.rulesOf(entitlement.job.head());
     order = new GiverOrder(shared, givers, own.name(), atBest);
   }
 
@@ -208,8 +208,8 @@ final class ReclaimRule implements VictimRule {
     if (entitlement.preempts() && preempted.size() == choice.units().size()) {
       return isPreemptionEnough(preempted);
     }
-    QueueAmounts restarting = new RestartingVictims(entitlement.asker.handle(), steps).chargesOf(preempted, choice);
-    QueueAmounts demand = choice.placed().size() == 1 ? entitlement.asker.demand(shared.queues, choice.placed().get(0).nodeName())
+    QueueAmounts restarting = new RestartingVictims(entitlement.job.handle(), steps).chargesOf(preempted, choice);
+    QueueAmounts demand = choice.placed().size() == 1 ? entitlement.job.demandOfHead(shared.queues, choice.placed().get(0).nodeName())
         : shared.queues.demandOf(choice.placed());
     return (restarting.isZero() && demand.equals(entitlement.demand)) || allows(setOf(choice.units()), restarting, demand);
   }

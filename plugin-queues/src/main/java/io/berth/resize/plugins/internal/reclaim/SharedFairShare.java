@@ -317,14 +317,13 @@ public final class SharedFairShare implements QueueListener {
   public Refusal serveAtOnce(List<PodInfo> pods) {
     divide(handle.timers().now());
     List<Refusal> refusals = new ArrayList<>();
-    List<Asker> askers = pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)))
-        .flatMap(counted -> backlog.askerInItsQueue(counted).stream()).toList();
-    runRound(askers, (pod, reason) -> refusals.add(reason), ReclaimRound.Mode.RECLAIM);
+    List<AskingJob> jobs = AskingJob.allOf(pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))), this);
+    runRound(jobs, (pod, reason) -> refusals.add(reason), ReclaimRound.Mode.RECLAIM);
     return refusals.isEmpty() ? Refusal.NOT_NEEDED : refusals.get(0);
   }
 
-  ReclaimRound.End runRound(List<Asker> askers, BiConsumer<PodInfo, Refusal> refusals, ReclaimRound.Mode mode) {
-    return new ReclaimRound(this, handle, StepBudget.ofTask(queues), refusals).run(askers, mode);
+  ReclaimRound.End runRound(List<AskingJob> jobs, BiConsumer<PodInfo, Refusal> refusals, ReclaimRound.Mode mode) {
+    return new ReclaimRound(this, handle, StepBudget.ofTask(queues), refusals).run(jobs, mode);
   }
 
   DisruptionBudgets.Purpose budgetPurpose() {

@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.PodInfo;
@@ -11,7 +13,6 @@ import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 final class StandingRefusals {
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
-  /** By the UID of a pod, the job that it had when it was refused. */
-  private final Map<String, PendingJob> refused = new HashMap<>();
   /** By queue and priority, what is left of the share without the lower priorities. It lasts for one round. */
   private final Map<String, Map<Integer, ShareAmounts>> headrooms = new HashMap<>();
   private boolean awaitsRelease;
@@ -38,19 +37,26 @@ final class StandingRefusals {
     this.queues = shared.queues;
   }
 
-  /** Notes a round's answer. The demand of a PodGroup whose pods are placed one by one depends on its winners, so it is asked each time. */
-  void answered(PodInfo pod, Refusal answer) {
-    QueuePod counted = queues.counted(pod);
-    PendingJob job = answer.kind() == RefusalKind.ABOVE_SHARE ? queues.pending().of(pod) : null;
-    if (counted != null && job != null && !job.sharesClaims() && (job.gang() != null || queues.accounting().minMember(counted) == 1)) {
-      refused.put(pod.uid(), job);
-    } else {
-      forget(pod);
+  /** Notes a round's answer. */
+  void answered(PodInfo pod, @Nullable Refusal answer) {
+    PendingJob job = queues.pending().of(pod);
+    if (job != null) {
+      job.setLastRefusal(answer);
     }
   }
 
   void forget(PodInfo pod) {
-    refused.remove(pod.uid());
+    answered(pod, null);
+  }
+
+  /** The demand of a PodGroup whose pods are placed one by one depends on its winners, so it is asked each time. */
+  private @Nullable PendingJob jobAboveShare(PodInfo pod) {
+    PendingJob job = queues.pending().of(pod);
+    Refusal last = job == null ? null : job.lastRefusal();
+    if (job == null || last == null || last.kind() != RefusalKind.ABOVE_SHARE || job.sharesClaims()) {
+      return null;
+    }
+    return job.gang() != null || queues.accounting().minMember(requireNonNull(queues.counted(pod))) == 1 ? job : null;
   }
 
   /**
@@ -68,8 +74,8 @@ final class StandingRefusals {
 
   /** Returns the pod's job if another attempt would be refused for the same reason, or else {@code null}. */
   @Nullable PendingJob standingJobOf(PodInfo pod) {
-    PendingJob job = refused.get(pod.uid());
-    QueueShare queue = job == null || !job.equals(queues.pending().of(pod)) ? null : shared.shares.byName().get(job.membership().queue());
+    PendingJob job = jobAboveShare(pod);
+    QueueShare queue = job == null ? null : shared.shares.byName().get(job.membership().queue());
     if (job == null || queue == null) {
       return null;
     }
@@ -91,7 +97,7 @@ final class StandingRefusals {
 
   /** Returns an answer with the usage and the share that the queue has now, for a message. */
   Refusal withLatestFigures(PodInfo pod, Refusal answer) {
-    PendingJob job = answer.kind() == RefusalKind.ABOVE_SHARE ? refused.get(pod.uid()) : null;
+    PendingJob job = answer.kind() == RefusalKind.ABOVE_SHARE ? jobAboveShare(pod) : null;
     QueueShare queue = job == null ? null : shared.shares.byName().get(job.membership().queue());
     if (job == null || queue == null) {
       return answer;

@@ -10,17 +10,14 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueueUsage;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * The jobs that get their room without a request: those that a round has passed, and those whose turn it is. They are charged before
@@ -43,22 +40,18 @@ final class StartingJobs {
   }
 
   void passed(AskingJob job) {
-    if (known.add(job.members().get(0).pod().uid())) {
-      untried.computeIfAbsent(job.members().get(0).queue(), leaf -> new ArrayList<>()).add(job);
+    if (known.add(job.members().get(0).uid())) {
+      untried.computeIfAbsent(job.queue(), leaf -> new ArrayList<>()).add(job);
     }
   }
 
   /**
    * Charges the jobs of a leaf that together fit room which is free or coming free, and returns whether there are any.
    *
-   * @param later the leaf's pods that the round has yet to serve
+   * @param later the leaf's jobs that the round has yet to serve
    */
-  boolean chargeThoseThatFit(QueueShare leaf, Collection<Asker> later, StepBudget steps) {
-    Deque<Asker> withTurn = later.stream().filter(asker -> queues.jobRoom().holdFor(asker.pod()).isPresent())
-        .collect(Collectors.toCollection(ArrayDeque::new));
-    while (!withTurn.isEmpty()) {
-      passed(AskingJob.takeFirst(withTurn, queues, handle.podGroups()));
-    }
+  boolean chargeThoseThatFit(QueueShare leaf, Collection<AskingJob> later, StepBudget steps) {
+    later.stream().filter(job -> job.members().stream().anyMatch(pod -> queues.jobRoom().holdFor(pod).isPresent())).forEach(this::passed);
     List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
     List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeView().without(queues.planned().leaving()).chargedTo(steps)
         .trial(handle, trial -> due.stream().filter(job -> place(job, trial)).toList());
@@ -68,8 +61,8 @@ final class StartingJobs {
 
   /** Returns whether the job is woken, or its turn or a release of devices will wake it. Otherwise it rests beside free room. */
   private boolean isDue(AskingJob job) {
-    PodWait wait = handle.podWait(job.members().get(0).pod().uid());
-    return job.isComplete() && !job.core().get(0).isResize() && wait != null && !wait.isHeld()
+    PodWait wait = handle.podWait(job.members().get(0).uid());
+    return job.isComplete() && !job.isResize() && wait != null && !wait.isHeld()
         && (wait.stage() != PodWait.Stage.UNSCHEDULABLE || queues.jobRoom().holdFor(wait.pod()).isPresent()
             || !queues.ended().all().isEmpty());
   }
@@ -81,9 +74,8 @@ final class StartingJobs {
   }
 
   void charge(AskingJob job) {
-    Asker first = job.members().get(0);
-    QueueUsage demand = QueueUsage.placed(job.demand(queues), first.preemptible());
-    first.queue().path().forEach(level -> charges.merge(level.name(), demand, QueueUsage::plus));
+    QueueUsage demand = QueueUsage.placed(job.demand(queues), job.preemptible());
+    job.queue().path().forEach(level -> charges.merge(level.name(), demand, QueueUsage::plus));
   }
 
   /** Returns a usage by queue with these jobs. */

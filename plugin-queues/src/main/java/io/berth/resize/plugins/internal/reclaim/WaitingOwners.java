@@ -10,8 +10,8 @@ import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,8 +48,8 @@ public final class WaitingOwners implements Remedies.Owners {
     byQueue.clear();
   }
 
-  void add(Asker owner) {
-    add(owner.queue().name(), owner.pod());
+  void add(AskingJob owner) {
+    owner.members().forEach(member -> add(owner.queue().name(), member));
   }
 
   void add(String queue, PodInfo owner) {
@@ -122,9 +122,9 @@ public final class WaitingOwners implements Remedies.Owners {
   }
 
   private Optional<PodInfo> search(List<PodInfo> winners, List<PodInfo> waiting, StepBudget steps) {
-    List<Asker> owners = waiting.stream().flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed())
-        .flatMap(counted -> shared.backlog.askerInItsQueue(counted).stream()).toList();
-    return new ReclaimRound(shared, handle, steps.forNextJob(), (pod, reason) -> {}).firstToTake(winners, new ArrayDeque<>(owners),
+    Stream<QueuePod> owners =
+        waiting.stream().flatMap(pod -> Stream.ofNullable(shared.queues.counted(pod))).filter(counted -> !counted.placed());
+    return new ReclaimRound(shared, handle, steps.forNextJob(), (pod, reason) -> {}).firstToTake(winners, AskingJob.allOf(owners, shared),
         handle.timers().now().plus(SOON));
   }
 }

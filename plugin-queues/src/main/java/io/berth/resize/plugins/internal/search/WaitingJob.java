@@ -10,10 +10,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.QueueCapacity;
-import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
-import io.berth.resize.queues.Membership;
-import io.berth.resize.queues.QueueAmounts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * @param gang the pod group, or {@code null} if the pods are placed one by one
  */
 public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @Nullable PodGroupState gang) {
-  /** A value that is equal for jobs whose searches for victims have the same result. A gang is like no other job. */
-  public record Shape(String queue, boolean preemptible, int priority, QueueAmounts demand, Object spec) {}
 
   /** Returns the job of a pod, or {@code null} if the pod does not wait, or if more room would not help it. */
   public static @Nullable WaitingJob of(PodInfo pod, Handle handle) {
@@ -83,12 +78,6 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
   /** Returns the pod that stands for the job in its queue. */
   public PodInfo head() {
     return core.get(0);
-  }
-
-  public Shape shape(SchedulerQueues queues) {
-    Membership member = queues.job(head()).membership();
-    return new Shape(member.queue(), member.preemptible(), queues.priority(head()), queues.demandOf(core),
-        gang != null ? name : PodShape.of(head().pod()));
   }
 
   /** Returns the job's pods on the first nodes that have room in a view, or none. */

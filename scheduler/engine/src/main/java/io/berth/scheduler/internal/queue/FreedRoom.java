@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.NeedlessCycles;
+import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -50,6 +51,7 @@ final class FreedRoom {
   /** By UID, the pods that have left the pool only because of departures. They go on hearing events. */
   private final Map<String, Woken> woken = new LinkedHashMap<>();
   private NeedlessCycles.@Nullable Rule rule;
+  private Runnable onSpared = () -> {};
 
   private record Woken(QueuedPod queued, PodInfo version, Object signature, Set<String> nodes) {}
 
@@ -75,8 +77,9 @@ final class FreedRoom {
     this.order = ((Comparator<QueuedPod>) podOrder::compare).thenComparingLong(pod -> pod.sequence);
   }
 
-  void judgeBy(NeedlessCycles.Rule value) {
+  void judgeBy(NeedlessCycles.Rule value, Runnable whenSpared) {
     rule = value;
+    onSpared = whenSpared;
   }
 
   boolean isInUse() {
@@ -251,14 +254,14 @@ final class FreedRoom {
   private void sortNewcomers(Line line) {
     for (QueuedPod pod = line.newcomers.poll(); pod != null; pod = line.newcomers.poll()) {
       Set<String> nodes = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && (mustBeRetried(pod, nodes) || !requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes))) {
+      if (rests(pod) && (mustBeRetried(pod, nodes) || !isRuledOut(pod, nodes))) {
         inLines.put(pod, nodes);
         line.candidates.add(pod);
       }
     }
   }
 
-  /** Must be called when what a pod is ordered by has changed, or is gone. */
+  /** Must be called when a pod's place in the order changes, or the pod is deleted. */
   void keyChanged(QueuedPod pod) {
     if (inLines.containsKey(pod)) {
       for (Line line : lines.values()) {
@@ -271,7 +274,7 @@ final class FreedRoom {
   private void wakeNext(Line line) {
     for (QueuedPod pod = line.candidates.poll(); pod != null; pod = line.candidates.poll()) {
       Set<String> nodes = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && mayGain(pod, nodes) && rests(pod)) { // the rule calls plugins, which may activate the pod
+      if (rests(pod) && (mustBeRetried(pod, nodes) || mayGain(pod, nodes)) && rests(pod)) { // the rule calls plugins, which may activate the pod
         noteWoken(pod, nodes);
         places.pool.remove(pod);
         places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, line.event);
@@ -293,8 +296,20 @@ final class FreedRoom {
     return pod.cohort == null || nodes.size() > MOST_NODES;
   }
 
+  private boolean isRuledOut(QueuedPod pod, Set<String> nodes) {
+    boolean isRuledOut = requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes);
+    if (isRuledOut) {
+      onSpared.run();
+    }
+    return isRuledOut;
+  }
+
   private boolean mayGain(QueuedPod pod, Set<String> nodes) {
-    return mustBeRetried(pod, nodes) || requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), nodes);
+    boolean mayGain = requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), nodes);
+    if (!mayGain) {
+      onSpared.run();
+    }
+    return mayGain;
   }
 
   /** Must be called when a woken pod has another reason for a cycle, or leaves its place. */
@@ -308,8 +323,8 @@ final class FreedRoom {
     if (entry == null) {
       return null;
     }
-    boolean mayGain = entry.nodes.size() > MOST_NODES || !Places.isScheduledAlike(entry.version, pod.pod())
-        || requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), entry.nodes);
+    boolean mayGain = entry.nodes.size() > MOST_NODES || !PodVersions.areScheduledAlike(entry.version, pod.pod())
+        || mayGain(pod, entry.nodes);
     boolean wasActivated = woken.remove(pod.uid()) == null; // the rule calls plugins
     return mayGain || wasActivated ? null : entry.signature;
   }

@@ -5,11 +5,11 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.Timers;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.holds.Holds;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +17,6 @@ import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -377,7 +376,7 @@ final class Places {
 
   /** The pod's object has changed, and with it perhaps what it is ordered by. */
   void refresh(QueuedPod pod, PodInfo latest) {
-    if (pod.cohort != null && !isScheduledAlike(pod.pod(), latest)) {
+    if (pod.cohort != null && !PodVersions.areScheduledAlike(pod.pod(), latest)) {
       cohorts.release(pod);
     }
     pod.refresh(latest);
@@ -387,16 +386,6 @@ final class Places {
     } else if (pod.place == QueuePlace.BACKOFF) {
       backoff.reposition(pod);
     }
-  }
-
-  /** Returns whether two versions of a pod differ only in what no plugin decides by, such as their conditions. */
-  static boolean isScheduledAlike(PodInfo before, PodInfo after) {
-    ObjectMeta old = before.pod().getMetadata();
-    ObjectMeta now = after.pod().getMetadata();
-    return before.terminating() == after.terminating() && before.nominatedNodeName().equals(after.nominatedNodeName())
-        && before.labels().equals(after.labels()) && Objects.equals(old.getAnnotations(), now.getAnnotations())
-        && Objects.equals(old.getOwnerReferences(), now.getOwnerReferences())
-        && Objects.equals(before.pod().getSpec(), after.pod().getSpec());
   }
 
   /** What these pods are ordered by has changed. */

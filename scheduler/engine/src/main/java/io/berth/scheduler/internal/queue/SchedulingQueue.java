@@ -12,6 +12,7 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -235,9 +236,9 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     places.cohorts.useFrom(queuedPods);
   }
 
-  /** Sets the rule by which {@link FreedRoom} pulls pods. */
-  public void judgeDeparturesBy(NeedlessCycles.Rule rule) {
-    places.freedRoom.judgeBy(rule);
+  /** Sets the rule by which {@link FreedRoom} pulls pods, and the callback for each pod that it passes over. */
+  public void judgeDeparturesBy(NeedlessCycles.Rule rule, Runnable onSpared) {
+    places.freedRoom.judgeBy(rule, onSpared);
   }
 
   /** Returns whether a signature is of use even if no other pod can have the same. */
@@ -332,7 +333,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       done(uid);
       return false;
     }
-    Object shared = signature != null && Places.isScheduledAlike(attempt.pod(), latest) ? signature : null;
+    Object shared = signature != null && PodVersions.areScheduledAlike(attempt.pod(), latest) ? signature : null;
     places.attemptFailed(attempt, latest, by, shared);
     metrics.blocked(attempt);
     QueueingStrategy strategy = strategyAfterAttempt(attempt);

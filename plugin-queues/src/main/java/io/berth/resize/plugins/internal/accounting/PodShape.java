@@ -1,4 +1,4 @@
-package io.berth.resize.plugins.internal.search;
+package io.berth.resize.plugins.internal.accounting;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -14,14 +14,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The key under which replicas share the result of a search for victims. */
-public final class PodShape {
+final class PodShape {
   /** The API server adds a volume with this prefix and a random suffix to nearly every pod. */
   private static final String TOKEN_VOLUME = "kube-api-access-";
 
   private PodShape() {}
 
   /** Returns a value that is equal for pods that fit the same nodes. Claims made from one template may be tied to different nodes. */
-  public static Object of(Pod pod) {
+  static Object of(Pod pod) {
     ObjectMeta meta = pod.getMetadata();
     PodSpec spec = pod.getSpec();
     if (stream(spec.getResourceClaims()).anyMatch(claim -> claim.getResourceClaimTemplateName() != null)

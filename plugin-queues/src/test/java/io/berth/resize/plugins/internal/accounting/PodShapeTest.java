@@ -1,4 +1,4 @@
-package io.berth.resize.plugins.internal.search;
+package io.berth.resize.plugins.internal.accounting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
