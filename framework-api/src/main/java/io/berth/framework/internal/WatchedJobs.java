@@ -66,7 +66,7 @@ public final class WatchedJobs implements EventSink<Job> {
   /** Returns the UID of the pod's controller if that is a Job, or else the empty string. */
   public static String jobOf(PodInfo pod) {
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    return owner != null && "Job".equals(owner.getKind()) && "batch/v1".equals(owner.getApiVersion()) ? "" + owner.getUid() : "";
+    return owner != null && "Job".equals(owner.getKind()) && "batch/v1".equals(owner.getApiVersion()) ? String.valueOf(owner.getUid()) : "";
   }
 
   /** Opens the watch, unless it is open. */

@@ -11,17 +11,23 @@ public final class Prefixes {
 
   /** Returns the shortest prefix that passes the test, or {@code null}. It doubles and then bisects, since long probes cost most. */
   public static <T> @Nullable List<T> shortest(List<T> pods, Predicate<List<T>> test) {
+    return shortest(pods, 0, test);
+  }
+
+  /** As {@link #shortest(List, Predicate)}, starting from a likely length. If that is right, it takes two probes. */
+  public static <T> @Nullable List<T> shortest(List<T> pods, int likely, Predicate<List<T>> test) {
+    int start = Math.min(likely, pods.size());
     int tooFew = -1;
-    int enough = 0;
-    while (!test.test(pods.subList(0, enough))) {
+    int enough = start;
+    for (int step = 1; !test.test(pods.subList(0, enough)); step *= 2) {
       if (enough == pods.size()) {
         return null;
       }
       tooFew = enough;
-      enough = Math.min(Math.max(1, 2 * enough), pods.size());
+      enough = Math.min(start + step, pods.size());
     }
     while (enough - tooFew > 1) {
-      int middle = (tooFew + enough) / 2;
+      int middle = enough == start ? start - 1 : (tooFew + enough) / 2;
       if (test.test(pods.subList(0, middle))) {
         enough = middle;
       } else {

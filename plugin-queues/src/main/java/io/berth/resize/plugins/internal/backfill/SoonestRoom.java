@@ -70,6 +70,8 @@ final class SoonestRoom {
   /** The pods that must end before the job's queues admit it, by UID. */
   private final Map<String, PodInfo> awaitedAnyway = new LinkedHashMap<>();
 
+  private int neededEnds;
+
   /**
    * The room on nodes.
    *
@@ -95,16 +97,28 @@ final class SoonestRoom {
     }
   }
 
-  /** Returns the room, or {@code null} if the job needs that of pods which do not end. */
-  @Nullable Room find() {
-    List<PodInfo> further = Prefixes.shortest(beyondBounds(order), pods -> !placeWithout(pods).isEmpty());
-    List<PodInfo> placed = further == null ? List.of() : placeWithout(further);
-    if (further == null || placed.isEmpty()) {
+  /**
+   * Returns the room, or {@code null} if the job needs that of pods which do not end.
+   *
+   * @param likelyEnds the {@link #neededEnds} of an earlier search for the job, or 0
+   */
+  @Nullable Room find(int likelyEnds) {
+    Map<Integer, List<PodInfo>> byLength = new HashMap<>();
+    List<PodInfo> further = Prefixes.shortest(beyondBounds(order), likelyEnds,
+        pods -> !byLength.computeIfAbsent(pods.size(), unused -> placeWithout(pods)).isEmpty());
+    if (further == null) {
       return null;
     }
+    neededEnds = further.size();
+    List<PodInfo> placed = requireNonNull(byLength.get(neededEnds));
     List<PodInfo> gone = Stream.concat(awaitedAnyway.values().stream(), further.stream()).toList();
     Room room = confirm(placed, neededOnNodes(placed, gone));
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
+  }
+
+  /** Returns how many of the pods in order had to end for the room that was found, or 0. */
+  int neededEnds() {
+    return neededEnds;
   }
 
   private List<PodInfo> beyondBounds(List<PodInfo> pods) {

@@ -86,6 +86,9 @@ final class Turn {
   private QuotaStanding standing = QuotaStanding.WITHOUT_QUEUE;
   private @Nullable JobRoom entry;
   private int fewestAwaited = Integer.MAX_VALUE;
+  /** The result of the last search, from which the next one starts. */
+  private int neededEnds;
+
   private Instant progressAt;
   /** The first start that the job was told. */
   private @Nullable Instant firstStart;
@@ -147,7 +150,7 @@ final class Turn {
   /** Returns a turn that has not begun, or {@code null} if no room can come free for the job. */
   static @Nullable Turn of(WaitingJob job, Parts parts) {
     var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job, List.of());
-    Choice choice = judge(search, search.find());
+    Choice choice = judge(search, search.find(0));
     return choice == null ? null : new Turn(parts, choice);
   }
 
@@ -364,8 +367,9 @@ final class Turn {
   }
 
   /** The held nodes stay while they will do, unless others are better. Otherwise room that has been kept for hours could be lost. */
-  private static @Nullable Choice best(SoonestRoom search, SoonestRoom.@Nullable Room held) {
-    SoonestRoom.Room found = search.find();
+  private @Nullable Choice best(SoonestRoom search, SoonestRoom.@Nullable Room held) {
+    SoonestRoom.Room found = search.find(held == null ? 0 : neededEnds);
+    neededEnds = search.neededEnds();
     boolean moves = held == null || (found != null && search.isSooner(found, held));
     Choice first = judge(search, moves ? found : held);
     return first != null ? first : judge(search, moves ? held : found);
