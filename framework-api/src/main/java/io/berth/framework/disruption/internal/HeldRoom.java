@@ -296,11 +296,16 @@ public final class HeldRoom {
     return !jobs.isEmpty() && jobs.stream().anyMatch(job -> job.accessOf(pod) == JobRoom.Access.LAST_RESORT);
   }
 
-  /** Returns whether a job's hold has kept the pod out, and would admit it now. */
-  public boolean hasOpenedTo(PodInfo pod) {
+  /** Returns whether a hold has kept out a member of a job, and would admit it now. The first such member stands for the others. */
+  public boolean hasOpenedTo(List<PodInfo> members) {
     for (JobRoom job : jobs) {
-      if (job.keptOut.containsKey(pod.uid()) && job.accessOf(pod) != JobRoom.Access.CLOSED) {
-        return true;
+      for (PodInfo member : members) {
+        if (job.keptOut.containsKey(member.uid())) {
+          if (job.accessOf(member) != JobRoom.Access.CLOSED) {
+            return true;
+          }
+          break;
+        }
       }
     }
     return false;

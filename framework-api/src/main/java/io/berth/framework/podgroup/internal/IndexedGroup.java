@@ -14,6 +14,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -124,7 +125,7 @@ public final class IndexedGroup implements PodGroupState {
     boolean isInCore = missingCore.stream().anyMatch(pod -> pod.uid().equals(member.pod.uid()));
     boolean mayEnter = !member.gated && !isInCore
         && missingCore.stream().anyMatch(pod -> isGated(pod) || SMALLEST_FIRST.compare(member.pod, pod) < 0);
-    if (mayEnter || (member.gated && isInCore)) {
+    if (mayEnter || (member.gated && isInCore) || missingCore.isEmpty()) { // an empty core leaves those of subgroups open
       missingCore = null;
     }
   }
@@ -346,7 +347,7 @@ public final class IndexedGroup implements PodGroupState {
     if (!hasMinimum() && hasQuorum()) {
       complete(root, candidatesIn(order), new HashMap<>(), core);
     }
-    return List.copyOf(core);
+    return Collections.unmodifiableList(core); // a new object even if it is empty, since callers see changes of the group by its identity
   }
 
   /** Returns the pending members by their leaves. Those that a plugin blocks come last, since no room would let them start. */

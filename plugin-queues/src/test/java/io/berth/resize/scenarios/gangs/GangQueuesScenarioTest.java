@@ -175,6 +175,19 @@ class GangQueuesScenarioTest {
   }
 
   @Test
+  void aSubgroupReclaimsWithAMemberThatComesAfterARefusal() {
+    List<Map<String, Object>> subGroups = List.of(Map.of("name", "s0", "minMember", 1), Map.of("name", "s1", "minMember", 2));
+    PodFixture[] pods = kaiMembers("g", 4, (pod, i) -> pod.label("kai.scheduler/subgroup-name", "s" + Math.min(i, 1)));
+    fair(4, nodes(1, 1, 1)).with(kaiGroup("g", 1).withSpec(new KaiPodGroup.Spec("a", null, null, null, 1, subGroups, null)))
+        .running(single("b", "n1"), single("b", "n2"))
+        .when("b gets a quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 2000)))
+        .arrives(pods[0], pods[1], pods[2]).after(GONE).then(bound("g", 1))
+        .when("a member is deleted", stage -> stage.delete("g-2")).after(GONE).arrives(pods[3]).after(GONE)
+        .when("b loses its quota", stage -> stage.update(KaiQueue.of("b", "").withQuota("cpu", 0))).after(GONE)
+        .then(bound("g", 3)).then(evicted("b-on-n1", "b-on-n2")).run();
+  }
+
+  @Test
   void elasticMembersStopAtTheLimit() {
     kai(nodes(8)).with(KaiQueue.of("a", "").withLimit("cpu", 3000), gang("g", "a", 2)).arrives(kaiMembers("g", 5)).after(SETTLE)
         .then(bound("g", 3)).then(stage -> assertThat(stage.pod("g-4")).isGatedBy(QueueCapacity.NAME)).run();

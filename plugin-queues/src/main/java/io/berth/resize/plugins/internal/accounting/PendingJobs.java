@@ -28,25 +28,24 @@ public final class PendingJobs {
   /** The members of a gang share an entry. */
   private static final class Entry {
     final PendingJob job;
-    final @Nullable PodGroupState group;
     final List<PodInfo> missingCore;
     boolean isOutdated;
+
     /** The latest version of the first pod that is known to be like that of the job. */
     PodInfo first;
 
-    Entry(PendingJob job, @Nullable PodGroupState group) {
+    Entry(PendingJob job) {
       this.job = job;
-      this.group = group;
-      this.missingCore = missingCoreOf(group);
+      this.missingCore = missingCoreOf(job.gang());
       this.first = job.core().get(0);
     }
 
     @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
-    boolean isCurrent(@Nullable PodGroupState now) {
-      return !isOutdated && group == now && missingCore == missingCoreOf(now);
+    boolean isCurrent(@Nullable PodGroupState gang) {
+      return !isOutdated && job.gang() == gang && missingCore == missingCoreOf(gang);
     }
 
-    /** The accounting reports no change that leaves a pod's charge the same, such as a new toleration. A group notices those itself. */
+    /** The accounting reports no change that leaves a pod's charge the same, such as a new toleration. A gang notices those itself. */
     @SuppressWarnings("ReferenceEquality") // the same object need not be compared
     void noteVersion(PodInfo latest) {
       if (job.gang() == null && latest.pod() != first.pod()) {
@@ -72,18 +71,17 @@ public final class PendingJobs {
     if (counted == null || counted.placed()) {
       return null;
     }
-    PodGroupState group = handle.podGroups().of(pod);
+    PodInfo latest = queues.info(counted);
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
     Entry entry = byPodKey.get(pod.key());
     if (entry != null) {
-      entry.noteVersion(queues.info(counted));
+      entry.noteVersion(latest);
     }
-    if (entry == null || !entry.isCurrent(group)) {
-      entry = build(queues.info(counted), group);
+    if (entry == null || !entry.isCurrent(gang)) {
+      entry = entryOf(latest, gang);
       byPodKey.put(pod.key(), entry);
     } else if (check.isOn()) {
-      PendingJob job = entry.job;
-      check.expectSame("the job of pod " + pod.key(), job.toString(),
-          () -> new PendingJob(job.core(), job.members(), job.gang(), queues).toString());
+      check.expectSame("the job of pod " + pod.key(), entry.job.toString(), () -> build(latest, gang).toString());
     }
     return entry.job;
   }
@@ -105,21 +103,22 @@ public final class PendingJobs {
     return job == null || (job.mayTakeMore() && !queues.boundsOf(job.membership()).isEmpty());
   }
 
-  private Entry build(PodInfo pod, @Nullable PodGroupState group) {
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : group;
+  private Entry entryOf(PodInfo pod, @Nullable PodGroupState gang) {
     List<PodInfo> core = gang == null ? List.of() : gang.neededWith(pod);
-    if (gang == null || core.isEmpty()) {
-      return file(new PendingJob(List.of(pod), List.of(pod), gang, queues), group);
-    }
-    Entry ofCore = byPodKey.get(core.get(0).key());
-    if (ofCore != null && ofCore.isCurrent(group) && ofCore.job.gang() != null) {
-      return ofCore;
-    }
-    return file(new PendingJob(core, gang.hasMinimum() ? core : gang.pending(), gang, queues), group);
+    Entry ofCore = core.isEmpty() ? null : byPodKey.get(core.get(0).key());
+    return ofCore != null && ofCore.isCurrent(gang) ? ofCore : file(build(pod, gang));
   }
 
-  private Entry file(PendingJob job, @Nullable PodGroupState group) {
-    var entry = new Entry(job, group);
+  private PendingJob build(PodInfo pod, @Nullable PodGroupState gang) {
+    List<PodInfo> core = gang == null ? List.of() : gang.neededWith(pod);
+    if (gang == null || core.isEmpty()) {
+      return new PendingJob(List.of(pod), List.of(pod), gang, queues);
+    }
+    return new PendingJob(core, gang.hasMinimum() ? core : gang.pending(), gang, queues);
+  }
+
+  private Entry file(PendingJob job) {
+    var entry = new Entry(job);
     for (QueuePod member : job.core().stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).toList()) {
       byPodKey.put(member.key(), entry);
       member.claims().forEach(claim -> podKeysByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(member.key()));

@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
@@ -7,7 +9,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.plugins.internal.accounting.PendingJob;
-import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Hold;
@@ -15,11 +16,9 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,68 +37,58 @@ import org.jspecify.annotations.Nullable;
 record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullable PodGroupState gang, QueuePod counted, QueueShare queue,
     boolean preemptible, boolean heldByOwnQueue, Handle handle) {
 
-  /** Sorts pods into their jobs, in the order of each job's first pod. Leaves out those that {@linkplain #alone may not ask}. */
+  /** Sorts pods into their jobs, in the order of each job's first pod. Leaves out those that cannot ask. */
   static List<AskingJob> allOf(Stream<QueuePod> pods, SharedFairShare shared) {
-    Map<List<Object>, List<AskingJob>> byJob = new LinkedHashMap<>();
-    Map<Object, Integer> missingByGroup = new HashMap<>();
-    for (AskingJob pod : pods.flatMap(counted -> alone(counted, shared).stream()).toList()) {
-      byJob.computeIfAbsent(List.of(pod.queue, pod.keyOfJob(shared.queues, missingByGroup)), unused -> new ArrayList<>(1)).add(pod);
+    var loose = new LooseGroups(shared.queues);
+    Map<List<Object>, List<PodInfo>> byJob = new LinkedHashMap<>();
+    for (QueuePod pod : pods.filter(counted -> canAsk(counted, shared)).toList()) {
+      PodInfo info = shared.queues.info(pod);
+      PendingJob job = shared.queues.pending().of(info);
+      Object key = job != null && job.gang() != null ? job : loose.missingWith(pod) > 1 ? loose.keyOf(pod) : pod.uid();
+      byJob.computeIfAbsent(List.of(shared.queues.accounting().membership(pod).queue(), key), unused -> new ArrayList<>(1)).add(info);
     }
-    return byJob.values().stream().map(members -> together(members, shared.queues)).toList();
+    return byJob.values().stream()
+        .map(members -> of(members, isHeldByOwnQueue(countedOf(members.get(0), shared), shared), loose, shared)).toList();
   }
 
-  /** Returns a pod as if it were a job, unless it is leaving, or its own queue holds it and it cannot preempt there. */
-  private static Optional<AskingJob> alone(QueuePod counted, SharedFairShare shared) {
+  /** Returns false for a pod that is leaving, or that its own queue holds and that cannot preempt there. */
+  private static boolean canAsk(QueuePod counted, SharedFairShare shared) {
     PodInfo pod = shared.queues.info(counted);
-    Membership member = shared.queues.accounting().membership(counted);
-    QueueShare queue = shared.shares.byName().get(member.queue());
-    Handle profile = shared.profiles.get(pod.schedulerName());
-    Hold hold = shared.limits.gangs().hold(pod, counted);
-    boolean held = !counted.placed() && hold != null && hold.queue().equals(member.queue());
-    return (held && !shared.limits.preemption().hasVictims(pod)) || queue == null || profile == null || pod.terminating()
-        ? Optional.empty()
-        : Optional.of(new AskingJob(List.of(pod), List.of(pod), 1, null, counted, queue, member.preemptible(), held, profile));
+    return !pod.terminating() && shared.profiles.containsKey(pod.schedulerName())
+        && shared.shares.byName().containsKey(shared.queues.accounting().membership(counted).queue())
+        && (shared.limits.preemption().hasVictims(pod) || !isHeldByOwnQueue(counted, shared));
   }
 
-  private Object keyOfJob(SchedulerQueues queues, Map<Object, Integer> missingByGroup) {
-    PendingJob job = queues.pending().of(head());
-    if (job != null && job.gang() != null) {
-      return job;
-    }
-    Object group = List.of(head().namespace(), queues.accounting().membership(counted).podGroup());
-    return isInLooseGroup(queues) && missingByGroup.computeIfAbsent(group, unused -> missingMembers(queues)) > 1 ? group : counted.uid();
+  private static boolean isHeldByOwnQueue(QueuePod counted, SharedFairShare shared) {
+    Hold hold = counted.placed() ? null : shared.limits.gangs().hold(shared.queues.info(counted), counted);
+    return hold != null && hold.queue().equals(shared.queues.accounting().membership(counted).queue());
   }
 
-  /** Returns whether the pod lacks room, and has a PodGroup with a minimum although it is placed alone. */
-  private boolean isInLooseGroup(SchedulerQueues queues) {
-    return queues.accounting().minMember(counted) > 1 && !counted.placed() && !queues.planned().isReserved(counted);
+  private static QueuePod countedOf(PodInfo pod, SharedFairShare shared) {
+    return requireNonNull(shared.queues.counted(pod));
   }
 
-  private int missingMembers(SchedulerQueues queues) {
-    PlannedUsage planned = queues.planned();
-    return queues.accounting().minMember(counted) - (int) queues.accounting().members(counted).stream()
-        .filter(member -> member.placed() ? !planned.isLeaving(queues.info(member)) : planned.isReserved(member)).count();
-  }
-
-  private static AskingJob together(List<AskingJob> pods, SchedulerQueues queues) {
-    AskingJob first = pods.get(0);
-    PendingJob job = queues.pending().of(first.head());
+  private static AskingJob of(List<PodInfo> members, boolean heldByOwnQueue, LooseGroups loose, SharedFairShare shared) {
+    PendingJob job = shared.queues.pending().of(members.get(0));
     PodGroupState gang = job == null ? null : job.gang();
-    List<AskingJob> core = pods;
-    int missing = 1;
+    List<PodInfo> core = members;
+    int missing;
     if (job != null && gang != null) {
+      core = members.stream().filter(job::isInCore).toList();
       missing = job.isComplete() ? job.core().size() : 0;
-      core = pods.stream().filter(pod -> job.isInCore(pod.head())).toList();
-    } else if (first.isInLooseGroup(queues)) {
-      missing = Math.max(1, first.missingMembers(queues));
+    } else {
+      missing = loose.missingWith(countedOf(members.get(0), shared));
     }
-    AskingJob head = core.isEmpty() ? first : core.get(0);
-    return new AskingJob(headsOf(pods), headsOf(core), missing, gang, head.counted, head.queue, head.preemptible, first.heldByOwnQueue,
-        head.handle);
+    PodInfo head = core.isEmpty() ? members.get(0) : core.get(0);
+    QueuePod counted = countedOf(head, shared);
+    Membership member = shared.queues.accounting().membership(counted);
+    return new AskingJob(members, core, missing, gang, counted, requireNonNull(shared.shares.byName().get(member.queue())),
+        member.preemptible(), heldByOwnQueue, requireNonNull(shared.profiles.get(head.schedulerName())));
   }
 
-  private static List<PodInfo> headsOf(List<AskingJob> pods) {
-    return pods.stream().map(AskingJob::head).toList();
+  /** Returns the job with the core that it needs now. An earlier job of the round may have evicted some of its running members. */
+  AskingJob renewed(SharedFairShare shared) {
+    return of(members, heldByOwnQueue, new LooseGroups(shared.queues), shared);
   }
 
   /** Returns the member by whose queue and profile the job is judged. */

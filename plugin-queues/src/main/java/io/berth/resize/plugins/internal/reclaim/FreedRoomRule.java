@@ -106,8 +106,11 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   /** Returns {@code null} if a member may fit other nodes too. A departure may bring its queue within its quota, which opens held room. */
   private @Nullable PendingJob judgedJobOf(PodInfo pod) {
     PendingJob job = EnginePlanning.canBeginTrial(handle) ? queues.pending().of(pod) : null;
-    for (PodInfo member : job == null ? List.<PodInfo>of() : job.members()) {
-      if (!held.ownNode(member).isEmpty() || held.hasOpenedTo(member)) {
+    if (job == null || held.hasOpenedTo(job.members())) {
+      return null;
+    }
+    for (PodInfo member : job.members()) {
+      if (!held.ownNode(member).isEmpty()) {
         return null;
       }
     }

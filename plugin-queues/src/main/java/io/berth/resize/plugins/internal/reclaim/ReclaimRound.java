@@ -58,12 +58,12 @@ final class ReclaimRound {
 
   enum Mode {
     RECLAIM,
-    /** Refuses pods as usual, but ends instead of making the first reclaim. */
+    /** Refuses jobs as usual, but ends instead of making the first reclaim. */
     UP_TO_FIRST_RECLAIM
   }
 
   enum End {
-    /** All pods have had their turn. */
+    /** All jobs have had their turn. */
     COMPLETE,
     /** The work of a round is used up. */
     EXHAUSTED,
@@ -90,7 +90,7 @@ final class ReclaimRound {
     while (!turns.isEmpty() && !steps.isSpent()) {
       Turn turn = turns.remove();
       if (turn.reclaims == reclaims) {
-        AskingJob job = turn.jobs.remove();
+        AskingJob job = reclaims == 0 ? turn.jobs.remove() : turn.jobs.remove().renewed(shared);
         ReclaimAttempt.Found found = search(job, turn.jobs);
         if (found != null && mode == Mode.UP_TO_FIRST_RECLAIM) {
           return End.AT_RECLAIM;

@@ -45,6 +45,7 @@ final class StandingRefusals {
     }
   }
 
+  /** Has the pod's whole job ask again. */
   void forget(PodInfo pod) {
     answered(pod, null);
   }

@@ -254,7 +254,7 @@ final class FreedRoom {
   private void sortNewcomers(Line line) {
     for (QueuedPod pod = line.newcomers.poll(); pod != null; pod = line.newcomers.poll()) {
       Set<String> nodes = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && (mustBeRetried(pod, nodes) || !isRuledOut(pod, nodes))) {
+      if (rests(pod) && (mustBeRetried(pod, nodes) || !spareIf(isRuledOut(pod, nodes)))) {
         inLines.put(pod, nodes);
         line.candidates.add(pod);
       }
@@ -274,7 +274,7 @@ final class FreedRoom {
   private void wakeNext(Line line) {
     for (QueuedPod pod = line.candidates.poll(); pod != null; pod = line.candidates.poll()) {
       Set<String> nodes = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && (mustBeRetried(pod, nodes) || mayGain(pod, nodes)) && rests(pod)) { // the rule calls plugins, which may activate the pod
+      if (rests(pod) && (mustBeRetried(pod, nodes) || !spareIf(gainsNothing(pod, nodes))) && rests(pod)) { // the rule calls plugins, which may activate the pod
         noteWoken(pod, nodes);
         places.pool.remove(pod);
         places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, line.event);
@@ -296,20 +296,20 @@ final class FreedRoom {
     return pod.cohort == null || nodes.size() > MOST_NODES;
   }
 
-  private boolean isRuledOut(QueuedPod pod, Set<String> nodes) {
-    boolean isRuledOut = requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes);
-    if (isRuledOut) {
+  /** Returns the rule's verdict, and reports a cycle that is spared. */
+  private boolean spareIf(boolean isNeedless) {
+    if (isNeedless) {
       onSpared.run();
     }
-    return isRuledOut;
+    return isNeedless;
   }
 
-  private boolean mayGain(QueuedPod pod, Set<String> nodes) {
-    boolean mayGain = requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), nodes);
-    if (!mayGain) {
-      onSpared.run();
-    }
-    return mayGain;
+  private boolean isRuledOut(QueuedPod pod, Set<String> nodes) {
+    return requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes);
+  }
+
+  private boolean gainsNothing(QueuedPod pod, Set<String> nodes) {
+    return !requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), nodes);
   }
 
   /** Must be called when a woken pod has another reason for a cycle, or leaves its place. */
@@ -324,7 +324,7 @@ final class FreedRoom {
       return null;
     }
     boolean mayGain = entry.nodes.size() > MOST_NODES || !PodVersions.areScheduledAlike(entry.version, pod.pod())
-        || mayGain(pod, entry.nodes);
+        || !spareIf(gainsNothing(pod, entry.nodes));
     boolean wasActivated = woken.remove(pod.uid()) == null; // the rule calls plugins
     return mayGain || wasActivated ? null : entry.signature;
   }
