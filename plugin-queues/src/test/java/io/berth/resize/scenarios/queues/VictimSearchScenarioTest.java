@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -288,6 +289,37 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victims()).isEmpty();
     assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).startsWith("The search for victims has given up");
     assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isPositive();
+  }
+
+  @Test
+  void aSearchThatHasGivenUpIsRepeatedOnceAfterAPause() {
+    nodes.addNodes(40);
+    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", 176));
+    nodes.runEach("a", "a", range(0, 40), 1, 4, 1);
+    nodes.runEach("b", "b", range(0, 40), 1, 4, 1);
+    nodes.submit(5, 8);
+    nodes.victims();
+    DoubleSupplier searches = () -> nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim");
+    double first = searches.getAsDouble();
+    nodes.add(queue("c", "", 0));
+    nodes.time.advance(Duration.ofSeconds(5));
+    assertThat(searches.getAsDouble()).isEqualTo(first);
+    nodes.time.advance(Duration.ofSeconds(15));
+    assertThat(searches.getAsDouble()).isEqualTo(first + 1);
+    nodes.time.advance(Duration.ofMinutes(3));
+    assertThat(searches.getAsDouble()).isEqualTo(first + 1);
+  }
+
+  /** The gang is within its quota only without all 64 small jobs, and it can take the nodes of 16. */
+  @Test
+  void aGangWhoseOwnVictimsWouldStartAgainIsRefusedWithoutGivingUp() {
+    nodes.addNodes(16);
+    nodes.add(queue("a", "", 0), queue(OWN, "", 32));
+    nodes.runEach("long", "a", range(0, 16), 1, 4, 5);
+    range(0, 64).forEach(i -> nodes.add(nodes.running("small", OWN, i / 4, 1, 1).ownerReference("batch/v1", "Job", "small-" + i).obj()));
+    nodes.submit(4, 8);
+    assertThat(nodes.victims()).isEmpty();
+    assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isNaN();
   }
 
   @Test

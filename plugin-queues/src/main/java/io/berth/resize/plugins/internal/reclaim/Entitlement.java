@@ -19,7 +19,7 @@ final class Entitlement {
   final AskingJob job;
   final QueueAmounts demand;
   private final SharedFairShare shared;
-  private final Scope scope;
+  final Scope scope;
   private final Function<String, QueueUsage> usage;
   private final Function<String, QueueUsage> reserved;
 

@@ -26,12 +26,10 @@ import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.PlanningTrials;
 import io.berth.resize.plugins.internal.search.PricedUnit;
 import io.berth.resize.plugins.internal.search.Refusers;
-import io.berth.resize.plugins.internal.search.RunningPod;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.CapacityCheck;
-import io.berth.resize.queues.QueueAmounts;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -235,9 +233,7 @@ final class ReclaimAttempt {
   }
 
   private Outcome search(Entitlement entitlement, List<PricedUnit> own) {
-    QueueAmounts ownCharges = own.stream().flatMap(unit -> unit.pods().stream()).distinct().map(RunningPod::charge)
-        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-    ReclaimCheck atBest = entitlement.checkAtBest(ownCharges);
+    ReclaimCheck atBest = entitlement.checkAtBest(FreedQuota.atMost(job, own, givers.inventory, shared));
     Optional<Refusal> atEntry = Optional.ofNullable(entryRefusal(atBest))
         .or(() -> job.core().stream().limit(job.missing()).skip(1).flatMap(member -> Stream.ofNullable(refusalOf(member))).findFirst());
     if (atEntry.isPresent()) {
@@ -262,10 +258,14 @@ final class ReclaimAttempt {
       return new Refused(Refusal.NOT_NEEDED);
     }
     units.addAll(own);
+    Refused standing = standingRefusal(entitlement, units);
+    if (standing != null) {
+      return standing;
+    }
     VictimSearch.Result result = VictimSearch.find(givers.inventory, waiting, units, rule, trials, steps);
     Choice choice = result.choice();
     if (choice == null) {
-      return result.gaveUp() ? gaveUp(offer) : noRoom(offer);
+      return result.gaveUp() ? gaveUp(entitlement, offer, units) : noRoom(offer);
     }
     if (hasCheaperUnit(offer.yielding(), choice)) {
       units.addAll(offer.yielding());
@@ -303,11 +303,33 @@ final class ReclaimAttempt {
         .anyMatch(node -> node.getValue().isSuccess() && (job.isResize() || capacity.hold(job.counted(), node.getKey()) == null));
   }
 
-  private Refused gaveUp(ReclaimOffer offer) {
+  private Refused gaveUp(Entitlement entitlement, ReclaimOffer offer, List<PricedUnit> units) {
     if (!lifted.rulesOfJob) {
       queues.searchGaveUp(EvictionCause.RECLAIM);
     }
-    return new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
+    var refusal = new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
+    if (lifted.rulesOfJob || lifted.equals(Lifted.NOTHING)) { // a look ahead may have had only the rest of a budget
+      shared.givenUp.add(keyOfSearch(entitlement), units, refusal, refusers);
+    }
+    return refusal;
+  }
+
+  /** Returns the refusal of the same search if that has {@linkplain GivenUpSearches just given up}, or {@code null}. */
+  private @Nullable Refused standingRefusal(Entitlement entitlement, List<PricedUnit> units) {
+    GivenUpSearches.Result known = shared.givenUp.resultOf(keyOfSearch(entitlement), units);
+    if (known == null) {
+      return null;
+    }
+    refusers.addAll(known.refusers());
+    if (!job.handle().planning().isInTrial()) {
+      shared.ticker.requestAt(shared.givenUp.endOfPause());
+    }
+    return known.refusal();
+  }
+
+  /** The searches for a message never stand for those that decide. */
+  private Object keyOfSearch(Entitlement entitlement) {
+    return List.of(job.head().uid(), job.missing(), entitlement.scope, lifted.rulesOfJob);
   }
 
   private Refused noRoom(ReclaimOffer offer) {

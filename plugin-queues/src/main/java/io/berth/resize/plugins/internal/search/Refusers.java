@@ -57,6 +57,11 @@ public final class Refusers {
     rules.refusedBy().stream().filter(name -> !name.equals(QueueCapacity.NAME) && !name.equals(FairShare.NAME)).forEach(plugins::add);
   }
 
+  /** Notes the plugins that have refused an earlier search, whose result stands for this one. */
+  public void addAll(Refusers earlier) {
+    plugins.addAll(earlier.plugins);
+  }
+
   /** Returns one rejection of each filter that has refused a node although its victims were gone. */
   public List<Status> filters() {
     return List.copyOf(withoutVictims.values());
