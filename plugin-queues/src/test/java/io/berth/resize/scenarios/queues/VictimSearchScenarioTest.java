@@ -310,6 +310,20 @@ final class VictimSearchScenarioTest {
     assertThat(searches.getAsDouble()).isEqualTo(first + 1);
   }
 
+  @Test
+  void aLaterJobDoesNotTakeTheQuotaOfOneWhoseSearchPauses() {
+    nodes.addNodes(40);
+    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", 40));
+    nodes.runEach("a", "a", range(0, 40), 1, 4, 1);
+    nodes.runEach("b", "b", range(0, 40), 1, 4, 1);
+    nodes.submit(5, 8);
+    assertThat(nodes.victims()).isEmpty();
+    nodes.cluster.update(queue("b", "", 0));
+    nodes.add(SharedCluster.in(OWN, "later", 8).restartPolicy("Never").priority(50).obj());
+    nodes.time.advance(Duration.ofSeconds(3));
+    assertThat(nodes.podsOf("urgent")).allMatch(pod -> pod.getStatus().getNominatedNodeName() != null);
+  }
+
   /** The gang is within its quota only without all 64 small jobs, and it can take the nodes of 16. */
   @Test
   void aGangWhoseOwnVictimsWouldStartAgainIsRefusedWithoutGivingUp() {

@@ -5,10 +5,11 @@ import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
-import io.berth.resize.plugins.internal.search.Inventory;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.search.PricedUnit;
 import io.berth.resize.plugins.internal.search.RunningPod;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The most quota that a job can free by preempting in its own queue. A victim that {@linkplain RestartingVictims starts again} frees none,
@@ -31,21 +33,21 @@ final class FreedQuota {
 
   private FreedQuota() {}
 
-  static QueueAmounts atMost(AskingJob job, List<PricedUnit> own, Inventory inventory, SharedFairShare shared) {
+  static QueueAmounts atMost(AskingJob job, List<PricedUnit> own, Snapshot snapshot, SchedulerQueues queues) {
     QueueAmounts all = chargeOf(own);
-    if (own.isEmpty() || shared.queues.placed().size() <= FEW_PODS || mayKeepVictimsFromOtherNodes(job, shared)) {
+    if (own.isEmpty() || queues.placed().size() <= FEW_PODS || mayKeepVictimsFromOtherNodes(job, queues)) {
       return all;
     }
-    List<PricedUnit> staying = new ArrayList<>();
+    List<PricedUnit> notRestarting = new ArrayList<>();
     Map<String, List<PricedUnit>> byNode = new HashMap<>();
     for (PricedUnit unit : own) {
-      if (startsAgainInPlace(unit, inventory.snapshot())) {
+      if (startsAgainInPlace(unit, snapshot)) {
         unit.nodes().forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit));
       } else {
-        staying.add(unit);
+        notRestarting.add(unit);
       }
     }
-    QueueAmounts anywhere = chargeOf(staying);
+    QueueAmounts anywhere = chargeOf(notRestarting);
     List<QueueAmounts> ofNodes = byNode.values().stream().map(FreedQuota::chargeOf).toList();
     Function<QueueResource, BigDecimal> most = resource -> ofNodes.stream().map(amounts -> amounts.get(resource))
         .sorted(Comparator.reverseOrder()).limit(job.missing()).reduce(anywhere.get(resource), BigDecimal::add).min(all.get(resource));
@@ -53,14 +55,16 @@ final class FreedQuota {
         .plusGpus(most.apply(QueueResource.GPU));
   }
 
-  private static QueueAmounts chargeOf(List<PricedUnit> units) {
+  static QueueAmounts chargeOf(List<PricedUnit> units) {
     return units.stream().flatMap(unit -> unit.pods().stream()).distinct().map(RunningPod::charge).reduce(QueueAmounts.ZERO,
         QueueAmounts::plus);
   }
 
   /** A job that takes the last room under a limit does, and so may one with rules about other pods. */
-  private static boolean mayKeepVictimsFromOtherNodes(AskingJob job, SharedFairShare shared) {
-    return shared.limits.gangs().hold(job.head(), job.counted()) != null || job.core().stream().anyMatch(FreedQuota::hasRulesAboutPods);
+  private static boolean mayKeepVictimsFromOtherNodes(AskingJob job, SchedulerQueues queues) {
+    List<QueuePod> core = job.core().stream().limit(job.missing()).flatMap(pod -> Stream.ofNullable(queues.counted(pod))).toList();
+    return job.heldByOwnQueue() || queues.planned().newCapacityCheck().holdTogether(core) != null
+        || job.core().stream().anyMatch(FreedQuota::hasRulesAboutPods);
   }
 
   private static boolean startsAgainInPlace(PricedUnit unit, Snapshot snapshot) {

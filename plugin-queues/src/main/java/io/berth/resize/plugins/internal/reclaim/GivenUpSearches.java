@@ -57,6 +57,10 @@ final class GivenUpSearches {
     return endOfPause;
   }
 
+  void endPause() {
+    results.clear();
+  }
+
   private static Set<String> uidsOf(List<PricedUnit> units) {
     return units.stream().map(unit -> unit.firstPod().uid()).collect(Collectors.toSet());
   }

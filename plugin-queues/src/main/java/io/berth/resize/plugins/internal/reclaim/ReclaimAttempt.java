@@ -7,6 +7,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
@@ -30,6 +31,7 @@ import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.QueueAmounts;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -59,6 +61,7 @@ final class ReclaimAttempt {
   private final Lifted lifted;
   private final StepBudget steps;
   private final Refusers refusers;
+  private boolean hasSkippedSearch;
 
   /**
    * The rules that an attempt ignores.
@@ -139,12 +142,12 @@ final class ReclaimAttempt {
   /** The second offer has all units of the first, so its refusal is the one that explains the wait. */
   private Outcome reclaimAlone() {
     Entitlement plain = entitlement(Entitlement.Scope.NONE);
-    Outcome outcome = search(plain, List.of());
+    Outcome outcome = search(plain, List.of(), QueueAmounts.ZERO);
     boolean lacksVictims = outcome instanceof Refused refused && refused.lacksVictims;
     if (!lacksVictims || !borrowsOnlyThroughSiblings(plain.check())) {
       return outcome;
     }
-    Outcome withSiblings = search(entitlement(Entitlement.Scope.SIBLINGS), List.of());
+    Outcome withSiblings = search(entitlement(Entitlement.Scope.SIBLINGS), List.of(), QueueAmounts.ZERO);
     return withSiblings instanceof Refused refused && !refused.lacksVictims ? outcome : withSiblings;
   }
 
@@ -171,7 +174,25 @@ final class ReclaimAttempt {
     PodInfo lowest = Collections.min(job.core(), Comparator.comparingInt(queues::priority));
     Entitlement mixed = entitlement(Entitlement.Scope.OWN_QUEUE);
     List<PricedUnit> own = mayPreempt(lowest) && mayReclaimWithoutLowerPriorities(lowest, mixed) ? ownUnits(lowest) : List.of();
-    return own.isEmpty() ? new Refused(Refusal.NOT_NEEDED) : search(mixed, own);
+    if (own.isEmpty()) {
+      return new Refused(Refusal.NOT_NEEDED);
+    }
+    QueueAmounts freed = FreedQuota.atMost(job, own, givers.inventory.snapshot(), queues);
+    Outcome outcome = search(mixed, own, freed);
+    if (outcome instanceof Refused && !hasSkippedSearch) {
+      ShortcutCheck.of(job.handle()).run(() -> checkBound(mixed, own, freed));
+    }
+    return outcome;
+  }
+
+  private void checkBound(Entitlement mixed, List<PricedUnit> own, QueueAmounts freed) {
+    QueueAmounts all = FreedQuota.chargeOf(own);
+    var unbounded = new ReclaimAttempt(shared, givers, starting, job, new Lifted(lifted.horizon, true), StepBudget.ofTask(queues));
+    if (!freed.equals(all) && job.core().stream().allMatch(member -> refusalOf(member) == null)
+        && unbounded.search(mixed, own, all) instanceof Found) {
+      ShortcutCheck.of(job.handle())
+          .fail("pod " + job.head().key() + " is taken to free at most " + freed + ", but it can reclaim with more");
+    }
   }
 
   /** A job that a bound holds preempts only with {@code preemptAtLimit}. */
@@ -232,8 +253,9 @@ final class ReclaimAttempt {
     return refusal;
   }
 
-  private Outcome search(Entitlement entitlement, List<PricedUnit> own) {
-    ReclaimCheck atBest = entitlement.checkAtBest(FreedQuota.atMost(job, own, givers.inventory, shared));
+  /** Searches among the units of other queues and these of its own, which free at most so much quota. */
+  private Outcome search(Entitlement entitlement, List<PricedUnit> own, QueueAmounts freed) {
+    ReclaimCheck atBest = entitlement.checkAtBest(freed);
     Optional<Refusal> atEntry = Optional.ofNullable(entryRefusal(atBest))
         .or(() -> job.core().stream().limit(job.missing()).skip(1).flatMap(member -> Stream.ofNullable(refusalOf(member))).findFirst());
     if (atEntry.isPresent()) {
@@ -308,7 +330,7 @@ final class ReclaimAttempt {
       queues.searchGaveUp(EvictionCause.RECLAIM);
     }
     var refusal = new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
-    if (lifted.rulesOfJob || lifted.equals(Lifted.NOTHING)) { // a look ahead may have had only the rest of a budget
+    if (lifted.equals(Lifted.NOTHING)) { // any other search may have had only the rest of a budget
       shared.givenUp.add(keyOfSearch(entitlement), units, refusal, refusers);
     }
     return refusal;
@@ -316,10 +338,11 @@ final class ReclaimAttempt {
 
   /** Returns the refusal of the same search if that has {@linkplain GivenUpSearches just given up}, or {@code null}. */
   private @Nullable Refused standingRefusal(Entitlement entitlement, List<PricedUnit> units) {
-    GivenUpSearches.Result known = shared.givenUp.resultOf(keyOfSearch(entitlement), units);
+    GivenUpSearches.Result known = lifted.rulesOfJob ? null : shared.givenUp.resultOf(keyOfSearch(entitlement), units);
     if (known == null) {
       return null;
     }
+    hasSkippedSearch = true;
     refusers.addAll(known.refusers());
     if (!job.handle().planning().isInTrial()) {
       shared.ticker.requestAt(shared.givenUp.endOfPause());
@@ -327,9 +350,13 @@ final class ReclaimAttempt {
     return known.refusal();
   }
 
-  /** The searches for a message never stand for those that decide. */
+  /** Returns whether the attempt has used such a refusal. */
+  boolean hasSkippedSearch() {
+    return hasSkippedSearch;
+  }
+
   private Object keyOfSearch(Entitlement entitlement) {
-    return List.of(job.head().uid(), job.missing(), entitlement.scope, lifted.rulesOfJob);
+    return List.of(job.head().uid(), job.missing(), entitlement.scope);
   }
 
   private Refused noRoom(ReclaimOffer offer) {

@@ -23,7 +23,6 @@ import io.berth.resize.queues.QueueAmounts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -49,6 +48,9 @@ final class ReclaimRound {
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
+  /** By leaf, the jobs that were refused only because their last search has {@linkplain GivenUpSearches given up}. */
+  private final Map<QueueShare, Deque<AskingJob>> unsearched = new HashMap<>();
+
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
@@ -141,13 +143,19 @@ final class ReclaimRound {
   }
 
   /** Returns the job's choice, or refuses it. The later jobs are those of its leaf. */
-  private ReclaimAttempt.@Nullable Found search(AskingJob job, Collection<AskingJob> later) {
+  private ReclaimAttempt.@Nullable Found search(AskingJob job, Deque<AskingJob> later) {
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
+    if (outcome instanceof ReclaimAttempt.Found && yieldsToUnsearched(job, later)) {
+      return null;
+    }
     if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), later, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
     if (outcome instanceof ReclaimAttempt.Refused refused) {
+      if (attempt.hasSkippedSearch()) {
+        unsearched.computeIfAbsent(job.queue(), leaf -> new ArrayDeque<>()).push(job);
+      }
       starting.passed(job);
       refuse(job, refused);
       return null;
@@ -158,6 +166,18 @@ final class ReclaimRound {
       return null;
     }
     return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice()) ? null : found;
+  }
+
+  /** Puts the job back in line behind the earlier ones of its leaf that have not searched, if any. It would take their quota. */
+  private boolean yieldsToUnsearched(AskingJob job, Deque<AskingJob> line) {
+    Deque<AskingJob> latestFirst = unsearched.remove(job.queue());
+    if (latestFirst != null) {
+      shared.givenUp.endPause();
+      refusedAttempts.clear();
+      line.push(job);
+      latestFirst.forEach(line::push);
+    }
+    return latestFirst != null;
   }
 
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */
