@@ -92,6 +92,17 @@ class LeastLostWorkScenarioTest {
   }
 
   @Test
+  void aDriverCostsItsExecutorsOnlyWhileTheyRun() {
+    started(saving(8).with(queue("a", "", 0), queue("b", "", 8)), since(30, job("a", "driver", 1).uid("driver")),
+        since(30, job("a", "executor", 4).ownerReference("v1", "Pod", "driver")), since(40, job("a", "young", 1)),
+        since(60, job("a", "old", 2)))
+        .arrives(job("b", "first", 1)).after(SETTLE).then(evicted("young"))
+        .when("the executor ends", stage -> stage.delete("executor")).arrives(job("b", "filler", 4)).after(SETTLE)
+        .arrives(job("b", "second", 1)).after(SETTLE)
+        .then(placed("second", 1)).then(placed("old", 1)).then(placed("driver", 0)).run();
+  }
+
+  @Test
   void aLoanEvictsPlainServersOfAnyAge() {
     twoBorrowers(many("a", 8, pod -> since(600, of("ReplicaSet", "web", pod)).on("n0"))).then(placed("b", 4)).run();
   }

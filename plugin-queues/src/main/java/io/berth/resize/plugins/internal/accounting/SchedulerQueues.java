@@ -79,6 +79,7 @@ public final class SchedulerQueues implements QueueListener {
   private final PlannedUsage planned;
   private final PlacedPods placed = new PlacedPods(accounting);
   private final PendingJobs pending;
+  private final Dependents dependents;
   private final NodeGpus nodes;
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
@@ -108,6 +109,7 @@ public final class SchedulerQueues implements QueueListener {
     this.handle = handle;
     held = HeldRoom.of(handle);
     pending = new PendingJobs(handle, this);
+    dependents = new Dependents(handle, this);
     nodes = new NodeGpus(this, held.shortcutCheck());
     jobRoom = new JobRoomInQueues(handle, accounting);
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
@@ -167,6 +169,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public PendingJobs pending() {
     return pending;
+  }
+
+  public Dependents dependents() {
+    return dependents;
   }
 
   public NodeGpus nodes() {
@@ -247,6 +253,11 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns the latest version of a counted pod. A reserved pod has its node's name. */
   public PodInfo info(QueuePod pod) {
     return requireNonNull(books.charge(pod.uid())).pod();
+  }
+
+  /** Returns whether a trial that the accounting does not follow has removed this counted pod. It has no {@link #info} then. */
+  boolean isAssumedGone(QueuePod pod) {
+    return books.charge(pod.uid()) == null;
   }
 
   /** Adds a profile that enables {@code QueueCapacity}, with its arguments. */
@@ -530,6 +541,7 @@ public final class SchedulerQueues implements QueueListener {
     podWarnings.podChanged(pod);
     placed.podChanged(pod);
     pending.podChanged(pod);
+    dependents.podChanged(pod);
     QueuePod counted = accounting.pod(pod);
     if (counted != null && counted.placed()) { // it is charged anew when one of its resources begins or ceases to count as a GPU
       nodes.nodeChanged(counted.node());

@@ -97,7 +97,7 @@ final class Givers {
   boolean losesLittle(PodInfo pod) {
     RunningJobs running = inventory.running();
     return queues.isPlaceholder(pod)
-        || (LostWork.isLittle(pod, running) && inventory.dependentsOf(pod).stream().allMatch(other -> LostWork.isLittle(other, running)));
+        || (LostWork.isLittle(pod, running) && queues.dependents().of(pod).stream().allMatch(other -> LostWork.isLittle(other, running)));
   }
 
   Stock of(QueueShare queue, boolean forLoan) {

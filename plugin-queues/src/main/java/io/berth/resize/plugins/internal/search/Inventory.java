@@ -51,7 +51,6 @@ public final class Inventory {
   private final Map<PodInfo, Optional<PodRoom>> leaving = new HashMap<>();
   private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
   private final RunningJobs running;
-  private final Dependents dependents;
   private Groups groups;
 
   /** A pod on the node that it leaves, or that it has won. */
@@ -73,7 +72,6 @@ public final class Inventory {
     this.steps = steps;
     groups = new Groups(handle, handle.runner().preemptionExtensions());
     running = new RunningJobs(queues, handle);
-    dependents = new Dependents(queues, handle, steps);
   }
 
   public Handle handle() {
@@ -154,15 +152,10 @@ public final class Inventory {
   /** A leader is often the smallest pod of its job, and would otherwise be the cheapest victim. */
   private Loss lossOfDependents(VictimUnit unit) {
     Set<PodInfo> others = new LinkedHashSet<>();
-    unit.pods().forEach(pod -> others.addAll(dependentsOf(pod)));
+    unit.pods().forEach(pod -> others.addAll(queues.dependents().of(pod)));
     Set<String> own = others.isEmpty() ? Set.of() : unit.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     return others.stream().filter(pod -> !own.contains(pod.uid()))
         .map(pod -> LostWork.of(chargeOf(pod), LostWork.timeOf(pod, running), Loss.Effect.ENDS_JOB)).reduce(Loss.NONE, Loss::plus);
-  }
-
-  /** Returns the pods whose work is lost with this one, if lost work counts. */
-  public List<PodInfo> dependentsOf(PodInfo pod) {
-    return queues.savesWork() && queues.counted(pod) != null ? dependents.of(pod) : List.of();
   }
 
   private RunningPod read(PodInfo pod) {
