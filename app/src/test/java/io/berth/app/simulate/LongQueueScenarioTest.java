@@ -129,6 +129,18 @@ class LongQueueScenarioTest {
   }
 
   @Test
+  void aGangThatFreesManyNodesGivesNoCycleToJobsThatFitNone() throws IOException {
+    GpuStory story = cluster(40, false).queue("a", 320)
+        .at("0s", job("x", "a", 5).gang(40)).at("10s", job("z", "a", 3).gang(40).runs("3m"))
+        .at("30s", different(4)).at("1m", job("me", "a", 2));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "4m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(3);
+    assertThat(outcome.minutes("cycle", "w")).contains(0).doesNotContain(3);
+  }
+
+  @Test
   void aJobIsComparedWithFreedNodesByItsLatestTolerations() throws IOException {
     String toleration = "tolerations: [{key: spot, operator: Exists}]";
     GpuStory story = cluster(1, false).node(8, "", "taints: [{key: spot, effect: NoSchedule}]").queue("a", 16)

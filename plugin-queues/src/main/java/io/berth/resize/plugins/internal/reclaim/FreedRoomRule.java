@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * matter, since the job's last cycle has seen them.
  */
 final class FreedRoomRule implements NeedlessCycles.Rule {
+  /** A trial on more nodes would save nothing over a cycle. */
+  private static final int MOST_NODES_IN_A_TRIAL = 32;
+
   private final Handle handle;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
@@ -190,8 +193,8 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
 
   /** Another plugin's rejection needs a cycle too, so that the pod hears that plugin's events. */
   private boolean mayFit(PendingJob job, List<PodInfo> members, Set<String> rejectedBy, Set<String> nodes) {
-    if (members.isEmpty()) {
-      return false;
+    if (members.isEmpty() || nodes.size() > MOST_NODES_IN_A_TRIAL) {
+      return !members.isEmpty();
     }
     Snapshot snapshot = handle.planning().currentSnapshot();
     List<PodInfo> gone =

@@ -14,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -39,28 +38,26 @@ import org.jspecify.annotations.Nullable;
  * of these 20 takes it. The other 19 rest again, and 980 jobs have only had their sizes compared with that node.
  */
 final class FreedRoom {
-  /** Asking about more nodes would save nothing. */
-  private static final int MOST_NODES = 32;
-
   private final Places places;
   private final HintRunner hints;
   private final Comparator<QueuedPod> order;
   private final Map<String, Line> lines = new LinkedHashMap<>();
-  /** The nodes that have been freed since each pod joined its line. The pods of one departure share the set. */
-  private final IdentityHashMap<QueuedPod, Set<String>> inLines = new IdentityHashMap<>();
+  private final Departures departures = new Departures();
+  /** The departure at which each pod joined its line. */
+  private final IdentityHashMap<QueuedPod, Long> inLines = new IdentityHashMap<>();
   /** By UID, the pods that have left the pool only because of departures. They go on hearing events. */
   private final Map<String, Woken> woken = new LinkedHashMap<>();
   private NeedlessCycles.@Nullable Rule rule;
   private Runnable onSpared = () -> {};
 
-  private record Woken(QueuedPod queued, PodInfo version, Object signature, Set<String> nodes) {}
+  private record Woken(QueuedPod queued, PodInfo version, Object signature, long departure) {}
 
   /**
    * An event, as far as this class tells events apart.
    *
-   * @param nodes the node that it frees, if it is a departure
+   * @param departure its number, or {@code null} if it is no departure
    */
-  record Change(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after, Set<String> nodes) {}
+  record Change(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after, @Nullable Long departure) {}
 
   private final class Line {
     /** The pods that have not been counted against their nodes yet. Most are ruled out then, and need not be sorted. */
@@ -89,27 +86,13 @@ final class FreedRoom {
   /** Must be called for each event, before it wakes the pods in the pool. */
   Change note(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after) {
     String node = rule == null ? "" : nodeFreedBy(event, before, after);
-    var change = new Change(event, before, after, node.isEmpty() ? Set.of() : new LinkedHashSet<>(List.of(node)));
-    if (!node.isEmpty()) {
-      freed(node);
-    }
+    var change = new Change(event, before, after, node.isEmpty() ? null : departures.add(Set.of(node)));
     for (Woken entry : woken.isEmpty() ? List.<Woken>of() : List.copyOf(woken.values())) {
       if (helpsElsewhere(change, entry.queued, Narrowing.NONE) != QueueingStrategy.SKIP) {
         forget(entry.queued.uid());
       }
     }
     return change;
-  }
-
-  private void freed(String node) {
-    inLines.values().forEach(nodes -> addTo(nodes, node));
-    woken.values().forEach(entry -> addTo(entry.nodes, node));
-  }
-
-  private static void addTo(Set<String> nodes, String node) {
-    if (nodes.size() <= MOST_NODES) {
-      nodes.add(node);
-    }
   }
 
   /** Returns the node of a departure, or the empty string. A pod that has lost its nomination counts as deleted. */
@@ -144,7 +127,7 @@ final class FreedRoom {
   /** Asks the hints of the plugins whose rejections the change may lift on other nodes than one that it frees. */
   private QueueingStrategy helpsElsewhere(Change change, QueuedPod pod, Narrowing narrowing) {
     return hints.worthRequeuing(pod, change.event, change.before, change.after, narrowing,
-        plugin -> change.nodes.isEmpty() || !isAboutOneNode(plugin, pod));
+        plugin -> change.departure == null || !isAboutOneNode(plugin, pod));
   }
 
   private boolean isAboutOneNode(String plugin, QueuedPod pod) {
@@ -153,8 +136,9 @@ final class FreedRoom {
 
   /** Returns what the change means for a pod in the pool. A pod that joins a line stays there for now. */
   QueueingStrategy strategyFor(QueuedPod pod, Change change, Narrowing narrowing) {
-    String name = change.nodes.isEmpty() || pod.cohort == null ? null : requireNonNull(rule).lineOf(pod.pod());
-    if (name == null) {
+    Long departure = change.departure;
+    String name = departure == null || pod.cohort == null ? null : requireNonNull(rule).lineOf(pod.pod());
+    if (departure == null || name == null) {
       return hints.worthRequeuing(pod, change.event, change.before, change.after, narrowing);
     }
     QueueingStrategy elsewhere = helpsElsewhere(change, pod, narrowing);
@@ -167,27 +151,28 @@ final class FreedRoom {
       return here;
     }
     if (places.backoff.isBackingOff(pod)) { // the end of its backoff decides when it is next, and not its line
-      noteWoken(pod, change.nodes);
+      noteWoken(pod, departure);
       return here;
     }
-    join(name, pod, change.nodes, change.event.label());
+    join(name, pod, departure, change.event.label());
     return QueueingStrategy.SKIP;
   }
 
   /** Returns whether the pod needs no other wake-up, although the change concerns a plugin that has refused its search for victims. */
   boolean takesCareOf(QueuedPod pod, String plugin, Change change) {
-    if (change.nodes.isEmpty() || !isAboutOneNode(plugin, pod)) {
+    Long departure = change.departure;
+    if (departure == null || !isAboutOneNode(plugin, pod)) {
       return false;
     }
     String name = rests(pod) && pod.cohort != null ? requireNonNull(rule).lineOf(pod.pod()) : null;
     if (name != null) {
-      join(name, pod, change.nodes, change.event.label());
+      join(name, pod, departure, change.event.label());
     }
     return name != null || woken.containsKey(pod.uid());
   }
 
-  private void join(String name, QueuedPod pod, Set<String> nodes, String event) {
-    if (inLines.putIfAbsent(pod, nodes) == null) {
+  private void join(String name, QueuedPod pod, long departure, String event) {
+    if (inLines.putIfAbsent(pod, departure) == null) {
       Line line = lines.computeIfAbsent(name, unused -> new Line());
       line.newcomers.add(pod);
       line.event = event;
@@ -196,18 +181,17 @@ final class FreedRoom {
 
   /** Offers the nodes of a hold that has ended to the pods that it has kept out. The callback activates a pod that cannot join a line. */
   void offer(List<PodInfo> keptOut, Set<String> held, Consumer<PodInfo> activate) {
-    Set<String> nodes = new LinkedHashSet<>(held);
-    held.stream().limit(MOST_NODES + 1).forEach(this::freed);
+    long departure = departures.add(held);
     for (PodInfo known : keptOut) {
       QueuedPod pod = places.known.find(known.uid());
       String name = pod == null || !isKeptOutOnlyThere(pod) ? null : requireNonNull(rule).lineOf(pod.pod());
       if (pod == null || name == null) {
         activate.accept(known);
       } else if (rests(pod) && !places.backoff.isBackingOff(pod)) {
-        join(name, pod, nodes, QueueEvents.FORCE_ACTIVATE.label());
+        join(name, pod, departure, QueueEvents.FORCE_ACTIVATE.label());
       } else {
         if (rests(pod)) {
-          noteWoken(pod, inLines.getOrDefault(pod, nodes));
+          noteWoken(pod, inLines.getOrDefault(pod, departure));
         }
         Woken entry = requireNonNull(woken.get(pod.uid()));
         activate.accept(known);
@@ -224,10 +208,10 @@ final class FreedRoom {
         && pod.unschedulablePlugins().stream().allMatch(plugin -> isAboutOneNode(plugin, pod));
   }
 
-  private void noteWoken(QueuedPod pod, Set<String> nodes) {
+  private void noteWoken(QueuedPod pod, long departure) {
     Cohorts.Cohort cohort = pod.cohort;
     if (cohort != null) {
-      woken.put(pod.uid(), new Woken(pod, pod.pod(), cohort.signature(), nodes));
+      woken.put(pod.uid(), new Woken(pod, pod.pod(), cohort.signature(), departure));
     }
   }
 
@@ -249,13 +233,16 @@ final class FreedRoom {
       }
     }
     lines.values().removeIf(line -> line.newcomers.isEmpty() && line.candidates.isEmpty());
+    if (inLines.isEmpty() && woken.isEmpty()) {
+      departures.clear();
+    }
   }
 
   private void sortNewcomers(Line line) {
     for (QueuedPod pod = line.newcomers.poll(); pod != null; pod = line.newcomers.poll()) {
-      Set<String> nodes = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && (mustBeRetried(pod, nodes) || !spareIf(isRuledOut(pod, nodes)))) {
-        inLines.put(pod, nodes);
+      long departure = requireNonNull(inLines.remove(pod));
+      if (rests(pod) && (mustBeRetried(pod) || !spareIf(isRuledOut(pod, departure)))) {
+        inLines.put(pod, departure);
         line.candidates.add(pod);
       }
     }
@@ -273,9 +260,9 @@ final class FreedRoom {
 
   private void wakeNext(Line line) {
     for (QueuedPod pod = line.candidates.poll(); pod != null; pod = line.candidates.poll()) {
-      Set<String> nodes = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && (mustBeRetried(pod, nodes) || !spareIf(gainsNothing(pod, nodes))) && rests(pod)) { // the rule calls plugins, which may activate the pod
-        noteWoken(pod, nodes);
+      long departure = requireNonNull(inLines.remove(pod));
+      if (rests(pod) && (mustBeRetried(pod) || !spareIf(gainsNothing(pod, departure))) && rests(pod)) { // the rule calls plugins, which may activate the pod
+        noteWoken(pod, departure);
         places.pool.remove(pod);
         places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, line.event);
         line.lastWoken = pod;
@@ -292,8 +279,8 @@ final class FreedRoom {
   }
 
   /** A pod leaves its cohort when it changes. */
-  private static boolean mustBeRetried(QueuedPod pod, Set<String> nodes) {
-    return pod.cohort == null || nodes.size() > MOST_NODES;
+  private static boolean mustBeRetried(QueuedPod pod) {
+    return pod.cohort == null;
   }
 
   /** Returns the rule's verdict, and reports a cycle that is spared. */
@@ -304,12 +291,12 @@ final class FreedRoom {
     return isNeedless;
   }
 
-  private boolean isRuledOut(QueuedPod pod, Set<String> nodes) {
-    return requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), nodes);
+  private boolean isRuledOut(QueuedPod pod, long departure) {
+    return requireNonNull(rule).isRuledOut(pod.pod(), pod.unschedulablePlugins(), departures.nodesFrom(departure));
   }
 
-  private boolean gainsNothing(QueuedPod pod, Set<String> nodes) {
-    return !requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), nodes);
+  private boolean gainsNothing(QueuedPod pod, long departure) {
+    return !requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), departures.nodesFrom(departure));
   }
 
   /** Must be called when a woken pod has another reason for a cycle, or leaves its place. */
@@ -323,8 +310,8 @@ final class FreedRoom {
     if (entry == null) {
       return null;
     }
-    boolean mayGain = entry.nodes.size() > MOST_NODES || !PodVersions.areScheduledAlike(entry.version, pod.pod())
-        || !spareIf(gainsNothing(pod, entry.nodes));
+    boolean mayGain = !PodVersions.areScheduledAlike(entry.version, pod.pod())
+        || !spareIf(gainsNothing(pod, entry.departure));
     boolean wasActivated = woken.remove(pod.uid()) == null; // the rule calls plugins
     return mayGain || wasActivated ? null : entry.signature;
   }

@@ -145,7 +145,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     nominator.updateNominatedPod(oldPod, newPod);
     if (places.pool.contains(pod)) {
       requeueByStrongestHint(pod, oldPod, events);
-      events.forEach(event -> wakeRefusedSearches(new FreedRoom.Change(event, oldPod, newPod, Set.of()), pod));
+      events.forEach(event -> wakeRefusedSearches(new FreedRoom.Change(event, oldPod, newPod, null), pod));
     }
     settle();
   }
