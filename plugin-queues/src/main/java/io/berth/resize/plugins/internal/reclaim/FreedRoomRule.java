@@ -42,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class FreedRoomRule implements NeedlessCycles.Rule {
   /** A trial on more nodes would save nothing over a cycle. */
   private static final int MOST_NODES_IN_A_TRIAL = 32;
+  /** Nor would counting more pairs of a member and a node. */
+  private static final int MOST_PAIRS_IN_A_COUNT = 10_000;
 
   private final Handle handle;
   private final SharedFairShare shared;
@@ -86,7 +88,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
 
   @Override
   public boolean isRuledOut(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
-    PendingJob job = judgedJobOf(pod);
+    PendingJob job = judgedJobOf(pod, nodes);
     if (job == null || !membersWithRoom(job, rejectedBy, nodes).isEmpty()) {
       return false;
     }
@@ -98,7 +100,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
 
   @Override
   public boolean mayGain(PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
-    PendingJob job = judgedJobOf(pod);
+    PendingJob job = judgedJobOf(pod, nodes);
     if (job == null || mayFit(job, membersWithRoom(job, rejectedBy, nodes), rejectedBy, nodes)) {
       return true;
     }
@@ -106,10 +108,13 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     return false;
   }
 
-  /** Returns {@code null} if a member may fit other nodes too. A departure may bring its queue within its quota, which opens held room. */
-  private @Nullable PendingJob judgedJobOf(PodInfo pod) {
+  /**
+   * Returns {@code null} if a cycle is cheaper, or if a member may fit other nodes too. A departure may bring its queue within its quota,
+   * which opens held room.
+   */
+  private @Nullable PendingJob judgedJobOf(PodInfo pod, Set<String> nodes) {
     PendingJob job = EnginePlanning.canBeginTrial(handle) ? queues.pending().of(pod) : null;
-    if (job == null || held.hasOpenedTo(job.members())) {
+    if (job == null || (long) job.members().size() * nodes.size() > MOST_PAIRS_IN_A_COUNT || held.hasOpenedTo(job.members())) {
       return null;
     }
     for (PodInfo member : job.members()) {

@@ -48,7 +48,7 @@ final class ReclaimRound {
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
-  /** By leaf, the jobs that were refused only because their last search has {@linkplain GivenUpSearches given up}. */
+  /** By leaf, the refused jobs from the first one on whose search was skipped, because it had {@linkplain GivenUpSearches given up}. */
   private final Map<QueueShare, Deque<AskingJob>> unsearched = new HashMap<>();
 
   private int reclaims;
@@ -146,14 +146,11 @@ final class ReclaimRound {
   private ReclaimAttempt.@Nullable Found search(AskingJob job, Deque<AskingJob> later) {
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    if (outcome instanceof ReclaimAttempt.Found && yieldsToUnsearched(job, later)) {
-      return null;
-    }
     if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), later, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
     if (outcome instanceof ReclaimAttempt.Refused refused) {
-      if (attempt.hasSkippedSearch()) {
+      if (attempt.hasSkippedSearch() || unsearched.containsKey(job.queue())) { // an equal pod may have shared a skipped search
         unsearched.computeIfAbsent(job.queue(), leaf -> new ArrayDeque<>()).push(job);
       }
       starting.passed(job);
@@ -165,7 +162,10 @@ final class ReclaimRound {
       refusals.accept(job.head(), ReclaimRefusals.ENDS_FIRST);
       return null;
     }
-    return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice()) ? null : found;
+    if (found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice())) {
+      return null;
+    }
+    return yieldsToUnsearched(job, later) ? null : found;
   }
 
   /** Puts the job back in line behind the earlier ones of its leaf that have not searched, if any. It would take their quota. */
