@@ -146,6 +146,10 @@ final class ReclaimRound {
   private ReclaimAttempt.@Nullable Found search(AskingJob job, Deque<AskingJob> later) {
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
+    // This precedes all charges, which would count against the jobs that search again.
+    if (outcome instanceof ReclaimAttempt.Found && yieldsToUnsearched(job, later)) {
+      return null;
+    }
     if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), later, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
@@ -162,10 +166,7 @@ final class ReclaimRound {
       refusals.accept(job.head(), ReclaimRefusals.ENDS_FIRST);
       return null;
     }
-    if (found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice())) {
-      return null;
-    }
-    return yieldsToUnsearched(job, later) ? null : found;
+    return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice()) ? null : found;
   }
 
   /** Puts the job back in line behind the earlier ones of its leaf that have not searched, if any. It would take their quota. */
