@@ -279,13 +279,17 @@ final class VictimSearchScenarioTest {
   }
 
   /** Each node has a job of both queues, and b can give only four. Proving that would take all sets of 80 jobs. */
-  @Test
-  void aSearchThatGivesUpSaysSoAndIsCounted() {
+  private void submitGangWhoseSearchGivesUp(int quota) {
     nodes.addNodes(40);
-    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", 176));
+    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", quota));
     nodes.runEach("a", "a", range(0, 40), 1, 4, 1);
     nodes.runEach("b", "b", range(0, 40), 1, 4, 1);
     nodes.submit(5, 8);
+  }
+
+  @Test
+  void aSearchThatGivesUpSaysSoAndIsCounted() {
+    submitGangWhoseSearchGivesUp(176);
     assertThat(nodes.victims()).isEmpty();
     assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).startsWith("The search for victims has given up");
     assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isPositive();
@@ -293,11 +297,7 @@ final class VictimSearchScenarioTest {
 
   @Test
   void aSearchThatHasGivenUpIsRepeatedOnceAfterAPause() {
-    nodes.addNodes(40);
-    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", 176));
-    nodes.runEach("a", "a", range(0, 40), 1, 4, 1);
-    nodes.runEach("b", "b", range(0, 40), 1, 4, 1);
-    nodes.submit(5, 8);
+    submitGangWhoseSearchGivesUp(176);
     nodes.victims();
     DoubleSupplier searches = () -> nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim");
     double first = searches.getAsDouble();
@@ -312,11 +312,7 @@ final class VictimSearchScenarioTest {
 
   @Test
   void aLaterJobDoesNotTakeTheQuotaOfOneWhoseSearchPauses() {
-    nodes.addNodes(40);
-    nodes.add(queue("a", "", 0), queue("b", "", 144), queue(OWN, "", 40));
-    nodes.runEach("a", "a", range(0, 40), 1, 4, 1);
-    nodes.runEach("b", "b", range(0, 40), 1, 4, 1);
-    nodes.submit(5, 8);
+    submitGangWhoseSearchGivesUp(40);
     assertThat(nodes.victims()).isEmpty();
     nodes.cluster.update(queue("b", "", 0));
     nodes.add(SharedCluster.in(OWN, "later", 8).restartPolicy("Never").priority(50).obj());

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class FreedRoomRule implements NeedlessCycles.Rule {
   /** A trial on more nodes would save nothing over a cycle. */
   private static final int MOST_NODES_IN_A_TRIAL = 32;
-  /** Nor would counting more pairs of a member and a node. */
+  /** Counting more pairs of a member and a node would cost more than a cycle. */
   private static final int MOST_PAIRS_IN_A_COUNT = 10_000;
 
   private final Handle handle;

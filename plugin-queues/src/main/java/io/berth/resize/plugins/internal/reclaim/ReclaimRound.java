@@ -48,7 +48,7 @@ final class ReclaimRound {
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
-  /** By leaf, the refused jobs from the first one on whose search was skipped, because it had {@linkplain GivenUpSearches given up}. */
+  /** By leaf, the first job whose search was {@linkplain GivenUpSearches skipped}, and all jobs that were refused after it. */
   private final Map<QueueShare, Deque<AskingJob>> unsearched = new HashMap<>();
 
   private int reclaims;
@@ -213,8 +213,7 @@ final class ReclaimRound {
     PodInfo pod = job.head();
     PodInfo leader = handle.podGroups().of(pod) == null ? Followers.of(handle).leaderOf(pod) : null;
     return new Question(shared.queues.pending().shapeOf(requireNonNullElse(leader, pod)), job.demand(shared.queues),
-        pod.nominatedNodeName(),
-        job.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
+        pod.nominatedNodeName(), job.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
   }
 
   /** The deadline of a pod that grows is running already, so the pod may be gone when it has its room. */

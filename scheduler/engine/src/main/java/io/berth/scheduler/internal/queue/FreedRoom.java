@@ -261,7 +261,8 @@ final class FreedRoom {
   private void wakeNext(Line line) {
     for (QueuedPod pod = line.candidates.poll(); pod != null; pod = line.candidates.poll()) {
       long departure = requireNonNull(inLines.remove(pod));
-      if (rests(pod) && (mustBeRetried(pod) || !spareIf(gainsNothing(pod, departure))) && rests(pod)) { // the rule calls plugins, which may activate the pod
+      // The rule calls plugins, which may activate the pod, so its place is checked again.
+      if (rests(pod) && (mustBeRetried(pod) || !spareIf(gainsNothing(pod, departure))) && rests(pod)) {
         noteWoken(pod, departure);
         places.pool.remove(pod);
         places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, line.event);
