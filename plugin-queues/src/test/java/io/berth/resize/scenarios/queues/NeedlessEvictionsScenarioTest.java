@@ -154,6 +154,16 @@ class NeedlessEvictionsScenarioTest {
         .then(evicted()).run();
   }
 
+  /** The victim could start again on n1. If a then borrows, the owner may reclaim n0, which a pod of four GPUs keeps from it now. */
+  @Test
+  void aPodPreemptsWithinItsQuotaAlthoughItsVictimWouldStartAgain() {
+    batchCluster(2).with(queue("a", "", 8), queue("b", "", 8), queue("c", "", 4))
+        .running(job("a", "a-running", 4).ownerReference("example.com/v1", "Run", "run").on("n0"), job("c", "c-running", 4).on("n1"))
+        .after(ofMinutes(10)).arrives(job("b", "owner", 8)).after(ofMinutes(1))
+        .arrives(job("a", "urgent", 8).priority(URGENT)).after(ofMinutes(1))
+        .then(placed("urgent", 1)).then(evicted("a-running")).run();
+  }
+
   @Test
   void aPodPreemptsAboveItsQuotaIfTheWaitingOwnerCouldNotUseTheRoom() {
     batchCluster(1).with(queue("a", "", 4), queue("b", "", 6)).running(job("a", "a-running", 4).on("n0")).after(ofMinutes(10))

@@ -79,9 +79,11 @@ public final class WaitingOwners implements Remedies.Owners {
 
   /** Returns the refusal of a job whose room the owner would reclaim. */
   public Refusal refusal(PodInfo job, PodInfo owner) {
-    QuotaStanding standing = shared.limits.gangs().standingOf(job);
-    boolean borrows = aboveQuota(standing).contains(shared.queues.job(job).membership().queue());
-    return PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue(), borrows);
+    return PreemptionRefusals.ownerWaits(owner, shared.queues.job(owner).membership().queue(), isAboveOwnQuota(job));
+  }
+
+  private boolean isAboveOwnQuota(PodInfo job) {
+    return aboveQuota(shared.limits.gangs().standingOf(job)).contains(shared.queues.job(job).membership().queue());
   }
 
   /**
@@ -92,7 +94,10 @@ public final class WaitingOwners implements Remedies.Owners {
     return firstToReclaim(job, arriving, List.of(), view, among, steps);
   }
 
-  /** A victim that starts again elsewhere raises the usage of the job's queue, which may let an owner take the job for a loan. */
+  /**
+   * A borrower's victim that starts again elsewhere may take the room that an owner would have had, so the trial starts it. It does not for a
+   * job that is within its quota without the victims: that job has a right to preempt, and the owner would only wait beside it.
+   */
   private Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
       Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
@@ -107,7 +112,9 @@ public final class WaitingOwners implements Remedies.Owners {
     List<PodInfo> withoutNode = victims.stream().filter(pod -> !started.contains(pod.uid())).toList(); // a plan moves some of them
     return afterStart.assuming(Assumption.HOSTS_SEARCHES).chargedTo(steps)
         .trial(handle, trial -> {
-          new RestartingVictims(handle, steps).restartOwn(withoutNode, job.get(0), trial);
+          if (isAboveOwnQuota(job.get(0))) {
+            new RestartingVictims(handle, steps).restartOwn(withoutNode, job.get(0), trial);
+          }
           return search(job, owners.stream().filter(among).toList(), steps);
         });
   }
