@@ -14,6 +14,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.fabric8.kubernetes.api.model.Volume;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -140,6 +141,11 @@ public final class VictimSearch {
     }
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
+    Choice choice = searchOnAllNodes(usable, tables);
+    return choice != null ? choice : searchOnCheaperNodes(usable, tables);
+  }
+
+  private @Nullable Choice searchOnAllNodes(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
     Choice counted = searchTables(usable, tables, null);
     if (counted == null && tableSeesAllNodes()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
@@ -147,6 +153,24 @@ public final class VictimSearch {
     }
     Choice confirmed = confirm(counted);
     return confirmed != null ? confirmed : searchWithPlugins(usable, tables);
+  }
+
+  /** Repeats the search without the nodes that have the highest {@link Surcharges}, then without the next, and so on. */
+  private @Nullable Choice searchOnCheaperNodes(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
+    var surcharges = new Surcharges(usable, inventory, steps);
+    for (BigDecimal most : surcharges.belowHighest()) {
+      if (steps.isSpent()) {
+        gaveUp = true;
+        return null;
+      }
+      List<JobNeeds.Kind> cheaper = surcharges.kindsUpTo(most);
+      Choice counted = confirm(searchTables(cheaper, tables, null));
+      Choice found = counted != null ? counted : confirm(searchTables(cheaper, tables, trials));
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
   }
 
   private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {

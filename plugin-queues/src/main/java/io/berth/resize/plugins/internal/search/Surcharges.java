@@ -1,0 +1,63 @@
+package io.berth.resize.plugins.internal.search;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.model.NodeInfo;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The GPUs that a job's members are charged on each node beyond their least demand. A table does not know them, and so may choose a node
+ * that the job's quota or limit does not allow.
+ *
+ * <p>For example, a claim takes two H100s, or else four A100s. Its surcharge on a node with A100s is two. With a limit of three GPUs, the
+ * job must pass over such a node even if it is idle.
+ */
+final class Surcharges {
+  private final List<JobNeeds.Kind> kinds;
+  private final IdentityHashMap<JobNeeds.Kind, Map<String, BigDecimal>> byKindAndNode = new IdentityHashMap<>();
+
+  Surcharges(List<JobNeeds.Kind> kinds, Inventory inventory, StepBudget steps) {
+    this.kinds = kinds;
+    kinds.forEach(kind -> byKindAndNode.put(kind, count(kind, inventory, steps)));
+  }
+
+  /** Returns the surcharge on each node that the kind may use, or nothing if its demand is the same everywhere. */
+  private static Map<String, BigDecimal> count(JobNeeds.Kind kind, Inventory inventory, StepBudget steps) {
+    QueueAccounting accounting = inventory.queues.accounting();
+    QueuePod member = inventory.queues.counted(kind.members().get(0));
+    if (member == null || member.placed() || !accounting.demandDependsOnNode(member)) {
+      return Map.of();
+    }
+    BigDecimal least = accounting.demand(member, "").get(QueueResource.GPU);
+    Map<String, BigDecimal> byNode = new HashMap<>();
+    for (NodeInfo node : inventory.snapshot.nodes()) {
+      if (kind.mayUse().test(node)) {
+        byNode.put(node.name(), accounting.demand(member, node.name()).get(QueueResource.GPU).subtract(least).stripTrailingZeros());
+      }
+    }
+    steps.spend(byNode.size());
+    return byNode;
+  }
+
+  /** Returns the surcharges that occur, in descending order, without the highest. */
+  List<BigDecimal> belowHighest() {
+    return byKindAndNode.values().stream().flatMap(byNode -> byNode.values().stream()).distinct().sorted(Comparator.reverseOrder()).skip(1)
+        .toList();
+  }
+
+  /** Returns the kinds without the nodes that have a higher surcharge than this. */
+  List<JobNeeds.Kind> kindsUpTo(BigDecimal most) {
+    return kinds.stream().map(kind -> {
+      Map<String, BigDecimal> byNode = requireNonNull(byKindAndNode.get(kind));
+      return kind.onlyOn(node -> byNode.getOrDefault(node, BigDecimal.ZERO).compareTo(most) <= 0);
+    }).toList();
+  }
+}
