@@ -62,7 +62,7 @@ public final class AwayNodes {
         RoomTracker.of(handle).unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name())).toList();
     TrialView emptied = ONLY_NODES.without(departed).without(List.copyOf(node.pods()));
     Status status = fitsIn(emptied.assuming(Assumption.EMPTY_CLUSTER).without(unreleased), handle, placed);
-    return mayBeTiedElsewhere(handle, placed, status) && fitsAfterReleases(emptied, handle, placed) ? Status.SUCCESS : status;
+    return mayBeTiedElsewhere(handle, placed, status) && !isAwayAfterReleases(emptied, handle, placed) ? Status.SUCCESS : status;
   }
 
   /** An allocated claim keeps its devices in an empty cluster, and a named one may be allocated on another node. */
@@ -72,10 +72,10 @@ public final class AwayNodes {
             .anyMatch(claim -> claim.getResourceClaimName() != null);
   }
 
-  /** Returns whether the pod fits once the leaving pods of all nodes have released their claims. */
-  private static boolean fitsAfterReleases(TrialView view, Handle handle, PodInfo placed) {
+  /** Judges the node as if the leaving pods of all nodes had released their claims. Its devices may be held for the pod's sibling. */
+  private static boolean isAwayAfterReleases(TrialView view, Handle handle, PodInfo placed) {
     RoomTracker room = RoomTracker.of(handle);
-    return fitsIn(view.without(room.leavingPods()).without(room.unreleased().includingOverdue()), handle, placed).isSuccess();
+    return isAway(handle, fitsIn(view.without(room.leavingPods()).without(room.unreleased().includingOverdue()), handle, placed));
   }
 
   private static Status fitsIn(TrialView view, Handle handle, PodInfo placed) {
