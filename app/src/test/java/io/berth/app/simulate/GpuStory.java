@@ -151,6 +151,7 @@ final class GpuStory {
     private final String queue;
     private final int gpus;
     private final List<String> templates = new ArrayList<>();
+    private final List<String> sharedClaims = new ArrayList<>();
     private String limits = "";
     private String namespace = "default";
     private String annotations = "";
@@ -212,6 +213,11 @@ final class GpuStory {
       return this;
     }
 
+    Work sharedClaim(String claim) {
+      sharedClaims.add(claim);
+      return this;
+    }
+
     Work annotated(String entry) {
       annotations += entry + ", ";
       return this;
@@ -235,7 +241,8 @@ final class GpuStory {
           ? "completionMode: Indexed, completions: %1$d, parallelism: %1$d, backoffLimitPerIndex: 20, maxFailedIndexes: 0".formatted(pods)
           : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name);
       List<String> all = Stream.concat(Stream.of("gpu-" + gpus).filter(any -> claims && gpus > 0), templates.stream()).toList();
-      String claim = "resourceClaims: " + all.stream().map("{name: %1$s, resourceClaimTemplateName: %1$s}"::formatted).toList() + ", ";
+      String claim = "resourceClaims: " + Stream.concat(all.stream().map("{name: %1$s, resourceClaimTemplateName: %1$s}"::formatted),
+          sharedClaims.stream().map("{name: %1$s, resourceClaimName: %1$s}"::formatted)).toList() + ", ";
       String resources = "claims: %s, limits: {%s}"
           .formatted(all.stream().map("{name: %s}"::formatted).toList(), limits + (claims ? "" : "nvidia.com/gpu: " + gpus));
       String label = queue.isEmpty() ? "" : "kai.scheduler/queue: " + queue;

@@ -66,6 +66,11 @@ public final class LostPods {
     return lostPods.contains(pod.uid());
   }
 
+  /** Returns whether the pod would be lost if it terminated now. */
+  public boolean isOnUnreachableNode(PodInfo pod) {
+    return unreachable.contains(pod.nodeName());
+  }
+
   boolean isWrittenOff(PodInfo pod) {
     return writtenOff.contains(pod.uid());
   }

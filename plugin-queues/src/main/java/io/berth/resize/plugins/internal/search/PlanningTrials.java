@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Answers the questions of a search in the trials of {@link Planning}. */
 public final class PlanningTrials implements Trials {
@@ -161,6 +162,24 @@ public final class PlanningTrials implements Trials {
 
   @Override
   public List<PodInfo> confirm(List<PodInfo> proposed, List<PodInfo> victims) {
+    return confirmBesideLostPods(confirmAsProposed(proposed, victims), victims);
+  }
+
+  /**
+   * A pod on an unreachable node leaves only the books of its queue, since no kubelet confirms its end. So the job must also fit beside it.
+   * For example, a lost pod keeps the claim that its replacement names, and no eviction elsewhere would help.
+   */
+  private List<PodInfo> confirmBesideLostPods(List<PodInfo> placed, List<PodInfo> victims) {
+    Predicate<PodInfo> isLost = queues.lost()::isOnUnreachableNode;
+    if (placed.isEmpty() || Stream.concat(leaving.stream(), victims.stream()).noneMatch(isLost)) {
+      return placed;
+    }
+    List<PodInfo> reachable = leaving.stream().filter(isLost.negate()).toList();
+    return new PlanningTrials(inventory, job, view.assuming(Assumption.NO_BOUNDS), reachable, refusers, steps)
+        .confirmAsProposed(placed, victims.stream().filter(isLost.negate()).toList());
+  }
+
+  private List<PodInfo> confirmAsProposed(List<PodInfo> proposed, List<PodInfo> victims) {
     if (!job.isSingle() || proposed.isEmpty()) {
       return withoutLeavingPods().without(victims).trial(handle, trial -> job.placeAsNamed(trial, proposed));
     }
@@ -181,8 +200,8 @@ public final class PlanningTrials implements Trials {
       return asProposed;
     }
     Set<String> nodes = proposed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
-    return job.placeIn(handle, withoutLeavingPods().without(victims).chargedTo(steps.quarterOfRest()),
-        node -> nodes.contains(node) ? 0 : 1);
+    TrialView emptied = withoutLeavingPods().without(victims).chargedTo(steps.quarterOfRest());
+    return confirmBesideLostPods(job.placeIn(handle, emptied, node -> nodes.contains(node) ? 0 : 1), victims);
   }
 
   private Status fits(String node, TrialView withoutVictims) {
