@@ -175,7 +175,8 @@ public final class PlanningTrials implements Trials {
       return placed;
     }
     List<PodInfo> reachable = leaving.stream().filter(isLost.negate()).toList();
-    return new PlanningTrials(inventory, job, view.assuming(Assumption.NO_BOUNDS), reachable, refusers, steps)
+    TrialView onlyNodes = view.assuming(Assumption.NO_BOUNDS, Assumption.NO_TURNS); // both depend on the books
+    return new PlanningTrials(inventory, job, onlyNodes, reachable, refusers, steps)
         .confirmAsProposed(placed, victims.stream().filter(isLost.negate()).toList());
   }
 

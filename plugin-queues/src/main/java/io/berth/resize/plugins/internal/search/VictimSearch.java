@@ -163,14 +163,18 @@ public final class VictimSearch {
         gaveUp = true;
         return null;
       }
-      List<JobNeeds.Kind> cheaper = surcharges.kindsUpTo(most);
-      Choice counted = confirm(searchTables(cheaper, tables, null));
-      Choice found = counted != null ? counted : confirm(searchTables(cheaper, tables, trials));
+      Choice found = searchOnlyTables(surcharges.kindsUpTo(most), tables);
       if (found != null) {
         return found;
       }
     }
     return null;
+  }
+
+  private @Nullable Choice searchOnlyTables(List<JobNeeds.Kind> members, List<List<NodeInfo>> tables) {
+    Choice counted = searchTables(members, tables, null);
+    Choice confirmed = confirm(counted);
+    return counted == null || confirmed != null ? confirmed : confirm(searchTables(members, tables, trials));
   }
 
   private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {
