@@ -179,6 +179,23 @@ public final class OptionalQueues {
         queue, QueueUsage.placed(demandOfJob(one, all), first.preemptible()), demandOfJob(other, all), second.preemptible()).isEmpty());
   }
 
+  /** Returns whether a job would exceed a bound on these nodes even if no other pod ran. Its demand on other nodes may be smaller. */
+  boolean exceedsBoundAlone(List<PodInfo> placed) {
+    SchedulerQueues all = queues;
+    if (all == null || placed.isEmpty() || !all.pending().mayMeetBoundInCycle(placed.get(0))) {
+      return false;
+    }
+    Membership member = all.job(placed.get(0)).membership();
+    QueueAmounts demand = all.demandOf(placed);
+    return all.boundsOf(member).stream()
+        .anyMatch(queue -> !Breach.ofPlacement(queue, QueueUsage.ZERO, demand, member.preemptible()).isEmpty());
+  }
+
+  /** Returns the millionths of GPUs that a pod's queues charge for it on a node. */
+  long microGpusOn(String node, PodInfo pod) {
+    return queues == null ? 0 : queues.demandOf(List.of(pod.withNodeName(node))).get(QueueResource.GPU).movePointRight(6).longValue();
+  }
+
   /** Returns the view of a question about nodes alone. All of backfill's questions are about a later time. */
   TrialView nodeView() {
     return (queues == null ? TrialView.REAL : queues.nodeView()).assuming(Assumption.NO_PAUSES);

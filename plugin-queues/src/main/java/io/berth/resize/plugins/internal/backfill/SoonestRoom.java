@@ -151,7 +151,14 @@ final class SoonestRoom {
     // Each probe has its own budget for backtracking, so that a repeated one has the same result.
     TrialView view = queues.nodeView().without(List.copyOf(awaitedAnyway.values())).without(gone)
         .chargedTo(StepBudget.forPods(awaitedAnyway.size() + gone.size()));
-    return job.placeIn(handle, view, node -> costs.getOrDefault(node, 0L));
+    List<PodInfo> placed = job.placeIn(handle, view, node -> costs.getOrDefault(node, 0L));
+    return queues.exceedsBoundAlone(placed) ? placeWithLeastDemand(view) : placed;
+  }
+
+  /** A claim may take more GPUs of one model than its queue's limit allows. The job then awaits the other model, even beside an idle node. */
+  private List<PodInfo> placeWithLeastDemand(TrialView view) {
+    List<PodInfo> placed = job.placeIn(handle, view, node -> queues.microGpusOn(node, job.head()));
+    return queues.exceedsBoundAlone(placed) ? List.of() : placed;
   }
 
   /** Returns the pods that are certain to be gone when these are. */
