@@ -39,22 +39,54 @@ class ConstrainedJobsScenarioTest {
     assertThat(outcome.starts("me")).hasSize(members).containsOnly(10);
   }
 
-  /** The gang has all GPUs of n0 through one claim, and a lower priority of its queue has those of n1. */
-  private static GpuStory gangThatSharesAClaim() {
-    return GpuStory.withClaims().node(8, "").node(8, "").add(SHARED).queue("a", 8).queue("b", 8)
-        .at("0s", job("low", "b", 8).priority("best-effort").on("n1")).at("10s", job("gang", "b", 0).sharedClaim("shared").gang(2));
+  @ParameterizedTest(name = "quota {0}")
+  @CsvSource({"4, 1", "3, 0"})
+  void aJobReclaimsForItsLargerAlternativeOnlyWithinItsQuota(int quota, int starts) throws IOException {
+    GpuStory story =
+        GpuStory.withClaims().node(4, "").node(4, "").add(TWO_OF_N0_OR_FOUR_OF_N1).queue("a", quota).queue("b", 0).queue("c", 4)
+            .at("0s", job("owner", "c", 4).on("n0"), job("borrower", "b", 4).on("n1")).at("10m", job("me", "a", 0).claim("either"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "12m", folder);
+
+    assertThat(outcome.starts("me")).hasSize(starts);
+    assertThat(outcome.minutes("preempted", "borrower")).hasSize(starts);
   }
 
   @Test
-  void aReclaimedGangKeepsItsNewNodeWhileItsOldPodsReleaseTheClaim() throws IOException {
-    GpuStory story = gangThatSharesAClaim().at("10m", job("owner", "a", 8).on("n0")).until("12m");
+  void aGangTakesBothAlternativesIfItsQuotaCoversThem() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(2, "").node(4, "").add(TWO_OF_N0_OR_FOUR_OF_N1).queue("a", 6).queue("b", 0)
+        .at("0s", job("borrower", "b", 1).on("n0")).at("10m", job("me", "a", 0).claim("either").gang(2));
+
+    assertThat(GpuOutcome.of(story, "12m", folder).starts("me")).containsExactly(10, 10);
+  }
+
+  @Test
+  void aJobGetsItsTurnBesideAnIdleNodeThatItsLimitRulesOut() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(2, "").node(4, "").add(TWO_OF_N0_OR_FOUR_OF_N1).queue("a", 3, 3, "")
+        .at("0s", job("short", "a", 1).on("n0").runs("10m"), job("long", "a", 1).on("n0").runs("15m"))
+        .at("1m", job("me", "a", 0).claim("either")).at("2m", job("later", "a", 1).on("n0"));
+
+    assertThat(GpuOutcome.of(story, "20m", folder).starts("me")).containsExactly(15);
+  }
+
+  /** The gang has all GPUs of n0 through one claim, and a lower priority of its queue has those of n1. */
+  private static GpuStory gangThatSharesAClaim(int graceSeconds) {
+    Work gang = job("gang", "b", 0).sharedClaim("shared").gang(2).spec("terminationGracePeriodSeconds: " + graceSeconds);
+    return GpuStory.withClaims().node(8, "").node(8, "").add(SHARED).queue("a", 8).queue("b", 8)
+        .at("0s", job("low", "b", 8).priority("best-effort").on("n1")).at("10s", gang);
+  }
+
+  @ParameterizedTest(name = "grace period {0} s")
+  @ValueSource(ints = {30, 300})
+  void aReclaimedGangKeepsItsNewNodeWhileItsOldPodsReleaseTheClaim(int graceSeconds) throws IOException {
+    GpuStory story = gangThatSharesAClaim(graceSeconds).at("10m", job("owner", "a", 8).on("n0")).until("17m");
 
     assertThat(story.simulate(folder, "--timeline")).contains("completed: preemption for default/gang-").doesNotContain("abandoned");
   }
 
   @Test
   void nothingIsPreemptedForAGangWhoseClaimIsOnALostNode() throws IOException {
-    GpuOutcome outcome = GpuOutcome.of(gangThatSharesAClaim().step("10m", "lose: n0"), "20m", folder);
+    GpuOutcome outcome = GpuOutcome.of(gangThatSharesAClaim(30).step("10m", "lose: n0"), "20m", folder);
 
     assertThat(outcome.minutes("preempted", "low")).isEmpty();
     assertThat(outcome.message("gang")).contains("resourceclaim not available on the node");
@@ -78,7 +110,7 @@ class ConstrainedJobsScenarioTest {
 
   @Test
   void theGangPreemptsOnceTheLostNodeIsDeleted() throws IOException {
-    GpuStory story = gangThatSharesAClaim().step("10m", "lose: n0").step("20m", "delete: node/n0");
+    GpuStory story = gangThatSharesAClaim(30).step("10m", "lose: n0").step("20m", "delete: node/n0");
 
     assertThat(GpuOutcome.of(story, "25m", folder).starts("gang")).hasSize(4);
   }

@@ -2,6 +2,8 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueUsage;
 import java.util.HashMap;
@@ -60,6 +62,14 @@ final class Entitlement {
       return preempts();
     }
     return countsSiblings() && leaf.path().stream().anyMatch(own.path()::contains);
+  }
+
+  /** Returns the queues of the job's path that would not borrow with this demand, before any victim. */
+  List<QueueShare> levelsWithinQuota(QueueAmounts ofJob) {
+    return job.queue().path().stream().filter(level -> {
+      QueueAmounts used = usage.apply(level.name()).allocated().plus(ofJob);
+      return QuotaStanding.borrowedBy(level.queue(), ShareAmounts.of(used), ShareAmounts.of(ofJob)) == null;
+    }).toList();
   }
 
   /** Returns the rules before any victim. */

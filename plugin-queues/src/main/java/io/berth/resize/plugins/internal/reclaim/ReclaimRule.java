@@ -209,9 +209,19 @@ final class ReclaimRule implements VictimRule {
       return isPreemptionEnough(preempted);
     }
     QueueAmounts restarting = new RestartingVictims(entitlement.job.handle(), steps).chargesOf(preempted, choice);
-    QueueAmounts demand = choice.placed().size() == 1 ? entitlement.job.demandOfHead(shared.queues, choice.placed().get(0).nodeName())
+    QueueAmounts onNodes = choice.placed().size() == 1 ? entitlement.job.demandOfHead(shared.queues, choice.placed().get(0).nodeName())
         : shared.queues.demandOf(choice.placed());
+    QueueAmounts demand = onNodes.equals(entitlement.demand) || isCoveredByQuotas(onNodes) ? entitlement.demand : onNodes;
     return (restarting.isZero() && demand.equals(entitlement.demand)) || allows(setOf(choice.units()), restarting, demand);
+  }
+
+  /**
+   * A share counts a waiting job with its least demand, and grows when the job starts with more. So with {@code leastLostWork}, only the
+   * quotas judge the difference. For example, a team with a quota of four and a share of two may reclaim for four A100s in place of two H100s.
+   */
+  private boolean isCoveredByQuotas(QueueAmounts onNodes) {
+    List<QueueShare> within = entitlement.levelsWithinQuota(onNodes);
+    return shared.args.savesWork() && within.contains(own) && within.equals(entitlement.levelsWithinQuota(entitlement.demand));
   }
 
   /**

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class BestChoice {
   private final VictimRule rule;
   private @Nullable Choice choice;
+  private boolean hasRefusedPlacement;
 
   BestChoice(VictimRule rule) {
     this.rule = rule;
@@ -26,7 +27,16 @@ final class BestChoice {
     draft.spare(draft::makesRoom);
     if (isDearerThan(draft.victims.price()) && draft.isAllowed()) {
       Choice spared = draft.toChoice(draft.table.placement());
-      choice = isDearerThan(spared.price()) && rule.holdsAfterRestarts(spared) ? spared : choice;
+      if (isDearerThan(spared.price())) {
+        boolean holds = rule.holdsAfterRestarts(spared);
+        choice = holds ? spared : choice;
+        hasRefusedPlacement |= !holds;
+      }
     }
+  }
+
+  /** Returns whether the rule has allowed some victims, but not with the nodes that the table gave the job. */
+  boolean hasRefusedPlacement() {
+    return hasRefusedPlacement;
   }
 }

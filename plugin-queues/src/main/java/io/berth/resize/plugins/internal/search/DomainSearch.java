@@ -60,6 +60,10 @@ final class DomainSearch {
     return best() == null && !isSettled;
   }
 
+  boolean hasRefusedPlacement() {
+    return best.hasRefusedPlacement() || firstAllowed.hasRefusedPlacement();
+  }
+
   VictimPrice guessPrice() {
     return new GreedyChoice(newCountingDraft(), GreedyChoice.Preference.CHEAPEST).guessPrice();
   }

@@ -29,13 +29,18 @@ final class Surcharges {
     kinds.forEach(kind -> byKindAndNode.put(kind, count(kind, inventory, steps)));
   }
 
+  static boolean mayApplyTo(JobNeeds.Kind kind, Inventory inventory) {
+    QueuePod member = inventory.queues.counted(kind.members().get(0));
+    return member != null && !member.placed() && inventory.queues.accounting().demandDependsOnNode(member);
+  }
+
   /** Returns the surcharge on each node that the kind may use, or nothing if its demand is the same everywhere. */
   private static Map<String, BigDecimal> count(JobNeeds.Kind kind, Inventory inventory, StepBudget steps) {
-    QueueAccounting accounting = inventory.queues.accounting();
-    QueuePod member = inventory.queues.counted(kind.members().get(0));
-    if (member == null || member.placed() || !accounting.demandDependsOnNode(member)) {
+    if (!mayApplyTo(kind, inventory)) {
       return Map.of();
     }
+    QueueAccounting accounting = inventory.queues.accounting();
+    QueuePod member = requireNonNull(inventory.queues.counted(kind.members().get(0)));
     BigDecimal least = accounting.demand(member, "").get(QueueResource.GPU);
     Map<String, BigDecimal> byNode = new HashMap<>();
     for (NodeInfo node : inventory.snapshot.nodes()) {

@@ -67,6 +67,7 @@ public final class VictimSearch {
   private final List<JobNeeds.Kind> kinds;
   private final List<List<NodeInfo>> domains;
   private boolean gaveUp;
+  private boolean hasRefusedPlacement;
   private String whyNone = "the plugins accept no allowed choice";
 
   /**
@@ -141,18 +142,19 @@ public final class VictimSearch {
     }
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
-    Choice choice = searchOnAllNodes(usable, tables);
-    return choice != null ? choice : searchOnCheaperNodes(usable, tables);
-  }
-
-  private @Nullable Choice searchOnAllNodes(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
     Choice counted = searchTables(usable, tables, null);
-    if (counted == null && tableSeesAllNodes()) {
+    if (counted == null && tableSeesAllNodes() && !mayHaveMetSurcharge()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
       return null;
     }
     Choice confirmed = confirm(counted);
-    return confirmed != null ? confirmed : searchWithPlugins(usable, tables);
+    Choice onAnyNodes = confirmed != null ? confirmed : searchWithPlugins(usable, tables);
+    return onAnyNodes != null ? onAnyNodes : searchOnCheaperNodes(usable, tables);
+  }
+
+  /** Returns whether the rule may have refused the table's nodes only because the job is charged more on them. */
+  private boolean mayHaveMetSurcharge() {
+    return hasRefusedPlacement && kinds.stream().anyMatch(kind -> Surcharges.mayApplyTo(kind, inventory));
   }
 
   /** Repeats the search without the nodes that have the highest {@link Surcharges}, then without the next, and so on. */
@@ -163,18 +165,14 @@ public final class VictimSearch {
         gaveUp = true;
         return null;
       }
-      Choice found = searchOnlyTables(surcharges.kindsUpTo(most), tables);
+      List<JobNeeds.Kind> cheaper = surcharges.kindsUpTo(most);
+      Choice counted = confirm(searchTables(cheaper, tables, null));
+      Choice found = counted != null ? counted : confirm(searchTables(cheaper, tables, trials));
       if (found != null) {
         return found;
       }
     }
     return null;
-  }
-
-  private @Nullable Choice searchOnlyTables(List<JobNeeds.Kind> members, List<List<NodeInfo>> tables) {
-    Choice counted = searchTables(members, tables, null);
-    Choice confirmed = confirm(counted);
-    return counted == null || confirmed != null ? confirmed : confirm(searchTables(members, tables, trials));
   }
 
   private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {
@@ -289,6 +287,7 @@ public final class VictimSearch {
     StepBudget forImproving = found ? steps.quarterOfRest() : forTables.mostOfRest();
     searches.forEach(search -> search.improve(forImproving));
     gaveUp |= searches.stream().anyMatch(DomainSearch::hasGivenUp);
+    hasRefusedPlacement |= searches.stream().anyMatch(DomainSearch::hasRefusedPlacement);
     return searches.stream().flatMap(search -> Stream.ofNullable(search.best())).min(cheapestFirst).orElse(null);
   }
 
