@@ -52,6 +52,19 @@ class ConstrainedJobsScenarioTest {
     assertThat(outcome.minutes("preempted", "borrower")).hasSize(starts);
   }
 
+  /** Without its sibling's two GPUs on n1, the department would be within its quota with two more, but not with four. */
+  @Test
+  void aLargerAlternativeTakesNoLongJobForALoanOfItsDepartment() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(2, "").node(4, "").node(6, "").add(TWO_OF_N0_OR_FOUR_OF_N1).queue("department", 8)
+        .queue("a", 4, -1, "parentQueue: department").queue("b", 4, -1, "parentQueue: department").queue("c", 2).queue("d", 0)
+        .template("gpu-2", "deviceClassName: gpu, count: 2")
+        .at("0s", job("owner", "c", 2).on("n0"), job("sibling", "b", 2).on("n1"), job("long", "d", 2).on("n1"),
+            job("rest", "b", 2).pods(3).on("n2"))
+        .at("3h", job("me", "a", 0).claim("either"));
+
+    assertThat(GpuOutcome.of(story, "3h2m", folder).minutes("preempted", "long")).isEmpty();
+  }
+
   @Test
   void aGangTakesBothAlternativesIfItsQuotaCoversThem() throws IOException {
     GpuStory story = GpuStory.withClaims().node(2, "").node(4, "").add(TWO_OF_N0_OR_FOUR_OF_N1).queue("a", 6).queue("b", 0)

@@ -62,7 +62,7 @@ public final class AwayNodes {
         RoomTracker.of(handle).unreleased().includingOverdue().stream().filter(pod -> pod.nodeName().equals(node.name())).toList();
     TrialView emptied = ONLY_NODES.without(departed).without(List.copyOf(node.pods()));
     Status status = fitsIn(emptied.assuming(Assumption.EMPTY_CLUSTER).without(unreleased), handle, placed);
-    return mayBeTiedElsewhere(handle, placed, status) && fitsAfterReleases(emptied, handle, placed) ? Status.SUCCESS : status;
+    return mayBeTiedElsewhere(handle, placed, status) && suitsAfterReleases(emptied, handle, placed) ? Status.SUCCESS : status;
   }
 
   /** An allocated claim keeps its devices in an empty cluster, and a named one may be allocated on another node. */
@@ -73,14 +73,15 @@ public final class AwayNodes {
   }
 
   /**
-   * Returns whether the pod fits once the leaving pods of all nodes have released their claims. The node's winners are taken out, since the
-   * devices of a shared claim are held for only one of them.
+   * Returns whether the node and its devices suit the pod once the leaving pods of all nodes have released their claims. The node's winners
+   * are taken out, since the devices of a shared claim are held for only one of them.
    */
-  private static boolean fitsAfterReleases(TrialView view, Handle handle, PodInfo placed) {
+  private static boolean suitsAfterReleases(TrialView view, Handle handle, PodInfo placed) {
     RoomTracker room = RoomTracker.of(handle);
     List<PodInfo> winners = room.placementsOn(placed.nodeName()).stream().map(winner -> winner.pod().withNodeName(winner.node())).toList();
     TrialView released = view.without(room.leavingPods()).without(room.unreleased().includingOverdue());
-    return fitsIn(released.without(winners), handle, placed).isSuccess();
+    Status status = fitsIn(released.without(winners), handle, placed);
+    return !isAway(handle, status) && RejectionKinds.of(handle).kindOf(status) != RejectionKind.DEVICES;
   }
 
   private static Status fitsIn(TrialView view, Handle handle, PodInfo placed) {

@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.backfill;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.JobRoom;
@@ -35,12 +37,15 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -191,9 +196,14 @@ public final class OptionalQueues {
         .anyMatch(queue -> !Breach.ofPlacement(queue, QueueUsage.ZERO, demand, member.preemptible()).isEmpty());
   }
 
-  /** Returns the millionths of GPUs that a pod's queues charge for it on a node. */
-  long microGpusOn(String node, PodInfo pod) {
-    return queues == null ? 0 : queues.demandOf(List.of(pod.withNodeName(node))).get(QueueResource.GPU).movePointRight(6).longValue();
+  /** Returns a cost for each node, which grows with the GPUs that the job's members are charged there. */
+  ToLongFunction<String> gpusByNode(WaitingJob job) {
+    SchedulerQueues all = requireNonNull(queues);
+    List<PodInfo> varying = job.core().stream()
+        .filter(pod -> Stream.ofNullable(all.counted(pod)).anyMatch(all.accounting()::demandDependsOnNode)).limit(1).toList();
+    Map<String, Long> costs = new HashMap<>();
+    return node -> costs.computeIfAbsent(node, unused -> all.demandOf(varying.stream().map(pod -> pod.withNodeName(node)).toList())
+        .get(QueueResource.GPU).movePointRight(6).longValue());
   }
 
   /** Returns the view of a question about nodes alone. All of backfill's questions are about a later time. */

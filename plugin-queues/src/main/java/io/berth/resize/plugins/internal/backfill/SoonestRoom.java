@@ -157,7 +157,7 @@ final class SoonestRoom {
 
   /** A claim may take more GPUs of one model than its queue's limit allows. The job then awaits the other model, even beside an idle node. */
   private List<PodInfo> placeWithLeastDemand(TrialView view) {
-    List<PodInfo> placed = job.placeIn(handle, view, node -> queues.microGpusOn(node, job.head()));
+    List<PodInfo> placed = job.placeIn(handle, view, queues.gpusByNode(job));
     return queues.exceedsBoundAlone(placed) ? List.of() : placed;
   }
 

@@ -64,12 +64,10 @@ final class Entitlement {
     return countsSiblings() && leaf.path().stream().anyMatch(own.path()::contains);
   }
 
-  /** Returns the queues of the job's path that would not borrow with this demand, before any victim. */
-  List<QueueShare> levelsWithinQuota(QueueAmounts ofJob) {
-    return job.queue().path().stream().filter(level -> {
-      QueueAmounts used = usage.apply(level.name()).allocated().plus(ofJob);
-      return QuotaStanding.borrowedBy(level.queue(), ShareAmounts.of(used), ShareAmounts.of(ofJob)) == null;
-    }).toList();
+  /** Returns whether the job's own queue would stay within its quota with this demand, before any victim. */
+  boolean fitsOwnQuota(QueueAmounts ofJob) {
+    QueueAmounts used = usage.apply(job.queue().name()).allocated().plus(ofJob);
+    return QuotaStanding.borrowedBy(job.queue().queue(), ShareAmounts.of(used), ShareAmounts.of(ofJob)) == null;
   }
 
   /** Returns the rules before any victim. */

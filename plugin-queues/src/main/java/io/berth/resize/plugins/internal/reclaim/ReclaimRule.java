@@ -211,17 +211,23 @@ final class ReclaimRule implements VictimRule {
     QueueAmounts restarting = new RestartingVictims(entitlement.job.handle(), steps).chargesOf(preempted, choice);
     QueueAmounts onNodes = choice.placed().size() == 1 ? entitlement.job.demandOfHead(shared.queues, choice.placed().get(0).nodeName())
         : shared.queues.demandOf(choice.placed());
-    QueueAmounts demand = onNodes.equals(entitlement.demand) || isCoveredByQuotas(onNodes) ? entitlement.demand : onNodes;
-    return (restarting.isZero() && demand.equals(entitlement.demand)) || allows(setOf(choice.units()), restarting, demand);
+    if (restarting.isZero() && onNodes.equals(entitlement.demand)) {
+      return true;
+    }
+    VictimSet victims = setOf(choice.units());
+    return allows(victims, restarting, isCoveredByQuotas(victims, restarting, onNodes) ? entitlement.demand : onNodes);
   }
 
   /**
    * A share counts a waiting job with its least demand, and grows when the job starts with more. So with {@code leastLostWork}, only the
    * quotas judge the difference. For example, a team with a quota of four and a share of two may reclaim for four A100s in place of two H100s.
    */
-  private boolean isCoveredByQuotas(QueueAmounts onNodes) {
-    List<QueueShare> within = entitlement.levelsWithinQuota(onNodes);
-    return shared.args.savesWork() && within.contains(own) && within.equals(entitlement.levelsWithinQuota(entitlement.demand));
+  private boolean isCoveredByQuotas(VictimSet victims, QueueAmounts restarting, QueueAmounts onNodes) {
+    if (!shared.args.savesWork() || !entitlement.fitsOwnQuota(onNodes)) {
+      return false;
+    }
+    ReclaimCheck check = entitlement.checkWithout(level -> freedIn(level, victims).minus(restarting), onNodes);
+    return victims.queues().stream().filter(queue -> !queue.equals(own.name())).map(givers::shareOf).noneMatch(check::isLoanFrom);
   }
 
   /**

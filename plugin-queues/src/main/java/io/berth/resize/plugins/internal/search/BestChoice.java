@@ -35,7 +35,7 @@ final class BestChoice {
     }
   }
 
-  /** Returns whether the rule has allowed some victims, but not with the nodes that the table gave the job. */
+  /** Returns whether the rule has refused an allowed set of victims once the job had its nodes, for its demand there or for restarts. */
   boolean hasRefusedPlacement() {
     return hasRefusedPlacement;
   }

@@ -166,7 +166,7 @@ public final class PlanningTrials implements Trials {
   }
 
   /**
-   * A pod on an unreachable node leaves only the books of its queue, since no kubelet confirms its end. So the job must also fit beside it.
+   * A pod on an unreachable node only stops counting for its queue, since no kubelet confirms its end. So the job must also fit beside it.
    * For example, a lost pod keeps the claim that its replacement names, and no eviction elsewhere would help.
    */
   private List<PodInfo> confirmBesideLostPods(List<PodInfo> placed, List<PodInfo> victims) {
@@ -175,7 +175,7 @@ public final class PlanningTrials implements Trials {
       return placed;
     }
     List<PodInfo> reachable = leaving.stream().filter(isLost.negate()).toList();
-    TrialView onlyNodes = view.assuming(Assumption.NO_BOUNDS, Assumption.NO_TURNS); // both depend on the books
+    TrialView onlyNodes = view.assuming(Assumption.NO_BOUNDS, Assumption.NO_TURNS); // both depend on the usage of queues
     return new PlanningTrials(inventory, job, onlyNodes, reachable, refusers, steps)
         .confirmAsProposed(placed, victims.stream().filter(isLost.negate()).toList());
   }

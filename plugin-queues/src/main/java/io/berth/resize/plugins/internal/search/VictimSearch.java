@@ -143,9 +143,9 @@ public final class VictimSearch {
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
     Choice counted = searchTables(usable, tables, null);
-    if (counted == null && tableSeesAllNodes() && !mayHaveMetSurcharge()) {
+    if (counted == null && tableSeesAllNodes()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
-      return null;
+      return mayHaveMetSurcharge() ? searchWithTrueDemand(usable, tables) : null;
     }
     Choice confirmed = confirm(counted);
     Choice onAnyNodes = confirmed != null ? confirmed : searchWithPlugins(usable, tables);
@@ -155,6 +155,12 @@ public final class VictimSearch {
   /** Returns whether the rule may have refused the table's nodes only because the job is charged more on them. */
   private boolean mayHaveMetSurcharge() {
     return hasRefusedPlacement && kinds.stream().anyMatch(kind -> Surcharges.mayApplyTo(kind, inventory));
+  }
+
+  /** The counting table may have put more members on such a node than fit there, and so has overstated the job's demand. */
+  private @Nullable Choice searchWithTrueDemand(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
+    Choice byNode = job.isSingle() ? null : confirm(searchTables(usable, tables, trials));
+    return byNode != null ? byNode : searchOnCheaperNodes(usable, tables);
   }
 
   /** Repeats the search without the nodes that have the highest {@link Surcharges}, then without the next, and so on. */
