@@ -73,8 +73,8 @@ public final class AwayNodes {
   }
 
   /**
-   * Returns whether the node and its devices suit the pod once the leaving pods of all nodes have released their claims. The node's winners
-   * are taken out, since the devices of a shared claim are held for only one of them.
+   * Returns whether no filter objects to the node or its devices once the leaving pods of all nodes have released their claims. The node's
+   * winners are taken out, since the devices of a shared claim are held for only one of them.
    */
   private static boolean suitsAfterReleases(TrialView view, Handle handle, PodInfo placed) {
     RoomTracker room = RoomTracker.of(handle);

@@ -16,6 +16,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
@@ -38,6 +39,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,13 +198,13 @@ public final class OptionalQueues {
         .anyMatch(queue -> !Breach.ofPlacement(queue, QueueUsage.ZERO, demand, member.preemptible()).isEmpty());
   }
 
-  /** Returns a cost for each node, which grows with the GPUs that the job's members are charged there. */
+  /** Returns a cost for each node, which grows with the GPUs that each kind of the job's members is charged there. */
   ToLongFunction<String> gpusByNode(WaitingJob job) {
     SchedulerQueues all = requireNonNull(queues);
-    List<PodInfo> varying = job.core().stream()
-        .filter(pod -> Stream.ofNullable(all.counted(pod)).anyMatch(all.accounting()::demandDependsOnNode)).limit(1).toList();
+    Set<NodeNeeds> seen = new HashSet<>();
+    List<PodInfo> kinds = job.core().stream().filter(pod -> seen.add(NodeNeeds.of(pod))).toList();
     Map<String, Long> costs = new HashMap<>();
-    return node -> costs.computeIfAbsent(node, unused -> all.demandOf(varying.stream().map(pod -> pod.withNodeName(node)).toList())
+    return node -> costs.computeIfAbsent(node, unused -> all.demandOf(kinds.stream().map(pod -> pod.withNodeName(node)).toList())
         .get(QueueResource.GPU).movePointRight(6).longValue());
   }
 

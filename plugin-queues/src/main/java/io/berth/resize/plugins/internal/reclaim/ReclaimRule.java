@@ -219,8 +219,9 @@ final class ReclaimRule implements VictimRule {
   }
 
   /**
-   * A share counts a waiting job with its least demand, and grows when the job starts with more. So with {@code leastLostWork}, only the
-   * quotas judge the difference. For example, a team with a quota of four and a share of two may reclaim for four A100s in place of two H100s.
+   * A share counts a waiting job with its least demand, and grows when the job starts with more. So with {@code leastLostWork}, the
+   * difference does not count unless it makes the job a borrower. For example, a team with a quota of four and a share of two may reclaim for
+   * four A100s in place of two H100s.
    */
   private boolean isCoveredByQuotas(VictimSet victims, QueueAmounts restarting, QueueAmounts onNodes) {
     if (!shared.args.savesWork() || !entitlement.fitsOwnQuota(onNodes)) {

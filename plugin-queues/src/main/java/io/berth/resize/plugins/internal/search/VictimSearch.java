@@ -157,7 +157,7 @@ public final class VictimSearch {
     return hasRefusedPlacement && kinds.stream().anyMatch(kind -> Surcharges.mayApplyTo(kind, inventory));
   }
 
-  /** The counting table may have put more members on such a node than fit there, and so has overstated the job's demand. */
+  /** The counting table may have put more members on a node with a surcharge than fit there, and so has overstated the job's demand. */
   private @Nullable Choice searchWithTrueDemand(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
     Choice byNode = job.isSingle() ? null : confirm(searchTables(usable, tables, trials));
     return byNode != null ? byNode : searchOnCheaperNodes(usable, tables);
