@@ -73,8 +73,8 @@ public final class AwayNodes {
   }
 
   /**
-   * Returns whether no filter objects to the node or its devices once the leaving pods of all nodes have released their claims. The node's
-   * winners are taken out, since the devices of a shared claim are held for only one of them.
+   * Returns whether no filter objects to the node or its devices once the leaving pods of all nodes have released their claims. Pods with
+   * room reserved on the node are ignored, since the devices of a shared claim are held for only one of them.
    */
   private static boolean suitsAfterReleases(TrialView view, Handle handle, PodInfo placed) {
     RoomTracker room = RoomTracker.of(handle);

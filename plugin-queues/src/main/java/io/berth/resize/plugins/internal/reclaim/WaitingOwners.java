@@ -95,8 +95,8 @@ public final class WaitingOwners implements Remedies.Owners {
   }
 
   /**
-   * A borrower's victim that starts again elsewhere may take the room that an owner would have had, so the trial starts it. It does not for a
-   * job that is within its quota without the victims: that job has a right to preempt, and a refusal would leave both jobs waiting.
+   * A borrower's victim that starts again elsewhere may take the room that an owner would have had, so the trial starts it. The trial skips
+   * this for a job that is within its quota without the victims. That job has a right to preempt, and a refusal would leave both jobs waiting.
    */
   private Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
       Predicate<PodInfo> among, StepBudget steps) {

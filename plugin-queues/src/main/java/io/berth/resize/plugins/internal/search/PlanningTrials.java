@@ -166,8 +166,8 @@ public final class PlanningTrials implements Trials {
   }
 
   /**
-   * A pod on an unreachable node only stops counting for its queue, since no kubelet confirms its end. So the job must also fit beside it.
-   * For example, a lost pod keeps the claim that its replacement names, and no eviction elsewhere would help.
+   * A pod on an unreachable node frees its quota but keeps its resources, since no kubelet confirms its end. So the job must also fit beside
+   * it. For example, a lost pod keeps the claim that its replacement names, and no eviction elsewhere would help.
    */
   private List<PodInfo> confirmBesideLostPods(List<PodInfo> placed, List<PodInfo> victims) {
     Predicate<PodInfo> isLost = queues.lost()::isOnUnreachableNode;

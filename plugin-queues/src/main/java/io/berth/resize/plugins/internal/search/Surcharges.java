@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The GPUs that a job's members are charged on each node beyond their least demand. A table does not know them, and so may choose a node
- * that the job's quota or limit does not allow.
+ * The GPUs that a job's members are charged on each node beyond their least demand. A {@link NodeTable} ignores them, and so may choose
+ * a node that the job's quota or limit does not allow.
  *
  * <p>For example, a claim takes two H100s, or else four A100s. Its surcharge on a node with A100s is two. With a limit of three GPUs, the
  * job must pass over such a node even if it is idle.
