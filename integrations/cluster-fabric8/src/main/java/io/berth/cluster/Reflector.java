@@ -464,6 +464,7 @@ final class Reflector<T extends HasMetadata> implements RemoteWatch {
     public void opened() {
       ifCurrent(
           () -> {
+            probe.watchOpened();
             serverErrors = 0;
             if (mayBeAhead) {
               checkVersion(this);

@@ -3,6 +3,7 @@ package io.berth.cluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -22,6 +23,8 @@ final class ServerProbe {
   private final List<Runnable> onRestore = new CopyOnWriteArrayList<>();
   private boolean running;
   private volatile boolean down;
+  private volatile boolean hasEverSucceeded;
+  private final AtomicBoolean watchOpenedSinceLastProbe = new AtomicBoolean();
 
   ServerProbe(Transport transport) {
     this.transport = transport;
@@ -47,6 +50,11 @@ final class ServerProbe {
     onRestore.stream().filter(task -> !task.equals(ofCaller)).forEach(Runnable::run);
   }
 
+  /** Notes that the server has answered a watch. It may come back and go silent again between two probes, which then both fail. */
+  void watchOpened() {
+    watchOpenedSinceLastProbe.set(true);
+  }
+
   /** Returns whether the last probe failed. */
   boolean isDown() {
     return down;
@@ -55,15 +63,22 @@ final class ServerProbe {
   private synchronized void scheduleNext() {
     running = !listeners.isEmpty();
     if (running) {
-      next.restart(PERIOD, () -> transport.send(transport.request(PATH), LIMIT).thenAccept(this::onAnswer));
+      next.restart(PERIOD, this::send);
     }
   }
 
-  private void onAnswer(Answer answer) {
-    boolean wasDown = down;
+  private void send() {
+    // Behind a proxy that never lets the probe through, a watch that opens does not end an outage: there has been none.
+    boolean wasUp = (watchOpenedSinceLastProbe.getAndSet(false) && hasEverSucceeded) || !down;
+    transport.send(transport.request(PATH), LIMIT).thenAccept(answer -> onAnswer(answer, wasUp));
+  }
+
+  private void onAnswer(Answer answer, boolean wasUp) {
     // A load balancer without a backend answers 502 to 504. Any other status comes from a server that is running.
     down = answer.code() == 0 || (answer.code() >= 502 && answer.code() <= 504);
-    if (down && !wasDown) {
+    if (!down) {
+      hasEverSucceeded = true;
+    } else if (wasUp) {
       listeners.forEach(listener -> listener.accept(answer));
     }
     scheduleNext();

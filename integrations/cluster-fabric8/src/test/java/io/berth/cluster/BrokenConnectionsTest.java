@@ -110,6 +110,32 @@ final class BrokenConnectionsTest {
   }
 
   @Test
+  void aServerThatComesBackAndGoesSilentBetweenTwoProbesIsReportedAgain() throws Exception {
+    begin(listAndAwaitWatch(), 200, "\n");
+    answerProbe(200);
+    failProbeAndResumeWatch();
+
+    delays.expire(ServerProbe.PERIOD);
+    next("/livez");
+    delays.expire(ServerProbe.LIMIT);
+
+    assertThat(sink.nextState()).startsWith("UNREACHABLE GET /livez: no answer");
+  }
+
+  @Test
+  void aProxyThatNeverLetsTheProbeThroughInterruptsAWatchOnlyOnce() throws Exception {
+    begin(listAndAwaitWatch(), 200, "\n");
+    OutputStream resumed = failProbeAndResumeWatch();
+
+    answerProbe(503);
+    answerProbe(503);
+    resumed.write(("{\"type\":\"ADDED\",\"object\":" + ITEM + "}\n").getBytes(UTF_8));
+    resumed.flush();
+
+    assertThat(sink.next(1)).containsExactly("added(a)");
+  }
+
+  @Test
   void aKilledServerIsReportedWithoutWaitingForAnyLimit() throws Exception {
     begin(listAndAwaitWatch(), 200, "\n");
 
@@ -145,6 +171,20 @@ final class BrokenConnectionsTest {
     begin(next("limit=500"), 200, LIST.formatted("")).close();
     assertThat(sink.next(1)).containsExactly("synced");
     return next("watch=true");
+  }
+
+  private void answerProbe(int code) throws Exception {
+    delays.expire(ServerProbe.PERIOD);
+    begin(next("/livez"), code, "").close();
+  }
+
+  private OutputStream failProbeAndResumeWatch() throws Exception {
+    answerProbe(503);
+    assertThat(sink.nextState()).startsWith("UNREACHABLE");
+    OutputStream resumed = begin(next("resourceVersion=7"), 200, "\n");
+    assertThat(sink.nextState()).isEqualTo("resumed");
+    begin(next("limit=1"), 200, LIST.formatted("")).close();
+    return resumed;
   }
 
   private HttpExchange next(String part) throws InterruptedException {
