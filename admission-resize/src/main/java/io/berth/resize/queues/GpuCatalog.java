@@ -180,12 +180,13 @@ final class GpuCatalog {
     return !claim.charges.isEmpty();
   }
 
-  /** Any alternative of the request may be the one that it gets. */
+  /** Any alternative of the request may be the one that it gets, except one for GPUs that the cluster does not have. */
   private GpuUse leastOf(String claim, List<GpuClaim.Option> options) {
+    List<GpuClaim.Option> possible = options.stream().filter(option -> !estimates.lacksGpus(option.ask())).toList();
     double amount = Double.MAX_VALUE;
     double eachDevice = Double.MAX_VALUE;
     long devices = Long.MAX_VALUE;
-    for (GpuClaim.Option option : options) {
+    for (GpuClaim.Option option : possible.isEmpty() ? options : possible) {
       double smallest = estimates.smallestDevice(option.ask()).doubleValue();
       boolean takesAllGpus = option.ask().all() && smallest > 0;
       amount = Math.min(amount, takesAllGpus ? estimates.cost(option.ask(), "").doubleValue() : smallest * (double) option.count());

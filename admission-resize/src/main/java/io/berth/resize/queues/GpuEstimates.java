@@ -135,6 +135,11 @@ final class GpuEstimates {
     return !of(ask).byNode.isEmpty();
   }
 
+  /** Returns whether the ask is for GPUs, and no device matches it. */
+  boolean lacksGpus(Ask ask) {
+    return of(ask).guess.signum() > 0;
+  }
+
   /** Follows a change of slices, and returns whether the least cost of an ask has changed, or whether that cost depends on the node. */
   boolean slicesChanged(Collection<GpuSupply.PoolChange> changes) {
     changes.forEach(change -> matches.remove(change.before()));

@@ -27,6 +27,11 @@ record GpuOutcome(JsonNode report) {
     return minutes("bound", workload);
   }
 
+  List<String> nodes(String workload) {
+    return entries("timeline", workload).filter(entry -> entry.get("what").asString().equals("bound"))
+        .map(entry -> entry.get("node").asString()).toList();
+  }
+
   JsonNode pending(String workload) {
     return entries("pending", workload).findFirst().orElseThrow(() -> new AssertionError("no pod of " + workload + " waits"));
   }

@@ -55,6 +55,20 @@ final class GpuStory {
          spec: {spec: {devices: {requests: [{name: gpu, exactly: {%s}}]}}}}""".formatted(name, request));
   }
 
+  /** Adds a template whose claims get the first of these requests that fits. */
+  GpuStory alternatives(String name, String... requests) {
+    return add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: %s},
+         spec: {spec: {devices: {requests: [{name: gpu, firstAvailable: %s}]}}}}"""
+        .formatted(name, IntStream.range(0, requests.length).mapToObj(i -> "{name: a%d, %s}".formatted(i, requests[i])).toList()));
+  }
+
+  /** Returns a request for GPUs of the nodes with these numbers. */
+  static String gpusOfNodes(int count, int... nodes) {
+    return "deviceClassName: gpu, count: %d, selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].model in %s\"}}]"
+        .formatted(count, IntStream.of(nodes).mapToObj("'n%d'"::formatted).toList());
+  }
+
   GpuStory add(String object) {
     objects.add(object);
     return this;

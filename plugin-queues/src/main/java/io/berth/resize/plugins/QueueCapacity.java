@@ -119,6 +119,7 @@ public final class QueueCapacity
   private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
   private static final Status NO_GPU = Status.unresolvable(NO_GPU_LEFT.message());
   private static final Status OTHER_POOL = Status.unresolvable("node(s) were not in the node pool of the pod's queue");
+  private static final Status BEYOND_RECLAIM = Status.unresolvable("node(s) would give the pod more GPUs than it has reclaimed");
   private static final StateKey.Immutable<NodeChecks> NODE_CHECKS = StateKey.ofImmutable("PreFilter" + NAME);
   private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
   private static final PreemptionEligibility NO_QUEUE = new PreemptionEligibility.NotEligible("pods have no queue", NAME);
@@ -361,6 +362,9 @@ public final class QueueCapacity
     if (hold != null) {
       return PreFilterDecision.reject(status(pod, hold));
     }
+    if (checks.gpus && isInItsCycle(pod) && queues.pending().mayMeetBoundInCycle(pod)) {
+      limits.preemption().held(pod);
+    }
     return otherwise;
   }
 
@@ -393,6 +397,9 @@ public final class QueueCapacity
     }
     QueuePod pending = pending(pod);
     Hold hold = pending == null || queues.ignoresBounds() ? null : capacity.hold(pending, node.name());
+    if (hold == null && pending != null && !queues.ignoresBounds() && queues.planned().wouldBorrowBeyondReclaim(pending, node.name())) {
+      return BEYOND_RECLAIM;
+    }
     if (hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node)) {
       return SharedGpus.wholeGpus(node.allocatable()) == 0 ? NO_GPU : NO_GPU_LEFT;
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -15,6 +16,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
@@ -22,7 +24,9 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
+import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -109,9 +113,16 @@ public final class PlannedUsage {
 
   /** Returns a check of the actual usage plus reservations; for a winner, plus earlier ones. Victims count until they are gone. */
   public CapacityCheck newCapacityCheck() {
-    return new CapacityCheck(accounting,
-        (pod, queue) -> reservedBefore(pod, queue, room.held().view()).minus(sharedWithEarlierWinners(pod, ""))
-            .plus(jobs.keptFrom(pod, queue)));
+    return new CapacityCheck(accounting, this::keptFrom);
+  }
+
+  /** Returns the same check as if preemptible pods with these charges had left the checked pod's queue. */
+  public CapacityCheck newCapacityCheckWithout(QueueAmounts freed) {
+    return new CapacityCheck(accounting, (pod, queue) -> keptFrom(pod, queue).minus(QueueUsage.placed(freed, true)));
+  }
+
+  private QueueUsage keptFrom(QueuePod pod, String queue) {
+    return reservedBefore(pod, queue, room.held().view()).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue));
   }
 
   /** Returns the room of the winners that go before the pod in a queue. */
@@ -179,6 +190,21 @@ public final class PlannedUsage {
 
   public QueueAmounts demandBesideWinners(QueuePod pod, String node) {
     return accounting.demand(pod, node).minus(sharedWithEarlierWinners(pod, node).allocated());
+  }
+
+  /**
+   * Returns whether the winner of a reclaim would borrow GPUs on a node where it is charged more than on the one that it has won. For
+   * example, it has reclaimed two H100s for a quota of two, and four A100s come free first. Taking those would waste its victims.
+   */
+  public boolean wouldBorrowBeyondReclaim(QueuePod pod, String node) {
+    RoomRequest.Placement won = isReserved(pod) ? winners.get(pod.key()) : null;
+    Reservation request = won == null ? null : room.reservationOf(won.pod());
+    if (won == null || request == null || request.request().cause() != EvictionCause.RECLAIM) {
+      return false;
+    }
+    BigDecimal more = accounting.demand(pod, node).minus(accounting.demand(pod, won.node())).get(QueueResource.GPU);
+    return more.signum() > 0 && accounting.tree().path(accounting.membership(pod).queue()).stream()
+        .anyMatch(queue -> QuotaStanding.isAbove(queue, QueueResource.GPU, of(queue.name()).allocated().get(QueueResource.GPU).add(more)));
   }
 
   /** Returns the room that a queue holds for winners that are not placed yet. */

@@ -414,6 +414,14 @@ public final class SchedulerQueues implements QueueListener {
     return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(ended.all());
   }
 
+  /**
+   * Returns the view in which to look for the nodes of waiting jobs, given a pod of each. The bounds of queues count only if they can
+   * rule out some nodes, as for a claim that takes more GPUs on one node than on another.
+   */
+  public TrialView nodeViewFor(List<PodInfo> jobs) {
+    return jobs.stream().anyMatch(pending()::mayMeetBoundInCycle) ? TrialView.REAL.without(ended.all()) : nodeView();
+  }
+
   /** Returns the view for a question about one node. */
   public TrialView nodeView(String node) {
     return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(ended.all().stream().filter(pod -> pod.nodeName().equals(node)).toList());

@@ -14,11 +14,13 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
@@ -26,10 +28,13 @@ import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.Refusers;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.PodJob;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,6 +62,8 @@ public final class LimitPreemption implements QueueListener {
   private final Map<String, Integer> highest = new HashMap<>();
   /** The shapes of the jobs whose search has failed since the last change. */
   private final Set<Object> refused = new HashSet<>();
+  /** The answers of {@link #oneNodeForEachDemand} in the running task, which replicas share. */
+  private final Map<Object, Collection<String>> nodesOfTask = new HashMap<>();
   /** True if a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
   private boolean isPassUnfinished;
   private boolean hasMissedChange;
@@ -97,7 +104,7 @@ public final class LimitPreemption implements QueueListener {
         .forEach(kind -> ObjectChanges.follow(profile.informer(kind), (before, after) -> changed()));
   }
 
-  /** Reports that a queue holds the pod, or that an obstacle to its preemption has gone. */
+  /** Reports that a queue holds the pod, perhaps only on the nodes where it is charged more, or that an obstacle to its preemption has gone. */
   public void held(PodInfo pod) {
     if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) {
       if (!waiting.add(pod.key())) {
@@ -150,6 +157,7 @@ public final class LimitPreemption implements QueueListener {
     pods.forEach(this::notePriority);
     StepBudget steps = StepBudget.ofTask(queues);
     Set<PodGroupState> gangs = new HashSet<>();
+    nodesOfTask.clear();
     for (PodInfo pod : pods.stream().filter(this::hasVictims).sorted(Comparator.comparingInt(queues::priority).reversed()).toList()) {
       PodGroupState gang = handle.podGroups().of(pod);
       if (steps.isSpent()) {
@@ -167,8 +175,7 @@ public final class LimitPreemption implements QueueListener {
   /** A gang searches once for its whole core, as the member with the lowest priority. */
   private void serve(PodInfo pod, StepBudget steps) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts)
-        || Limits.of(handle).gangs().hold(pod, requireNonNull(queues.counted(pod))) == null) {
+    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts) || !isHeld(job, pod)) {
       return;
     }
     String queue = queues.job(pod).membership().queue();
@@ -190,6 +197,35 @@ public final class LimitPreemption implements QueueListener {
         || !open(found, pod, "Preempted by " + job.name() + " at a limit of queue " + queue, steps)) {
       refused.add(shape);
     }
+  }
+
+  /**
+   * A single pod also counts as held if a bound rules out only nodes where it is charged more, and its victims could change that. The dry
+   * runs of its cycle cannot help it there, since the usage of queues does not follow them. A gang's preemption runs trials, which can.
+   */
+  private boolean isHeld(WaitingJob job, PodInfo pod) {
+    QueuePod counted = requireNonNull(queues.counted(pod));
+    if (Limits.of(handle).gangs().hold(pod, counted) != null) {
+      return true;
+    }
+    if (!job.isSingle() || !queues.pending().mayMeetBoundInCycle(pod)) {
+      return false;
+    }
+    CapacityCheck now = queues.planned().newCapacityCheck();
+    CapacityCheck atBest =
+        queues.planned().newCapacityCheckWithout(queues.placed().chargesBelow(queues.job(pod).membership().queue(), queues.priority(pod)));
+    return oneNodeForEachDemand(pod, counted).stream()
+        .anyMatch(node -> now.hold(counted, node) != null && atBest.hold(counted, node) == null);
+  }
+
+  private Collection<String> oneNodeForEachDemand(PodInfo pod, QueuePod counted) {
+    return nodesOfTask.computeIfAbsent(List.of(NodeNeeds.of(pod), queues.accounting().demand(counted, "")), unused -> {
+      Map<QueueAmounts, String> byDemand = new HashMap<>();
+      for (NodeInfo node : handle.planning().currentSnapshot().nodes()) {
+        byDemand.putIfAbsent(queues.accounting().demand(counted, node.name()), node.name());
+      }
+      return byDemand.values();
+    });
   }
 
   /** After a change, a refusal stands until the next pass. */

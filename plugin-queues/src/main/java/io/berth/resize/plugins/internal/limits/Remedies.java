@@ -265,13 +265,14 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (queues.ended().all().isEmpty() && placeInRoomComingFree(job, steps).isEmpty()) {
       return false;
     }
-    List<PodInfo> placed = job.placeIn(handle, queues.nodeView().chargedTo(steps));
+    List<PodInfo> placed = job.placeIn(handle, queues.nodeViewFor(List.of(job.head())).chargedTo(steps));
     return placed.isEmpty() ? !placeInRoomComingFree(job, steps).isEmpty() : !queues.ended().onNodesOf(placed).isEmpty();
   }
 
   private List<PodInfo> placeInRoomComingFree(WaitingJob job, StepBudget steps) {
     List<PodInfo> leaving = leavingSoon(handle);
-    return leaving.isEmpty() ? List.of() : job.placeIn(handle, queues.nodeView().without(leaving).chargedTo(steps.quarterOfRest()));
+    return leaving.isEmpty() ? List.of()
+        : job.placeIn(handle, queues.nodeViewFor(List.of(job.head())).without(leaving).chargedTo(steps.quarterOfRest()));
   }
 
   /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */

@@ -64,9 +64,9 @@ final class Entitlement {
     return countsSiblings() && leaf.path().stream().anyMatch(own.path()::contains);
   }
 
-  /** Returns whether the job's own queue would stay within its quota with this demand, before any victim. */
-  boolean fitsOwnQuota(QueueAmounts ofJob) {
-    QueueAmounts used = usage.apply(job.queue().name()).allocated().plus(ofJob);
+  /** Returns whether the job's own queue would stay within its quota with this demand, if it used so much less. */
+  boolean fitsOwnQuota(QueueAmounts freed, QueueAmounts ofJob) {
+    QueueAmounts used = usage.apply(job.queue().name()).allocated().plus(ofJob).minus(freed);
     return QuotaStanding.borrowedBy(job.queue().queue(), ShareAmounts.of(used), ShareAmounts.of(ofJob)) == null;
   }
 

@@ -205,12 +205,12 @@ final class ReclaimRule implements VictimRule {
   @Override
   public boolean holdsAfterRestarts(Choice choice) {
     List<PricedUnit> preempted = choice.units().stream().filter(this::isPreempted).toList();
-    if (entitlement.preempts() && preempted.size() == choice.units().size()) {
-      return isPreemptionEnough(preempted);
-    }
-    QueueAmounts restarting = new RestartingVictims(entitlement.job.handle(), steps).chargesOf(preempted, choice);
     QueueAmounts onNodes = choice.placed().size() == 1 ? entitlement.job.demandOfHead(shared.queues, choice.placed().get(0).nodeName())
         : shared.queues.demandOf(choice.placed());
+    if (entitlement.preempts() && preempted.size() == choice.units().size()) {
+      return isPreemptionEnough(preempted, onNodes);
+    }
+    QueueAmounts restarting = new RestartingVictims(entitlement.job.handle(), steps).chargesOf(preempted, choice);
     if (restarting.isZero() && onNodes.equals(entitlement.demand)) {
       return true;
     }
@@ -224,7 +224,7 @@ final class ReclaimRule implements VictimRule {
    * four A100s in place of two H100s.
    */
   private boolean isCoveredByQuotas(VictimSet victims, QueueAmounts restarting, QueueAmounts onNodes) {
-    if (!shared.args.savesWork() || !entitlement.fitsOwnQuota(onNodes)) {
+    if (!shared.args.savesWork() || !entitlement.fitsOwnQuota(freedIn(own, victims).minus(restarting), onNodes)) {
       return false;
     }
     ReclaimCheck check = entitlement.checkWithout(level -> freedIn(level, victims).minus(restarting), onNodes);
@@ -235,11 +235,10 @@ final class ReclaimRule implements VictimRule {
    * With {@code leastLostWork}, a mixed choice comes before a preemption that leaves the job a borrower, or that leaves enough quota for one
    * of its victims to reclaim in turn.
    */
-  private boolean isPreemptionEnough(List<PricedUnit> preempted) {
-    QueueAmounts after = shared.queues.planned().of(own.name()).allocated().plus(entitlement.demand)
-        .minus(setOf(preempted).takenFrom(own.name()));
+  private boolean isPreemptionEnough(List<PricedUnit> preempted, QueueAmounts onNodes) {
+    QueueAmounts after = shared.queues.planned().of(own.name()).allocated().plus(onNodes).minus(setOf(preempted).takenFrom(own.name()));
     Predicate<QueueAmounts> isWithinQuota =
-        used -> QuotaStanding.borrowedBy(own.queue(), ShareAmounts.of(used), ShareAmounts.of(entitlement.demand)) == null;
+        used -> QuotaStanding.borrowedBy(own.queue(), ShareAmounts.of(used), ShareAmounts.of(onNodes)) == null;
     return !shared.args.savesWork() || (isWithinQuota.test(after)
         && preempted.stream().filter(RestartingVictims::isReplaced).noneMatch(unit -> isWithinQuota.test(after.plus(unit.charge()))));
   }

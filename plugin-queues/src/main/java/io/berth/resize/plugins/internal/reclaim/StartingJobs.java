@@ -53,8 +53,11 @@ final class StartingJobs {
   boolean chargeThoseThatFit(QueueShare leaf, Collection<AskingJob> later, StepBudget steps) {
     later.stream().filter(job -> job.members().stream().anyMatch(pod -> queues.jobRoom().holdFor(pod).isPresent())).forEach(this::passed);
     List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
-    List<AskingJob> fitting = due.isEmpty() ? List.of() : queues.nodeView().without(queues.planned().leaving()).chargedTo(steps)
-        .trial(handle, trial -> due.stream().filter(job -> place(job, trial)).toList());
+    if (due.isEmpty()) {
+      return false;
+    }
+    List<AskingJob> fitting = queues.nodeViewFor(due.stream().map(AskingJob::head).toList()).without(queues.planned().leaving())
+        .chargedTo(steps).trial(handle, trial -> due.stream().filter(job -> place(job, trial)).toList());
     fitting.forEach(this::charge);
     return !fitting.isEmpty();
   }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class BestChoice {
   private final VictimRule rule;
   private @Nullable Choice choice;
-  private boolean hasRefusedPlacement;
+  private @Nullable Choice firstRefused;
 
   BestChoice(VictimRule rule) {
     this.rule = rule;
@@ -28,15 +28,17 @@ final class BestChoice {
     if (isDearerThan(draft.victims.price()) && draft.isAllowed()) {
       Choice spared = draft.toChoice(draft.table.placement());
       if (isDearerThan(spared.price())) {
-        boolean holds = rule.holdsAfterRestarts(spared);
-        choice = holds ? spared : choice;
-        hasRefusedPlacement |= !holds;
+        if (rule.holdsAfterRestarts(spared)) {
+          choice = spared;
+        } else if (firstRefused == null) {
+          firstRefused = spared;
+        }
       }
     }
   }
 
-  /** Returns whether the rule has refused an allowed set of victims once the job had its nodes, for its demand there or for restarts. */
-  boolean hasRefusedPlacement() {
-    return hasRefusedPlacement;
+  /** Returns the first allowed choice that the rule has refused once the job had its nodes, for its demand there or for restarts. */
+  @Nullable Choice firstRefused() {
+    return firstRefused;
   }
 }

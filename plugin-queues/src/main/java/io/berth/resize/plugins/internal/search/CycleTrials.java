@@ -60,7 +60,7 @@ public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRu
     return proposed.subList(0, placesOn(proposed.get(0).nodeName(), proposed, victims));
   }
 
-  /** A pod in its cycle is within its limits, so victims on other nodes cannot help it. */
+  /** Victims on other nodes help a single pod only under a limit, which is left to the preemption at limits. */
   @Override
   public List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost) {
     return List.of();

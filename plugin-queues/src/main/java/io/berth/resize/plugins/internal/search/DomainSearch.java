@@ -60,8 +60,8 @@ final class DomainSearch {
     return best() == null && !isSettled;
   }
 
-  boolean hasRefusedPlacement() {
-    return best.hasRefusedPlacement() || firstAllowed.hasRefusedPlacement();
+  Stream<Choice> refusedChoices() {
+    return Stream.of(best, firstAllowed).flatMap(choices -> Stream.ofNullable(choices.firstRefused()));
   }
 
   VictimPrice guessPrice() {

@@ -24,6 +24,11 @@ final class Draft {
     steps.read(table.nodes().size());
   }
 
+  /** Returns a draft that has only victims, for a choice whose places are left to trials. */
+  static Draft withoutTable(Offer offer, StepBudget steps) {
+    return new Draft(offer, new NodeTable(offer.needs, List.of(), List.of(), null, steps), steps);
+  }
+
   /** Adds a unit, whatever the rule says. */
   void add(PricedUnit unit) {
     steps.spend(unit.pods().size());

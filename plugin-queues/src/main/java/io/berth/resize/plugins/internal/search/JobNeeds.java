@@ -17,6 +17,7 @@ import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.resize.plugins.internal.accounting.NodeGpus;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Breach;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -60,6 +61,7 @@ final class JobNeeds {
   private final boolean mayNeedOtherPods;
   private final QueueResource scarce;
   private final List<Excess> excesses = new ArrayList<>();
+  private final Map<String, BigDecimal> gpusLeftByQueue = new HashMap<>();
   /** By node, the pods that are leaving, and the winners that are on their way. */
   private final Map<String, List<Inventory.PodRoom>> leaving = new HashMap<>();
   private final Map<String, List<Inventory.PodRoom>> winners = new HashMap<>();
@@ -73,6 +75,10 @@ final class JobNeeds {
   record Kind(List<PodInfo> members, NodeRoom.Need need, Predicate<NodeInfo> mayUse, @Nullable SpreadLimit spread) {
     Kind onlyOn(Predicate<String> nodes) {
       return new Kind(members, need, node -> nodes.test(node.name()) && mayUse.test(node), spread);
+    }
+
+    Kind part(int from, int to) {
+      return new Kind(members.subList(from, to), need, mayUse, spread);
     }
 
     Kind limitedBy(@Nullable SpreadLimit limit) {
@@ -156,6 +162,10 @@ final class JobNeeds {
           gone.stream().filter(isBelow).filter(this::isCharged).map(inventory::chargeOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
       QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name(), view))
           .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
+      BigDecimal gpuLimit = queue.bound(Bound.LIMIT, QueueResource.GPU);
+      if (gpuLimit != null) {
+        gpusLeftByQueue.put(queue.name(), gpuLimit.subtract(used.allocated().plus(demand).get(QueueResource.GPU)));
+      }
       for (Breach breach : Breach.ofPlacement(queue, used, demand, true)) {
         excesses.add(new Excess(queue.name(), breach.resource(), breach.used().add(breach.added()).subtract(breach.max())));
       }
@@ -175,6 +185,11 @@ final class JobNeeds {
 
   List<Excess> excesses() {
     return excesses;
+  }
+
+  /** Returns the GPUs that each limit leaves once the job has its least demand. The amount is negative if there is an excess. */
+  Map<String, BigDecimal> gpusLeftByQueue() {
+    return gpusLeftByQueue;
   }
 
   /** Returns the resource by which the sizes of units are compared. */

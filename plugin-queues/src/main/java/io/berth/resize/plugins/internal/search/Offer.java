@@ -1,5 +1,8 @@
 package io.berth.resize.plugins.internal.search;
 
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -8,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -94,6 +98,18 @@ final class Offer {
     }
     steps.spend(all.units().size());
     return needs.excesses().stream().allMatch(excess -> excess.isCoveredBy(all));
+  }
+
+  /** Returns the most GPUs beyond its least demand that the job's limits would allow if all units left. It is empty without a limit. */
+  Optional<BigDecimal> mostSurcharge() {
+    steps.read(units.size() * needs.gpusLeftByQueue().size());
+    return needs.gpusLeftByQueue().entrySet().stream().map(left -> left.getValue().add(gpusOfUnitsIn(left.getKey())))
+        .min(BigDecimal::compareTo);
+  }
+
+  private BigDecimal gpusOfUnitsIn(String queue) {
+    return units.stream().map(unit -> unit.chargeByLevel().getOrDefault(queue, QueueAmounts.ZERO).get(QueueResource.GPU))
+        .reduce(BigDecimal.ZERO, BigDecimal::add);
   }
 
   /** Returns how much of the scarce resource each queue can give, if it gives its smallest units first. */

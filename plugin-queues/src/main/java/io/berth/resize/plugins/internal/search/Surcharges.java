@@ -7,6 +7,7 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -29,7 +30,17 @@ final class Surcharges {
     kinds.forEach(kind -> byKindAndNode.put(kind, count(kind, inventory, steps)));
   }
 
-  static boolean mayApplyTo(JobNeeds.Kind kind, Inventory inventory) {
+  /** Returns the kinds without the nodes whose surcharge would break a limit even if all units left. */
+  static List<JobNeeds.Kind> withinLimits(List<JobNeeds.Kind> kinds, Offer offer, StepBudget steps) {
+    BigDecimal most = mayApplyTo(kinds, offer.inventory) ? offer.mostSurcharge().orElse(null) : null;
+    return most == null ? kinds : new Surcharges(kinds, offer.inventory, steps).confine(Integer.MAX_VALUE, most);
+  }
+
+  static boolean mayApplyTo(List<JobNeeds.Kind> kinds, Inventory inventory) {
+    return kinds.stream().anyMatch(kind -> mayApplyTo(kind, inventory));
+  }
+
+  private static boolean mayApplyTo(JobNeeds.Kind kind, Inventory inventory) {
     QueuePod member = inventory.queues.counted(kind.members().get(0));
     return member != null && !member.placed() && inventory.queues.accounting().demandDependsOnNode(member);
   }
@@ -53,16 +64,33 @@ final class Surcharges {
   }
 
   /** Returns the surcharges that occur, in descending order, without the highest. */
-  List<BigDecimal> belowHighest() {
+  List<BigDecimal> allButHighest() {
     return byKindAndNode.values().stream().flatMap(byNode -> byNode.values().stream()).distinct().sorted(Comparator.reverseOrder()).skip(1)
         .toList();
   }
 
-  /** Returns the kinds without the nodes that have a higher surcharge than this. */
-  List<JobNeeds.Kind> kindsUpTo(BigDecimal most) {
-    return kinds.stream().map(kind -> {
-      Map<String, BigDecimal> byNode = requireNonNull(byKindAndNode.get(kind));
-      return kind.onlyOn(node -> byNode.getOrDefault(node, BigDecimal.ZERO).compareTo(most) <= 0);
-    }).toList();
+  /** Returns the number of members whose demand depends on their node. */
+  int members() {
+    return kinds.stream().filter(kind -> !byNodeOf(kind).isEmpty()).mapToInt(kind -> kind.members().size()).sum();
+  }
+
+  /** Returns kinds in which so many of those members may use no node that has a higher surcharge than this. */
+  List<JobNeeds.Kind> confine(int members, BigDecimal most) {
+    List<JobNeeds.Kind> split = new ArrayList<>();
+    int left = members;
+    for (JobNeeds.Kind kind : kinds) {
+      Map<String, BigDecimal> byNode = byNodeOf(kind);
+      int all = kind.members().size();
+      int confined = byNode.isEmpty() ? 0 : Math.min(left, all);
+      left -= confined;
+      split.add(kind.part(0, confined).onlyOn(node -> byNode.getOrDefault(node, BigDecimal.ZERO).compareTo(most) <= 0));
+      split.add(kind.part(confined, all));
+    }
+    split.removeIf(kind -> kind.members().isEmpty());
+    return split;
+  }
+
+  private Map<String, BigDecimal> byNodeOf(JobNeeds.Kind kind) {
+    return requireNonNull(byKindAndNode.get(kind));
   }
 }

@@ -14,7 +14,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.fabric8.kubernetes.api.model.Volume;
-import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -49,7 +48,8 @@ import org.slf4j.LoggerFactory;
  * all three in this order. It then has four nodes, and spares the job that loses 20.
  *
  * <p>The table knows amounts, spread constraints and the domains of an affinity. If the trial refuses its choice, the search asks the
- * plugins more and more: first for each place on each node, then for the nodes of a gang, and at last for the victims themselves.
+ * plugins more and more: first for each place on each node, then for the nodes of a gang, and at last for the victims themselves. A job
+ * whose demand depends on its nodes gets a {@link SurchargeSearch} too.
  */
 public final class VictimSearch {
   private static final Logger LOG = LoggerFactory.getLogger(VictimSearch.class);
@@ -66,8 +66,9 @@ public final class VictimSearch {
   private final Offer offer;
   private final List<JobNeeds.Kind> kinds;
   private final List<List<NodeInfo>> domains;
+  /** Choices that made room on a table, and that the rule or a trial has refused once the job had its nodes. */
+  private final List<Choice> refused = new ArrayList<>();
   private boolean gaveUp;
-  private boolean hasRefusedPlacement;
   private String whyNone = "the plugins accept no allowed choice";
 
   /**
@@ -83,7 +84,7 @@ public final class VictimSearch {
     this.trials = trials;
     this.steps = steps;
     offer = new Offer(inventory, units, rule, new JobNeeds(inventory, job, trials), steps);
-    kinds = offer.needs.kindsOf(job.core());
+    kinds = Surcharges.withinLimits(offer.needs.kindsOf(job.core()), offer, steps);
     domains = findDomains();
   }
 
@@ -143,42 +144,29 @@ public final class VictimSearch {
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
     Choice counted = searchTables(usable, tables, null);
-    if (counted == null && tableSeesAllNodes()) {
-      whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
-      return mayHaveMetSurcharge() ? searchWithTrueDemand(usable, tables) : null;
-    }
     Choice confirmed = confirm(counted);
-    Choice onAnyNodes = confirmed != null ? confirmed : searchWithPlugins(usable, tables);
-    return onAnyNodes != null ? onAnyNodes : searchOnCheaperNodes(usable, tables);
-  }
-
-  /** Returns whether the rule may have refused the table's nodes only because the job is charged more on them. */
-  private boolean mayHaveMetSurcharge() {
-    return hasRefusedPlacement && kinds.stream().anyMatch(kind -> Surcharges.mayApplyTo(kind, inventory));
-  }
-
-  /** The counting table may have put more members on a node with a surcharge than fit there, and so has overstated the job's demand. */
-  private @Nullable Choice searchWithTrueDemand(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
-    Choice byNode = job.isSingle() ? null : confirm(searchTables(usable, tables, trials));
-    return byNode != null ? byNode : searchOnCheaperNodes(usable, tables);
-  }
-
-  /** Repeats the search without the nodes that have the highest {@link Surcharges}, then without the next, and so on. */
-  private @Nullable Choice searchOnCheaperNodes(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
-    var surcharges = new Surcharges(usable, inventory, steps);
-    for (BigDecimal most : surcharges.belowHighest()) {
-      if (steps.isSpent()) {
-        gaveUp = true;
-        return null;
-      }
-      List<JobNeeds.Kind> cheaper = surcharges.kindsUpTo(most);
-      Choice counted = confirm(searchTables(cheaper, tables, null));
-      Choice found = counted != null ? counted : confirm(searchTables(cheaper, tables, trials));
-      if (found != null) {
-        return found;
-      }
+    Choice found = confirmed != null ? confirmed : searchWithSurcharges(usable, tables);
+    if (found == null && counted == null && tableSeesAllNodes() && !hasMiscounted()) {
+      whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
+      return null;
     }
-    return null;
+    return found != null ? found : searchWithPlugins(usable, tables);
+  }
+
+  /** The tables count a job with its least demand. So a choice may have been refused only because the job is charged more on its nodes. */
+  private @Nullable Choice searchWithSurcharges(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
+    if (refused.isEmpty() || !Surcharges.mayApplyTo(kinds, inventory)) {
+      return null;
+    }
+    SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(members, tables, filters));
+    Choice found = new SurchargeSearch(offer, usable, search, refused, trials, steps).run();
+    gaveUp |= steps.isSpent();
+    return found;
+  }
+
+  /** Returns whether the rule has refused a choice that makes no room anyway. It may allow one that does, such as with more victims. */
+  private boolean hasMiscounted() {
+    return refused.stream().limit(1).anyMatch(choice -> trials.confirm(choice.placed(), choice.victims()).isEmpty());
   }
 
   private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {
@@ -288,37 +276,44 @@ public final class VictimSearch {
         break;
       }
     }
-    Comparator<Choice> cheapestFirst = Comparator.comparing(Choice::price).thenComparingInt(choice -> choice.victims().size());
-    searches.sort(Comparator.comparing(DomainSearch::best, Comparator.nullsLast(cheapestFirst)));
+    searches.sort(Comparator.comparing(DomainSearch::best, Comparator.nullsLast(Choice.CHEAPEST_FIRST)));
     StepBudget forImproving = found ? steps.quarterOfRest() : forTables.mostOfRest();
     searches.forEach(search -> search.improve(forImproving));
     gaveUp |= searches.stream().anyMatch(DomainSearch::hasGivenUp);
-    hasRefusedPlacement |= searches.stream().anyMatch(DomainSearch::hasRefusedPlacement);
-    return searches.stream().flatMap(search -> Stream.ofNullable(search.best())).min(cheapestFirst).orElse(null);
+    searches.stream().flatMap(DomainSearch::refusedChoices).forEach(refused::add);
+    return searches.stream().flatMap(search -> Stream.ofNullable(search.best())).min(Choice.CHEAPEST_FIRST).orElse(null);
   }
 
   private @Nullable Choice confirm(@Nullable Choice choice) {
-    List<PodInfo> placed = choice == null ? List.of() : trials.confirmNear(choice.placed(), choice.victims());
-    if (choice == null || placed.isEmpty()) {
+    if (choice == null) {
+      return null;
+    }
+    List<PodInfo> placed = trials.confirmNear(choice.placed(), choice.victims());
+    if (placed.isEmpty()) {
+      refused.add(choice);
       return null;
     }
     var confirmed = new Choice(placed, choice.units(), choice.price());
+    if (!nodeNamesOf(placed).equals(nodeNamesOf(choice.placed())) && !offer.rule.holdsAfterRestarts(confirmed)) {
+      refused.add(confirmed); // the trial has moved members to other nodes, where they may be charged more
+      return null;
+    }
     Choice spared = choice.units().size() <= MOST_SPARED_IN_TRIALS ? spareInTrials(confirmed, trials::confirm) : confirmed;
     return spared.equals(confirmed) || offer.rule.holdsAfterRestarts(spared) ? spared : confirmed;
   }
 
+  private static List<String> nodeNamesOf(List<PodInfo> placed) {
+    return placed.stream().map(PodInfo::nodeName).sorted().toList();
+  }
+
   /** Returns a confirmed choice without the victims that trials can do without, as far as the budget and the rule allow. */
   private Choice spareInTrials(Choice choice, BinaryOperator<List<PodInfo>> confirm) {
-    Draft draft = newDraftWithoutTable();
+    Draft draft = Draft.withoutTable(offer, steps);
     choice.units().forEach(draft::add);
     Supplier<List<PodInfo>> trial = () -> confirm.apply(choice.placed(), PricedUnit.podsOf(draft.victims.units()));
     draft.spare(() -> !steps.isSpent() && !trial.get().isEmpty());
     List<PodInfo> placed = draft.victims.units().size() < choice.units().size() && draft.isAllowed() ? trial.get() : List.of();
     return placed.isEmpty() ? choice : draft.toChoice(placed);
-  }
-
-  private Draft newDraftWithoutTable() {
-    return new Draft(offer, new NodeTable(offer.needs, List.of(), List.of(), null, steps), steps);
   }
 
   /** Searches for a job that more than amounts keep out: a port, a certain device, held room, the topology of a subgroup, or a plugin. */
@@ -353,7 +348,7 @@ public final class VictimSearch {
 
   /** The plugins choose nodes without knowing the rule. So the units that it refuses there stay in place when they choose again. */
   private Set<PricedUnit> refusedAmong(List<PricedUnit> units) {
-    Draft draft = newDraftWithoutTable();
+    Draft draft = Draft.withoutTable(offer, steps);
     units.stream().sorted(PricedUnit.CHEAPEST_FIRST).forEach(draft::tryToAdd);
     return units.stream().filter(unit -> !draft.victims.covers(unit)).collect(Collectors.toSet());
   }
@@ -375,7 +370,7 @@ public final class VictimSearch {
     Set<PricedUnit> near = Set.copyOf(unitsNear(placed));
     Comparator<PricedUnit> order = Comparator.comparing((PricedUnit unit) -> !near.contains(unit))
         .thenComparing(unit -> unit.pods().get(0).overBudget()).thenComparing(PricedUnit.CHEAPEST_FIRST);
-    Draft draft = newDraftWithoutTable();
+    Draft draft = Draft.withoutTable(offer, steps);
     (mayNeedVictimsOnOtherNodes() ? all.stream() : unitsNear(placed).stream()).sorted(order).forEach(draft::tryToAdd);
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
     List<PricedUnit> enough = Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent()
