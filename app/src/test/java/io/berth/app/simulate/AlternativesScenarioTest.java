@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,20 @@ class AlternativesScenarioTest {
 
     assertThat(outcome.starts("me")).hasSize(members).containsOnly(60);
     assertThat(outcome.minutes("preempted", "borrower")).hasSize(victims);
+  }
+
+  @ParameterizedTest(name = "member {0} must run on n1")
+  @ValueSource(strings = {"first", "last"})
+  void aGangMixesItsAlternativesAlsoIfOneMemberHasNoChoice(String pinned) throws IOException {
+    Work[] members = Stream.of("first", "inner", "last").map(name -> {
+      Work member = job(name, "a", 0).claim("either").inPodGroup("mixed");
+      return name.equals(pinned) ? member.on("n1") : member;
+    }).toArray(Work[]::new);
+    GpuStory story = cluster().node(6, "").node(12, "").queue("a", 10).queue("b", 0).queue("c", 0)
+        .add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: mixed}, spec: {queue: a, minMember: 3}}")
+        .at("0s", job("fast", "b", 2).pods(3).on("n0"), job("slow", "c", 4).pods(3).priority("best-effort").on("n1")).at("1h", members);
+
+    assertThat(GpuOutcome.of(story, "1h2m", folder).starts(pinned)).containsExactly(60);
   }
 
   @ParameterizedTest(name = "the lower priority runs on {0}")

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -17,13 +18,16 @@ final class ServerProbe {
   static final Duration PERIOD = Duration.ofSeconds(2);
   static final Duration LIMIT = Duration.ofSeconds(5);
 
+  /** If watches keep opening while no probe succeeds, a proxy blocks only the probe. The watches are then left alone. */
+  static final int MOST_REPORTS_WITHOUT_SUCCESS = 3;
+
   private final Transport transport;
   private final Watchdog next;
   private final List<Consumer<Answer>> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> onRestore = new CopyOnWriteArrayList<>();
   private boolean running;
   private volatile boolean down;
-  private volatile boolean hasEverSucceeded;
+  private final AtomicInteger reportsSinceSuccess = new AtomicInteger();
   private final AtomicBoolean watchOpenedSinceLastProbe = new AtomicBoolean();
 
   ServerProbe(Transport transport) {
@@ -68,8 +72,7 @@ final class ServerProbe {
   }
 
   private void send() {
-    // Behind a proxy that never lets the probe through, a watch that opens does not end an outage: there has been none.
-    boolean wasUp = (watchOpenedSinceLastProbe.getAndSet(false) && hasEverSucceeded) || !down;
+    boolean wasUp = watchOpenedSinceLastProbe.getAndSet(false) || !down;
     transport.send(transport.request(PATH), LIMIT).thenAccept(answer -> onAnswer(answer, wasUp));
   }
 
@@ -77,8 +80,8 @@ final class ServerProbe {
     // A load balancer without a backend answers 502 to 504. Any other status comes from a server that is running.
     down = answer.code() == 0 || (answer.code() >= 502 && answer.code() <= 504);
     if (!down) {
-      hasEverSucceeded = true;
-    } else if (wasUp) {
+      reportsSinceSuccess.set(0);
+    } else if (wasUp && reportsSinceSuccess.incrementAndGet() <= MOST_REPORTS_WITHOUT_SUCCESS) {
       listeners.forEach(listener -> listener.accept(answer));
     }
     scheduleNext();

@@ -123,9 +123,12 @@ final class BrokenConnectionsTest {
   }
 
   @Test
-  void aProxyThatNeverLetsTheProbeThroughInterruptsAWatchOnlyOnce() throws Exception {
-    begin(listAndAwaitWatch(), 200, "\n");
-    OutputStream resumed = failProbeAndResumeWatch();
+  void aProxyThatBlocksOnlyTheProbeStopsInterruptingWatches() throws Exception {
+    OutputStream resumed = begin(listAndAwaitWatch(), 200, "\n");
+    answerProbe(200);
+    for (int i = 0; i < ServerProbe.MOST_REPORTS_WITHOUT_SUCCESS; i++) {
+      resumed = failProbeAndResumeWatch();
+    }
 
     answerProbe(503);
     answerProbe(503);

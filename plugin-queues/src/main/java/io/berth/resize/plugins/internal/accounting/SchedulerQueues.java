@@ -416,7 +416,7 @@ public final class SchedulerQueues implements QueueListener {
 
   /**
    * Returns the view in which to look for the nodes of waiting jobs, given a pod of each. The bounds of queues count only if they can
-   * rule out some nodes, as for a claim that takes more GPUs on one node than on another.
+   * rule out some placements: those of a claim that takes more GPUs on one node than on another, or of a gang with spare members.
    */
   public TrialView nodeViewFor(List<PodInfo> jobs) {
     return jobs.stream().anyMatch(pending()::mayMeetBoundInCycle) ? TrialView.REAL.without(ended.all()) : nodeView();

@@ -56,7 +56,7 @@ public final class LimitPreemption implements QueueListener {
   private final Batch newlyHeld;
   private final Ticker ticker;
   private final Set<String> profiles = new HashSet<>();
-  /** The keys of the held pods, oldest first. */
+  /** The keys of the pods that are held, or may be on some nodes, oldest first. */
   private final Set<String> waiting = new LinkedHashSet<>();
   /** By queue, a priority that none of its waiting pods exceeds. */
   private final Map<String, Integer> highest = new HashMap<>();
@@ -104,7 +104,7 @@ public final class LimitPreemption implements QueueListener {
         .forEach(kind -> ObjectChanges.follow(profile.informer(kind), (before, after) -> changed()));
   }
 
-  /** Reports that a queue holds the pod, perhaps only on the nodes where it is charged more, or that an obstacle to its preemption has gone. */
+  /** Reports that a queue holds the pod, or may hold it on some nodes, or that an obstacle to its preemption has gone. */
   public void held(PodInfo pod) {
     if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) {
       if (!waiting.add(pod.key())) {
@@ -175,7 +175,7 @@ public final class LimitPreemption implements QueueListener {
   /** A gang searches once for its whole core, as the member with the lowest priority. */
   private void serve(PodInfo pod, StepBudget steps) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts) || !isHeld(job, pod)) {
+    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts) || !isHeld(job, pod, steps)) {
       return;
     }
     String queue = queues.job(pod).membership().queue();
@@ -203,7 +203,7 @@ public final class LimitPreemption implements QueueListener {
    * A single pod also counts as held if a bound rules out only nodes where it is charged more, and its victims could change that. The dry
    * runs of its cycle cannot help it there, since the usage of queues does not follow them. A gang's preemption runs trials, which can.
    */
-  private boolean isHeld(WaitingJob job, PodInfo pod) {
+  private boolean isHeld(WaitingJob job, PodInfo pod, StepBudget steps) {
     QueuePod counted = requireNonNull(queues.counted(pod));
     if (Limits.of(handle).gangs().hold(pod, counted) != null) {
       return true;
@@ -214,14 +214,16 @@ public final class LimitPreemption implements QueueListener {
     CapacityCheck now = queues.planned().newCapacityCheck();
     CapacityCheck atBest =
         queues.planned().newCapacityCheckWithout(queues.placed().chargesBelow(queues.job(pod).membership().queue(), queues.priority(pod)));
-    return oneNodeForEachDemand(pod, counted).stream()
+    return oneNodeForEachDemand(pod, counted, steps).stream()
         .anyMatch(node -> now.hold(counted, node) != null && atBest.hold(counted, node) == null);
   }
 
-  private Collection<String> oneNodeForEachDemand(PodInfo pod, QueuePod counted) {
-    return nodesOfTask.computeIfAbsent(List.of(NodeNeeds.of(pod), queues.accounting().demand(counted, "")), unused -> {
+  private Collection<String> oneNodeForEachDemand(PodInfo pod, QueuePod counted, StepBudget steps) {
+    Object replicas = NodeNeeds.hasClaims(pod) ? NodeNeeds.of(pod) : queues.pending().shapeOf(pod); // a template makes each shape differ
+    return nodesOfTask.computeIfAbsent(replicas, unused -> {
       Map<QueueAmounts, String> byDemand = new HashMap<>();
       for (NodeInfo node : handle.planning().currentSnapshot().nodes()) {
+        steps.spend(1);
         byDemand.putIfAbsent(queues.accounting().demand(counted, node.name()), node.name());
       }
       return byDemand.values();

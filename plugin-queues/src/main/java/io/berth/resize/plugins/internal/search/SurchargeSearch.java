@@ -11,10 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last part of a {@link VictimSearch}, for a job whose {@link Surcharges} may have taken it beyond its quota or limit.
+ * A part of a {@link VictimSearch}, for a job whose {@link Surcharges} may have taken it beyond its quota or limit.
  *
  * <ol>
- *   <li>Count the places in trials, since the table may have put more members on a node with a surcharge than fit there.
  *   <li>Confine as few members as possible to the nodes below the highest surcharge, then below the next, and so on.
  *   <li>Pay for the surcharge of a refused choice with further victims that free quota.
  *   <li>Spare each victim that the result can do without.
@@ -33,7 +32,7 @@ final class SurchargeSearch {
 
   /** A search on the job's tables, followed by a trial of its choice. */
   interface Tables {
-    @Nullable Choice search(List<JobNeeds.Kind> members, @Nullable Trials filters);
+    @Nullable Choice run(List<JobNeeds.Kind> members, @Nullable Trials filters);
   }
 
   /**
@@ -63,10 +62,6 @@ final class SurchargeSearch {
   }
 
   private @Nullable Choice search() {
-    Choice onAnyNodes = tables.search(kinds, trials);
-    if (onAnyNodes != null) {
-      return onAnyNodes;
-    }
     var surcharges = new Surcharges(kinds, offer.inventory, steps);
     for (BigDecimal most : surcharges.allButHighest()) {
       Choice confined = confineFewestMembers(surcharges, most);
@@ -82,7 +77,7 @@ final class SurchargeSearch {
   private @Nullable Choice confineFewestMembers(Surcharges surcharges, BigDecimal most) {
     List<Choice> found = new ArrayList<>();
     int tooFew = 0;
-    int enough = surcharges.members() + 1;
+    int enough = surcharges.confinableTo(most) + 1;
     for (int count = enough - 1; enough - tooFew > 1 && !steps.isSpent(); count = (tooFew + enough) / 2) {
       List<JobNeeds.Kind> confined = surcharges.confine(count, most);
       Probe counted = probe(confined, null);
@@ -99,7 +94,7 @@ final class SurchargeSearch {
 
   private Probe probe(List<JobNeeds.Kind> members, @Nullable Trials filters) {
     int refusedBefore = refused.size();
-    Choice choice = tables.search(members, filters);
+    Choice choice = tables.run(members, filters);
     return new Probe(choice, choice == null && refused.size() > refusedBefore);
   }
 

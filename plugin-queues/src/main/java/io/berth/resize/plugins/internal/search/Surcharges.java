@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The GPUs that a job's members are charged on each node beyond their least demand. A {@link NodeTable} ignores them, and so may choose
@@ -33,7 +34,7 @@ final class Surcharges {
   /** Returns the kinds without the nodes whose surcharge would break a limit even if all units left. */
   static List<JobNeeds.Kind> withinLimits(List<JobNeeds.Kind> kinds, Offer offer, StepBudget steps) {
     BigDecimal most = mayApplyTo(kinds, offer.inventory) ? offer.mostSurcharge().orElse(null) : null;
-    return most == null ? kinds : new Surcharges(kinds, offer.inventory, steps).confine(Integer.MAX_VALUE, most);
+    return most == null ? kinds : new Surcharges(kinds, offer.inventory, steps).confineAll(most);
   }
 
   static boolean mayApplyTo(List<JobNeeds.Kind> kinds, Inventory inventory) {
@@ -69,25 +70,37 @@ final class Surcharges {
         .toList();
   }
 
-  /** Returns the number of members whose demand depends on their node. */
-  int members() {
-    return kinds.stream().filter(kind -> !byNodeOf(kind).isEmpty()).mapToInt(kind -> kind.members().size()).sum();
+  /** Returns the number of members that may use nodes up to this surcharge, and also dearer ones. */
+  int confinableTo(BigDecimal most) {
+    return kinds.stream().filter(kind -> isConfinable(kind, most)).mapToInt(kind -> kind.members().size()).sum();
   }
 
-  /** Returns kinds in which so many of those members may use no node that has a higher surcharge than this. */
+  private boolean isConfinable(JobNeeds.Kind kind, BigDecimal most) {
+    return byNodeOf(kind).values().stream().map(surcharge -> surcharge.compareTo(most) <= 0).distinct().count() == 2;
+  }
+
+  /** Returns kinds in which so many of those members may not use the dearer nodes. */
   List<JobNeeds.Kind> confine(int members, BigDecimal most) {
     List<JobNeeds.Kind> split = new ArrayList<>();
     int left = members;
     for (JobNeeds.Kind kind : kinds) {
-      Map<String, BigDecimal> byNode = byNodeOf(kind);
       int all = kind.members().size();
-      int confined = byNode.isEmpty() ? 0 : Math.min(left, all);
+      int confined = isConfinable(kind, most) ? Math.min(left, all) : 0;
       left -= confined;
-      split.add(kind.part(0, confined).onlyOn(node -> byNode.getOrDefault(node, BigDecimal.ZERO).compareTo(most) <= 0));
+      split.add(kind.part(0, confined).onlyOn(nodesUpTo(most, kind)));
       split.add(kind.part(confined, all));
     }
     split.removeIf(kind -> kind.members().isEmpty());
     return split;
+  }
+
+  private List<JobNeeds.Kind> confineAll(BigDecimal most) {
+    return kinds.stream().map(kind -> byNodeOf(kind).isEmpty() ? kind : kind.onlyOn(nodesUpTo(most, kind))).toList();
+  }
+
+  private Predicate<String> nodesUpTo(BigDecimal most, JobNeeds.Kind kind) {
+    Map<String, BigDecimal> byNode = byNodeOf(kind);
+    return node -> byNode.getOrDefault(node, BigDecimal.ZERO).compareTo(most) <= 0;
   }
 
   private Map<String, BigDecimal> byNodeOf(JobNeeds.Kind kind) {

@@ -144,29 +144,30 @@ public final class VictimSearch {
     List<JobNeeds.Kind> usable = kinds.size() > MOST_FILTERED_KINDS ? kinds : kinds.stream().map(this::withConstraints).toList();
     List<List<NodeInfo>> tables = splitByAffinity();
     Choice counted = searchTables(usable, tables, null);
-    Choice confirmed = confirm(counted);
-    Choice found = confirmed != null ? confirmed : searchWithSurcharges(usable, tables);
-    if (found == null && counted == null && tableSeesAllNodes() && !hasMiscounted()) {
+    if (counted == null && tableSeesAllNodes() && !mayHaveMetSurcharge() && !hasMiscounted()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
       return null;
     }
-    return found != null ? found : searchWithPlugins(usable, tables);
+    SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(members, tables, filters));
+    Choice found = confirm(counted);
+    if (found == null) {
+      found = search.run(usable, trials);
+    }
+    if (found == null && mayHaveMetSurcharge()) {
+      found = new SurchargeSearch(offer, usable, search, refused, trials, steps).run();
+      gaveUp |= steps.isSpent();
+    }
+    return found != null ? found : searchWithPlugins();
   }
 
   /** The tables count a job with its least demand. So a choice may have been refused only because the job is charged more on its nodes. */
-  private @Nullable Choice searchWithSurcharges(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
-    if (refused.isEmpty() || !Surcharges.mayApplyTo(kinds, inventory)) {
-      return null;
-    }
-    SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(members, tables, filters));
-    Choice found = new SurchargeSearch(offer, usable, search, refused, trials, steps).run();
-    gaveUp |= steps.isSpent();
-    return found;
+  private boolean mayHaveMetSurcharge() {
+    return !refused.isEmpty() && Surcharges.mayApplyTo(kinds, inventory);
   }
 
-  /** Returns whether the rule has refused a choice that makes no room anyway. It may allow one that does, such as with more victims. */
+  /** Returns whether the first choice that the rule has refused makes no room anyway. The rule may allow one that does. */
   private boolean hasMiscounted() {
-    return refused.stream().limit(1).anyMatch(choice -> trials.confirm(choice.placed(), choice.victims()).isEmpty());
+    return !refused.isEmpty() && trials.confirm(refused.get(0).placed(), refused.get(0).victims()).isEmpty();
   }
 
   private JobNeeds.Kind withConstraints(JobNeeds.Kind kind) {
@@ -295,7 +296,7 @@ public final class VictimSearch {
     }
     var confirmed = new Choice(placed, choice.units(), choice.price());
     if (!nodeNamesOf(placed).equals(nodeNamesOf(choice.placed())) && !offer.rule.holdsAfterRestarts(confirmed)) {
-      refused.add(confirmed); // the trial has moved members to other nodes, where they may be charged more
+      refused.add(confirmed); // on other nodes, the job may be charged more, or leave its victims room to start again
       return null;
     }
     Choice spared = choice.units().size() <= MOST_SPARED_IN_TRIALS ? spareInTrials(confirmed, trials::confirm) : confirmed;
@@ -316,11 +317,10 @@ public final class VictimSearch {
     return placed.isEmpty() ? choice : draft.toChoice(placed);
   }
 
-  /** Searches for a job that more than amounts keep out: a port, a certain device, held room, the topology of a subgroup, or a plugin. */
-  private @Nullable Choice searchWithPlugins(List<JobNeeds.Kind> usable, List<List<NodeInfo>> tables) {
-    Choice byNode = confirm(searchTables(usable, tables, trials));
-    if (byNode != null || (!gaveUp && !mayNeedVictimsOnOtherNodes())) {
-      return byNode;
+  /** Lets the plugins choose the nodes, for a job that no table seats: for the topology of a subgroup, say, or for pods on other nodes. */
+  private @Nullable Choice searchWithPlugins() {
+    if (!gaveUp && !mayNeedVictimsOnOtherNodes()) {
+      return null;
     }
     Set<PricedUnit> gone = new LinkedHashSet<>(offer.where(any -> true));
     ToLongFunction<String> nodeCost = rankNodesByPrice();
