@@ -12,13 +12,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Reclaims and preemptions for jobs whose claims are shared, and for the replacements of lost pods. */
+/** Reclaims and preemptions for jobs that pods on other nodes keep out, for jobs whose claims are shared, and for the replacements of lost pods. */
 class ConstrainedJobsScenarioTest {
   private static final String SHARED = """
       {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: shared},
        spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, count: 8}}]}}}""";
 
   @TempDir private Path folder;
+
+  @Test
+  void aPodReclaimsOnEachNodeOfItsRackWhereABorrowerRepelsIt() throws IOException {
+    String apart = Sample.affinity("podAntiAffinity", "noisy", "").replace("kubernetes.io/hostname", "rack");
+    GpuStory story = new GpuStory().node(8, "rack: r").node(8, "rack: r").queue("a", 8).queue("b", 0)
+        .at("0s", job("noisy", "b", 5).pods(2), job("quiet", "b", 1)).at("1h", job("me", "a", 4).spec(apart));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "1h5m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(60);
+    assertThat(outcome.minutes("preempted", "noisy")).containsExactly(60, 60);
+    assertThat(outcome.minutes("preempted", "quiet")).isEmpty();
+  }
 
   /** The gang has all GPUs of n0 through one claim, and a lower priority of its queue has those of n1. */
   private static GpuStory gangThatSharesAClaim(int graceSeconds) {

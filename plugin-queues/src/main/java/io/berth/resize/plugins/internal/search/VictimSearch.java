@@ -337,9 +337,16 @@ public final class VictimSearch {
     return null;
   }
 
-  /** As in kube-scheduler, a single pod evicts only on its own node, unless its queues have bounds. */
+  /**
+   * As in kube-scheduler, a single pod evicts only on its own node, unless its queues have bounds. A reclaim may also clear the pod's zone
+   * or rack, which its request then holds against the replacements of the victims.
+   */
   private boolean mayNeedVictimsOnOtherNodes() {
-    return !job.isSingle() || (!job.isResize() && !inventory.queues.boundsOf(inventory.queues.job(job.head()).membership()).isEmpty());
+    if (!job.isSingle() || job.isResize()) {
+      return !job.isSingle();
+    }
+    return !inventory.queues.boundsOf(inventory.queues.job(job.head()).membership()).isEmpty()
+        || (!offer.rule.equals(VictimRule.PREEMPTION) && trials.refusers().includesRuleOfDomains());
   }
 
   private List<PricedUnit> unitsNear(List<PodInfo> placed) {
