@@ -57,7 +57,7 @@ class AlternativesSweepTest {
       int charge = outcome.nodes("me").stream().mapToInt(cluster::gpusPerMemberOn).sum();
       assertThat(charge + cluster.ownUsageWithout(victims::contains)).as("usage in %s", cluster).isLessThanOrEqualTo(cluster.quota);
     }
-    if (cluster.alternatives.size() == 2 && borrowers.size() == victims.size()) {
+    if (borrowers.size() == victims.size()) {
       assertThat(borrowers).as("needless victims in %s", cluster)
           .noneMatch(spared -> cluster.fitsQuotaWithout(pod -> victims.contains(pod) && !pod.equals(spared)));
     }
@@ -153,7 +153,7 @@ class AlternativesSweepTest {
       }
       nodes.forEach(node -> story.node(node.gpus, ""));
       running.forEach(pod -> story.at("0s", workOf(pod).on("n" + pod.node)));
-      Work me = job("me", "a", 0).claim("either").priority(preemptible ? "train" : "build");
+      Work me = job("me", "a", 0).claim("either").priority(preemptible ? "train" : "build").preferring("n0", "n1");
       return story.at("1h", members == 1 ? me : me.gang(members));
     }
 

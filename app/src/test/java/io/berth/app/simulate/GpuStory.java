@@ -245,6 +245,13 @@ final class GpuStory {
       return spec("nodeSelector: {kubernetes.io/hostname: " + node + "}");
     }
 
+    Work preferring(String... nodes) {
+      return spec("""
+          affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [
+            {weight: 100, preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: %s}]}}]}}"""
+          .formatted(List.of(nodes)));
+    }
+
     Work deadline(int seconds) {
       return spec("activeDeadlineSeconds: " + seconds);
     }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link RejectionSource} behind each plugin's name. A handle without an engine knows none, so all its rejections are unknown. */
@@ -61,6 +62,11 @@ public final class RejectionKinds {
   public List<String> missingIn(Status rejection) {
     RejectionSource source = byName.get(rejection.plugin());
     return source == null ? List.of() : source.missingIn(rejection);
+  }
+
+  /** As {@link RejectionSource#chargeByNode}, for any plugin. */
+  public Optional<ToLongFunction<String>> chargeByNode(String plugin, List<PodInfo> members) {
+    return Optional.ofNullable(byName.get(plugin)).flatMap(source -> source.chargeByNode(members));
   }
 
   /** Returns whether the pod's profile has a filter of this kind. */

@@ -2,7 +2,10 @@ package io.berth.framework.internal;
 
 import io.berth.framework.Plugin;
 import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** A built-in plugin that explains its own rejections. A {@link Status} cannot carry that, because it is a released record. */
 public interface RejectionSource extends Plugin {
@@ -16,5 +19,10 @@ public interface RejectionSource extends Plugin {
   /** Returns the resources or device classes whose lack one of its rejections states. */
   default List<String> missingIn(Status rejection) {
     return List.of();
+  }
+
+  /** Returns how much of a bound these members of one job use on each node, if the plugin enforces one and the amount differs. */
+  default Optional<ToLongFunction<String>> chargeByNode(List<PodInfo> members) {
+    return Optional.empty();
   }
 }

@@ -72,8 +72,10 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -253,6 +255,15 @@ public final class QueueCapacity
   @Override
   public RejectionKind rejectionKind() {
     return RejectionKind.QUEUE;
+  }
+
+  /** @hidden not API */
+  @Override
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public Optional<ToLongFunction<String>> chargeByNode(List<PodInfo> members) {
+    boolean differs = !queues.ignoresBounds() && members.stream().flatMap(pod -> Stream.ofNullable(pending(pod)))
+        .anyMatch(accounting::demandDependsOnNode);
+    return differs ? Optional.of(queues.gpusByNode(members)) : Optional.empty();
   }
 
   @Override

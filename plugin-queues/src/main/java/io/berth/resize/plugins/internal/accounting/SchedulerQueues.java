@@ -62,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -391,6 +392,15 @@ public final class SchedulerQueues implements QueueListener {
     List<QueuePod> pending = pods.stream()
         .flatMap(pod -> Stream.ofNullable(counted(pod)).filter(it -> !it.placed()).map(it -> it.withNode(pod.nodeName()))).toList();
     return accounting.demandTogether(pending);
+  }
+
+  /** Returns a cost for each node, which grows with the GPUs that each kind of a job's members is charged there. */
+  public ToLongFunction<String> gpusByNode(List<PodInfo> members) {
+    Set<NodeNeeds> seen = new HashSet<>();
+    List<PodInfo> kinds = members.stream().filter(pod -> seen.add(NodeNeeds.of(pod))).toList();
+    Map<String, Long> costs = new HashMap<>();
+    return node -> costs.computeIfAbsent(node, unused -> demandOf(kinds.stream().map(pod -> pod.withNodeName(node)).toList())
+        .get(QueueResource.GPU).movePointRight(6).longValue());
   }
 
   /** Adds a listener for changes of specs, usage, held room, pods and jobs. Trials leave nothing changed, so it is not called in them. */

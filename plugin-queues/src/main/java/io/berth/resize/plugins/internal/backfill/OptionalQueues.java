@@ -16,7 +16,6 @@ import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
@@ -38,10 +37,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -198,14 +194,8 @@ public final class OptionalQueues {
         .anyMatch(queue -> !Breach.ofPlacement(queue, QueueUsage.ZERO, demand, member.preemptible()).isEmpty());
   }
 
-  /** Returns a cost for each node, which grows with the GPUs that each kind of the job's members is charged there. */
   ToLongFunction<String> gpusByNode(WaitingJob job) {
-    SchedulerQueues all = requireNonNull(queues);
-    Set<NodeNeeds> seen = new HashSet<>();
-    List<PodInfo> kinds = job.core().stream().filter(pod -> seen.add(NodeNeeds.of(pod))).toList();
-    Map<String, Long> costs = new HashMap<>();
-    return node -> costs.computeIfAbsent(node, unused -> all.demandOf(kinds.stream().map(pod -> pod.withNodeName(node)).toList())
-        .get(QueueResource.GPU).movePointRight(6).longValue());
+    return requireNonNull(queues).gpusByNode(job.core());
   }
 
   /** Returns the view of a question about nodes alone. All of backfill's questions are about a later time. */

@@ -30,6 +30,7 @@ import io.berth.resize.plugins.internal.search.WaitingJob;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -437,7 +438,14 @@ final class Turn {
 
   private boolean isHeld(Choice other) {
     return uids(other.awaited()).equals(awaited.keySet()) && seatsOf(other).equals(seatsOf(choice)) && other.later.equals(choice.later)
-        && other.nodes.devices().equals(choice.nodes.devices());
+        && devicesOf(other).equals(devicesOf(choice));
+  }
+
+  /** Leaves out the ID of each share, which every trial draws anew. */
+  private static List<List<Object>> devicesOf(Choice choice) {
+    return choice.nodes.devices().values().stream().flatMap(List::stream).flatMap(result -> result.getDevices().getResults().stream())
+        .map(device -> Arrays.<Object>asList(device.getDriver(), device.getPool(), device.getDevice(), device.getConsumedCapacity()))
+        .toList();
   }
 
   private static Map<String, List<Object>> seatsOf(Choice choice) {

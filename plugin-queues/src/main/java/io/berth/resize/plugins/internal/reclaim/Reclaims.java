@@ -16,6 +16,7 @@ import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
@@ -25,7 +26,9 @@ import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -108,7 +111,8 @@ public final class Reclaims {
     Membership member = queues.job(nominees.get(0).pod()).membership();
     QueueShare share = shared.shares.byName().get(member.queue());
     QueueAmounts demand = queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList());
-    if (share == null || exceedsShare(share, demand, member.preemptible(), QueueAmounts.ZERO)) {
+    if (share == null || (exceedsShare(share, demand, member.preemptible(), QueueAmounts.ZERO)
+        && !isCoveredByQuota(share, nominees.get(0).pod(), demand))) {
       return;
     }
     List<ReclaimChoice> reclaims =
@@ -136,7 +140,7 @@ public final class Reclaims {
       RoomRequest request = progress.reservation.request();
       if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()) {
         QueueAmounts demand = queues.planned().demandBesideWinners(counted, progress.reclaim.node());
-        if (exceedsShare(share, demand, true, demand)) {
+        if (exceedsShare(share, demand, true, demand) && !isCoveredByQuota(share, progress.reclaim.pod(), QueueAmounts.ZERO)) {
           progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
         }
       }
@@ -149,6 +153,14 @@ public final class Reclaims {
     QueueUsage own = QueueUsage.placed(charged, preemptible);
     Function<String, QueueUsage> usage = shared.shares.inPoolOf(leaf, planned::of).andThen(used -> used.minus(own));
     return shared.shares.check(leaf, demand, preemptible, usage, planned::reserved).excess() != null;
+  }
+
+  /** A share counts a waiting pod with its least demand. As in {@link ReclaimRule}, it may take more on its node within its quota. */
+  private boolean isCoveredByQuota(QueueShare leaf, PodInfo winner, QueueAmounts uncharged) {
+    QueuePod counted = queues.counted(winner);
+    BigDecimal used = queues.planned().of(leaf.name()).allocated().plus(uncharged).get(QueueResource.GPU);
+    return shared.args.savesWork() && counted != null && queues.accounting().demandDependsOnNode(counted)
+        && !QuotaStanding.isAbove(leaf.queue(), QueueResource.GPU, used);
   }
 
   private final class Reporter implements RoomListener {

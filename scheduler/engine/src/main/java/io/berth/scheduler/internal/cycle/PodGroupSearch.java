@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.cycle;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Status;
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Upstream's, for its groups: each child takes its elastic members along.
  *   <li>All cores before any elastic member. Each member keeps its best node, and each subgroup its best domain.
  *   <li>The same in each domain of an affinity of the members to each other. The first member would otherwise choose the zone for all.
+ *   <li>If a bound of a queue has rejected a node, both again with each member where it is charged least. The best nodes of the first
+ *       members may have used up the limit that the last one needs.
  *   <li>{@link Backtracking}, if another choice could matter.
  * </ol>
  *
@@ -184,8 +187,26 @@ final class PodGroupSearch {
       return true;
     }
     seating.asUpstream = false;
-    return (members.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty()) && runPass(Pass.BY_AFFINITY))
-        || ((seating.choicesMatter() || !backtracking.usesBounds) && runPass(Pass.BACKTRACKING));
+    return runByAffinity() || runWithLeastCharge() || ((seating.choicesMatter() || !backtracking.usesBounds) && runPass(Pass.BACKTRACKING));
+  }
+
+  private boolean runByAffinity() {
+    return members.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty()) && runPass(Pass.BY_AFFINITY);
+  }
+
+  private boolean runWithLeastCharge() {
+    ToLongFunction<String> charge = seating.pinned ? null
+        : seating.rejectors().stream().flatMap(plugin -> trial.kinds().chargeByNode(plugin, members).stream()).findFirst().orElse(null);
+    if (charge == null) {
+      return false;
+    }
+    Function<Set<String>, Comparator<String>> given = seating.ranking;
+    ToLongFunction<String> cost = requireNonNullElse(settings.nodeCost, node -> 0);
+    seating.ranking =
+        used -> Comparator.comparingLong(charge).thenComparing(given == null ? Comparator.comparingLong(cost) : given.apply(used));
+    boolean found = runPass(Pass.CORES_FIRST) || runByAffinity();
+    seating.ranking = given;
+    return found;
   }
 
   private boolean runPass(Pass next) {
