@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reclaims and preemptions for jobs that pods on other nodes keep out, for jobs whose claims are shared, and for the replacements of lost pods. */
@@ -20,17 +21,56 @@ class ConstrainedJobsScenarioTest {
 
   @TempDir private Path folder;
 
-  @Test
-  void aPodReclaimsOnEachNodeOfItsRackWhereABorrowerRepelsIt() throws IOException {
-    String apart = Sample.affinity("podAntiAffinity", "noisy", "").replace("kubernetes.io/hostname", "rack");
-    GpuStory story = new GpuStory().node(8, "rack: r").node(8, "rack: r").queue("a", 8).queue("b", 0)
-        .at("0s", job("noisy", "b", 5).pods(2), job("quiet", "b", 1)).at("1h", job("me", "a", 4).spec(apart));
+  private static GpuStory racks(int... nodes) {
+    var story = new GpuStory();
+    for (int rack = 0; rack < nodes.length; rack++) {
+      for (int i = 0; i < nodes[rack]; i++) {
+        story.node(8, "rack: r" + rack);
+      }
+    }
+    return story.queue("a", 8).queue("b", 0);
+  }
+
+  private static String avoidingRacksOf(String apps) {
+    return """
+        affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+          {topologyKey: rack, labelSelector: {matchExpressions: [{key: app, operator: In, values: [%s]}]}}]}}""".formatted(apps);
+  }
+
+  /** The first rack has an idle node. Its jobs are many, or they are few and their quota protects one of them. */
+  @ParameterizedTest(name = "{0} jobs in the first rack, with a quota of {1}")
+  @CsvSource({"4, 0", "2, 5"})
+  void aPodReclaimsInTheCheapestRackThatItCanClearOfThePodsThatItAvoids(int jobs, int quota) throws IOException {
+    GpuStory story = racks(jobs + 1, 3).queue("c", quota)
+        .at("0s", job("first", "c", 5).pods(jobs).spec("nodeSelector: {rack: r0}"),
+            job("second", "b", 5).pods(3).spec("nodeSelector: {rack: r1}"), job("quiet", "b", 1).spec("nodeSelector: {rack: r1}"))
+        .at("1h", job("me", "a", 4).spec(avoidingRacksOf("first, second")));
 
     GpuOutcome outcome = GpuOutcome.of(story, "1h5m", folder);
 
     assertThat(outcome.starts("me")).containsExactly(60);
-    assertThat(outcome.minutes("preempted", "noisy")).containsExactly(60, 60);
+    assertThat(outcome.minutes("preempted", "second")).containsExactly(60, 60, 60);
+    assertThat(outcome.minutes("preempted", "first")).isEmpty();
     assertThat(outcome.minutes("preempted", "quiet")).isEmpty();
+  }
+
+  @Test
+  void aPodReclaimsOnEachNodeOfARackWhoseBorrowersAvoidIt() throws IOException {
+    GpuStory story = racks(2).at("0s", job("shy", "b", 5).pods(2).spec(avoidingRacksOf("me"))).at("1h", job("me", "a", 1));
+
+    assertThat(GpuOutcome.of(story, "1h5m", folder).starts("me")).containsExactly(60);
+  }
+
+  @Test
+  void aPodReclaimsOnOtherNodesOfItsRackToLowerItsSkew() throws IOException {
+    String spread = """
+        topologySpreadConstraints: [{maxSkew: 1, topologyKey: rack, whenUnsatisfiable: DoNotSchedule,
+          labelSelector: {matchExpressions: [{key: app, operator: In, values: [me, web]}]}}]""";
+    GpuStory story = racks(3, 1).queue("c", 8)
+        .at("0s", job("owner", "c", 8).on("n3"), job("web", "b", 5).pods(2).spec("nodeSelector: {rack: r0}"))
+        .at("1h", job("me", "a", 4).spec(spread));
+
+    assertThat(GpuOutcome.of(story, "1h5m", folder).starts("me")).containsExactly(60);
   }
 
   /** The gang has all GPUs of n0 through one claim, and a lower priority of its queue has those of n1. */

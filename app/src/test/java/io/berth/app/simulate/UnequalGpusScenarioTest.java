@@ -42,7 +42,10 @@ class UnequalGpusScenarioTest {
     GpuStory story = oneGpuOnEachNode(80, 40).queue("a", 1).queue("b", 0).queue("c", 1)
         .at("0s", job("owner", "c", 1).on("n0"), job("borrower", "b", 1).on("n1")).at("1h", job("me", "a", 0).claim("share").pods(3));
 
-    assertThat(story.until("62m").simulate(folder, "--timeline")).containsPattern("me-\\S+ bound").doesNotContain("abandoned");
+    String timeline = story.until("62m").simulate(folder, "--timeline");
+
+    assertThat(timeline.lines().filter(line -> line.matches(".* default/me-\\S+ bound to n1"))).hasSize(2);
+    assertThat(timeline).doesNotContain("abandoned");
   }
 
   /** Each review of a turn allocates its shares anew. If that counted as a change, two turns would wake each other's pods without a pause. */

@@ -35,7 +35,7 @@ final class ServerProbe {
     this.next = transport.watchdog();
   }
 
-  /** Adds a listener that is called with the first failed probe of each outage, and a task for {@link #restored}. */
+  /** Adds a listener that is called when a probe finds an outage, and a task for {@link #restored}. */
   synchronized void add(Consumer<Answer> listener, Runnable whenRestored) {
     listeners.add(listener);
     onRestore.add(whenRestored);

@@ -112,7 +112,7 @@ public final class Reclaims {
     QueueShare share = shared.shares.byName().get(member.queue());
     QueueAmounts demand = queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList());
     if (share == null || (exceedsShare(share, demand, member.preemptible(), QueueAmounts.ZERO)
-        && !isCoveredByQuota(share, nominees.get(0).pod(), demand))) {
+        && !isSurchargeCovered(share, nominees, member.preemptible(), false))) {
       return;
     }
     List<ReclaimChoice> reclaims =
@@ -140,7 +140,7 @@ public final class Reclaims {
       RoomRequest request = progress.reservation.request();
       if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()) {
         QueueAmounts demand = queues.planned().demandBesideWinners(counted, progress.reclaim.node());
-        if (exceedsShare(share, demand, true, demand) && !isCoveredByQuota(share, progress.reclaim.pod(), QueueAmounts.ZERO)) {
+        if (exceedsShare(share, demand, true, demand) && !isSurchargeCovered(share, request.placements(), true, true)) {
           progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");
         }
       }
@@ -155,12 +155,19 @@ public final class Reclaims {
     return shared.shares.check(leaf, demand, preemptible, usage, planned::reserved).excess() != null;
   }
 
-  /** A share counts a waiting pod with its least demand. As in {@link ReclaimRule}, it may take more on its node within its quota. */
-  private boolean isCoveredByQuota(QueueShare leaf, PodInfo winner, QueueAmounts uncharged) {
-    QueuePod counted = queues.counted(winner);
-    BigDecimal used = queues.planned().of(leaf.name()).allocated().plus(uncharged).get(QueueResource.GPU);
-    return shared.args.savesWork() && counted != null && queues.accounting().demandDependsOnNode(counted)
-        && !QuotaStanding.isAbove(leaf.queue(), QueueResource.GPU, used);
+  /**
+   * A share counts a waiting job with its least demand. As in {@link ReclaimRule}, a job that fits its share with that may take more GPUs on
+   * its nodes, if its quota covers them.
+   *
+   * @param isCharged whether the planned usage of its queues includes the job
+   */
+  private boolean isSurchargeCovered(QueueShare leaf, List<RoomRequest.Placement> job, boolean preemptible, boolean isCharged) {
+    QueueAmounts least = queues.demandOf(job.stream().map(it -> it.pod().withNodeName("")).toList());
+    QueueAmounts onNodes = queues.demandOf(job.stream().map(it -> it.pod().withNodeName(it.node())).toList());
+    QueueAmounts charged = isCharged ? onNodes : QueueAmounts.ZERO;
+    BigDecimal used = queues.planned().of(leaf.name()).allocated().plus(onNodes).minus(charged).get(QueueResource.GPU);
+    return shared.args.savesWork() && !onNodes.equals(least) && !QuotaStanding.isAbove(leaf.queue(), QueueResource.GPU, used)
+        && !exceedsShare(leaf, least, preemptible, charged);
   }
 
   private final class Reporter implements RoomListener {

@@ -67,11 +67,6 @@ public final class Refusers {
     return List.copyOf(withoutVictims.values());
   }
 
-  /** Returns whether an affinity or a spread constraint has refused a node, perhaps because of pods on other nodes of its domain. */
-  boolean includesRuleOfDomains() {
-    return plugins.stream().map(kinds::kindOf).anyMatch(RejectionKind::isLiftedByOtherPods);
-  }
-
   /** Has the job retried at the next event for which one of these plugins would requeue it. A search in a trial leaves no such trace. */
   public void retryAtTheirEvents(List<PodInfo> job) {
     if (!plugins.isEmpty() && !handle.planning().isInTrial()) {

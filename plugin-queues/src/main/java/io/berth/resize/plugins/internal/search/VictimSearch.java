@@ -15,6 +15,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -146,7 +147,7 @@ public final class VictimSearch {
     Choice counted = searchTables(usable, tables, null);
     if (counted == null && tableSeesAllNodes() && !mayHaveMetSurcharge() && !hasMiscounted()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
-      return null;
+      return clearOneDomain();
     }
     SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(members, tables, filters));
     Choice found = confirm(counted);
@@ -156,6 +157,9 @@ public final class VictimSearch {
     if (found == null && mayHaveMetSurcharge()) {
       found = new SurchargeSearch(offer, usable, search, refused, trials, steps).run();
       gaveUp |= steps.isSpent();
+    }
+    if (found == null) {
+      found = clearOneDomain();
     }
     return found != null ? found : searchWithPlugins();
   }
@@ -323,12 +327,12 @@ public final class VictimSearch {
       return null;
     }
     Set<PricedUnit> gone = new LinkedHashSet<>(offer.where(any -> true));
-    ToLongFunction<String> nodeCost = rankNodesByPrice();
+    ToLongFunction<String> nodeCost = rankNodesByPrice(List.of());
     List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(gone), nodeCost);
     gaveUp = placed.isEmpty() ? steps.isSpent() : gaveUp;
     while (!placed.isEmpty()) {
       Choice counted = confirm(searchTables(offer.needs.kindsOf(placed), List.of(nodesOf(placed)), null));
-      Choice found = counted != null ? counted : searchInTrials(placed, gone);
+      Choice found = counted != null ? counted : searchInTrials(placed, mayNeedVictimsOnOtherNodes() ? gone : unitsNear(placed));
       if (found != null || steps.isSpent() || !gone.removeAll(refusedAmong(unitsNear(placed)))) {
         return found;
       }
@@ -337,16 +341,33 @@ public final class VictimSearch {
     return null;
   }
 
-  /**
-   * As in kube-scheduler, a single pod evicts only on its own node, unless its queues have bounds. A reclaim may also clear the pod's zone
-   * or rack, which its request then holds against the replacements of the victims.
-   */
+  /** As in kube-scheduler, a single pod evicts only on its own node, unless its queues have bounds. */
   private boolean mayNeedVictimsOnOtherNodes() {
-    if (!job.isSingle() || job.isResize()) {
-      return !job.isSingle();
+    return !job.isSingle() || (!job.isResize() && !inventory.queues.boundsOf(inventory.queues.job(job.head()).membership()).isEmpty());
+  }
+
+  /**
+   * Lets a single pod reclaim the {@link RepellingUnits} of one zone or rack, the cheapest first. Its request then holds that domain against
+   * their replacements.
+   */
+  private @Nullable Choice clearOneDomain() {
+    if (!job.isSingle() || job.isResize() || offer.rule.equals(VictimRule.PREEMPTION)) {
+      return null;
     }
-    return !inventory.queues.boundsOf(inventory.queues.job(job.head()).membership()).isEmpty()
-        || (!offer.rule.equals(VictimRule.PREEMPTION) && trials.refusers().includesRuleOfDomains());
+    for (RepellingUnits repelling : RepellingUnits.cheapestFirst(job.head(), offer)) {
+      if (steps.isSpent()) {
+        gaveUp = true;
+        return null;
+      }
+      List<String> nodes = inventory.snapshot.nodes().stream().filter(repelling::covers).map(NodeInfo::name).toList();
+      List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(offer.on(nodes)), rankNodesByPrice(repelling.units()));
+      Choice found = placed.isEmpty() ? null
+          : searchInTrials(placed, Stream.concat(unitsNear(placed).stream(), repelling.units().stream()).distinct().toList());
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
   }
 
   private List<PricedUnit> unitsNear(List<PodInfo> placed) {
@@ -360,11 +381,12 @@ public final class VictimSearch {
     return units.stream().filter(unit -> !draft.victims.covers(unit)).collect(Collectors.toSet());
   }
 
-  /** Returns the rank of each node by the price of all its units. */
-  private ToLongFunction<String> rankNodesByPrice() {
+  /** Returns the rank of each node by the price of all its units, except those that go anyway. */
+  private ToLongFunction<String> rankNodesByPrice(List<PricedUnit> goingAnyway) {
+    Set<PricedUnit> free = Set.copyOf(goingAnyway);
     Map<String, VictimPrice> prices = new HashMap<>();
     for (NodeInfo node : inventory.snapshot.nodes()) {
-      List<PricedUnit> units = offer.on(node.name());
+      List<PricedUnit> units = offer.on(node.name()).stream().filter(unit -> !free.contains(unit)).toList();
       long overBudget = units.stream().filter(unit -> unit.pods().get(0).overBudget()).count();
       prices.put(node.name(), VictimSet.priceOf(units, (int) overBudget));
     }
@@ -373,12 +395,12 @@ public final class VictimSearch {
   }
 
   /** Takes the units of the job's nodes, and then as many of the cheapest others as trials need. */
-  private @Nullable Choice searchInTrials(List<PodInfo> placed, Set<PricedUnit> all) {
+  private @Nullable Choice searchInTrials(List<PodInfo> placed, Collection<PricedUnit> candidates) {
     Set<PricedUnit> near = Set.copyOf(unitsNear(placed));
     Comparator<PricedUnit> order = Comparator.comparing((PricedUnit unit) -> !near.contains(unit))
         .thenComparing(unit -> unit.pods().get(0).overBudget()).thenComparing(PricedUnit.CHEAPEST_FIRST);
     Draft draft = Draft.withoutTable(offer, steps);
-    (mayNeedVictimsOnOtherNodes() ? all.stream() : unitsNear(placed).stream()).sorted(order).forEach(draft::tryToAdd);
+    candidates.stream().sorted(order).forEach(draft::tryToAdd);
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
     List<PricedUnit> enough = Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent()
         && !byLength.computeIfAbsent(some.size(), unused -> trials.confirmNear(placed, PricedUnit.podsOf(some))).isEmpty());

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Upstream's, for its groups: each child takes its elastic members along.
  *   <li>All cores before any elastic member. Each member keeps its best node, and each subgroup its best domain.
  *   <li>The same in each domain of an affinity of the members to each other. The first member would otherwise choose the zone for all.
- *   <li>If a bound of a queue has rejected a node, both again with each member where it is charged least. The best nodes of the first
- *       members may have used up the limit that the last one needs.
+ *   <li>If a bound of a queue has rejected a node, the last two passes again, with each member where it is charged least. The best nodes
+ *       of the first members may have used up the limit that the last one needs.
  *   <li>{@link Backtracking}, if another choice could matter.
  * </ol>
  *
