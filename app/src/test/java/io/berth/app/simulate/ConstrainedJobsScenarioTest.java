@@ -55,19 +55,45 @@ class ConstrainedJobsScenarioTest {
   }
 
   @Test
+  void aPodCountsTheVictimsOfItsOwnNodeWhenItComparesRacks() throws IOException {
+    GpuStory story = racks(2, 3)
+        .at("0s", job("noisy", "b", 1).on("n0"), job("large0", "b", 7).on("n0"), job("loud", "b", 1).on("n1"),
+            job("large1", "b", 7).on("n1"),
+            job("second", "b", 2).on("n2"), job("third", "b", 2).on("n3"))
+        .at("1h", job("me", "a", 8).spec(avoidingRacksOf("noisy, loud, second, third")));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "1h5m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(60);
+    assertThat(outcome.minutes("preempted", "noisy")).isEmpty();
+  }
+
+  /** Queue c can give only one of its two jobs on n0. */
+  @Test
+  void aPodTriesAnotherNodeOfTheRackIfAQuotaProtectsTheCheapest() throws IOException {
+    GpuStory story = racks(4).queue("c", 5).queue("d", 8)
+        .at("0s", job("half", "c", 4).pods(2).on("n0"), job("whole", "b", 8).priority("urgent").on("n1"), job("noisy", "b", 4).on("n2"),
+            job("loud", "b", 4).on("n3"), job("owner2", "d", 4).on("n2"), job("owner3", "d", 4).on("n3"))
+        .at("1h", job("me", "a", 8).spec(avoidingRacksOf("noisy, loud")));
+
+    assertThat(GpuOutcome.of(story, "1h5m", folder).nodes("me")).containsExactly("n1");
+  }
+
+  @Test
   void aPodReclaimsOnEachNodeOfARackWhoseBorrowersAvoidIt() throws IOException {
     GpuStory story = racks(2).at("0s", job("shy", "b", 5).pods(2).spec(avoidingRacksOf("me"))).at("1h", job("me", "a", 1));
 
     assertThat(GpuOutcome.of(story, "1h5m", folder).starts("me")).containsExactly(60);
   }
 
-  @Test
-  void aPodReclaimsOnOtherNodesOfItsRackToLowerItsSkew() throws IOException {
+  @ParameterizedTest(name = "the constraint counts {0}")
+  @ValueSource(strings = {"me, web", "web"})
+  void aPodReclaimsOnOtherNodesOfItsRackToLowerItsSkew(String apps) throws IOException {
     String spread = """
         topologySpreadConstraints: [{maxSkew: 1, topologyKey: rack, whenUnsatisfiable: DoNotSchedule,
-          labelSelector: {matchExpressions: [{key: app, operator: In, values: [me, web]}]}}]""";
+          labelSelector: {matchExpressions: [{key: app, operator: In, values: [%s]}]}}]""".formatted(apps);
     GpuStory story = racks(3, 1).queue("c", 8)
-        .at("0s", job("owner", "c", 8).on("n3"), job("web", "b", 5).pods(2).spec("nodeSelector: {rack: r0}"))
+        .at("0s", job("owner", "c", 8).on("n3"), job("web", "b", 5).pods(3).spec("nodeSelector: {rack: r0}"))
         .at("1h", job("me", "a", 4).spec(spread));
 
     assertThat(GpuOutcome.of(story, "1h5m", folder).starts("me")).containsExactly(60);

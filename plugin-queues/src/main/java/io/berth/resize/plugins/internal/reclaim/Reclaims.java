@@ -156,8 +156,8 @@ public final class Reclaims {
   }
 
   /**
-   * A share counts a waiting job with its least demand. As in {@link ReclaimRule}, a job that fits its share with that may take more GPUs on
-   * its nodes, if its quota covers them.
+   * A share counts a waiting job with its least demand. As in {@link ReclaimRule}, a job that fits its share with that demand may take more
+   * GPUs on its nodes, if its quota covers them.
    *
    * @param isCharged whether the planned usage of its queues includes the job
    */

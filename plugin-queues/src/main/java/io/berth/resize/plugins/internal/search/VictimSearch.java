@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The table knows amounts, spread constraints and the domains of an affinity. If the trial refuses its choice, the search asks the
  * plugins more and more: first for each place on each node, then for the nodes of a gang, and at last for the victims themselves. A job
- * whose demand depends on its nodes gets a {@link SurchargeSearch} too.
+ * whose demand depends on its nodes gets a {@link SurchargeSearch} too, and the reclaim of a single pod tries its {@link RepellingUnits}.
  */
 public final class VictimSearch {
   private static final Logger LOG = LoggerFactory.getLogger(VictimSearch.class);
@@ -147,7 +147,7 @@ public final class VictimSearch {
     Choice counted = searchTables(usable, tables, null);
     if (counted == null && tableSeesAllNodes() && !mayHaveMetSurcharge() && !hasMiscounted()) {
       whyNone = "no set of candidates that the rule allows makes room on the nodes that it may use";
-      return clearOneDomain();
+      return searchRepellingDomains();
     }
     SurchargeSearch.Tables search = (members, filters) -> confirm(searchTables(members, tables, filters));
     Choice found = confirm(counted);
@@ -159,7 +159,7 @@ public final class VictimSearch {
       gaveUp |= steps.isSpent();
     }
     if (found == null) {
-      found = clearOneDomain();
+      found = searchRepellingDomains();
     }
     return found != null ? found : searchWithPlugins();
   }
@@ -327,7 +327,7 @@ public final class VictimSearch {
       return null;
     }
     Set<PricedUnit> gone = new LinkedHashSet<>(offer.where(any -> true));
-    ToLongFunction<String> nodeCost = rankNodesByPrice(List.of());
+    ToLongFunction<String> nodeCost = rankNodesByPrice();
     List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(gone), nodeCost);
     gaveUp = placed.isEmpty() ? steps.isSpent() : gaveUp;
     while (!placed.isEmpty()) {
@@ -341,29 +341,24 @@ public final class VictimSearch {
     return null;
   }
 
-  /** As in kube-scheduler, a single pod evicts only on its own node, unless its queues have bounds. */
+  /** As in kube-scheduler, a single pod evicts only on its own node, unless its queues have bounds, or it reclaims pods that repel it. */
   private boolean mayNeedVictimsOnOtherNodes() {
     return !job.isSingle() || (!job.isResize() && !inventory.queues.boundsOf(inventory.queues.job(job.head()).membership()).isEmpty());
   }
 
-  /**
-   * Lets a single pod reclaim the {@link RepellingUnits} of one zone or rack, the cheapest first. Its request then holds that domain against
-   * their replacements.
-   */
-  private @Nullable Choice clearOneDomain() {
+  /** Lets a single pod also reclaim the {@link RepellingUnits} around a node. Its request holds that domain against their replacements. */
+  private @Nullable Choice searchRepellingDomains() {
     if (!job.isSingle() || job.isResize() || offer.rule.equals(VictimRule.PREEMPTION)) {
       return null;
     }
-    for (RepellingUnits repelling : RepellingUnits.cheapestFirst(job.head(), offer)) {
-      if (steps.isSpent()) {
-        gaveUp = true;
-        return null;
-      }
-      List<String> nodes = inventory.snapshot.nodes().stream().filter(repelling::covers).map(NodeInfo::name).toList();
-      List<PodInfo> placed = trials.placeAnywhere(PricedUnit.podsOf(offer.on(nodes)), rankNodesByPrice(repelling.units()));
-      Choice found = placed.isEmpty() ? null
-          : searchInTrials(placed, Stream.concat(unitsNear(placed).stream(), repelling.units().stream()).distinct().toList());
-      if (found != null) {
+    var repelling = new RepellingUnits(job.head(), offer);
+    if (repelling.isEmpty()) {
+      return null;
+    }
+    steps.read(inventory.snapshot.nodes().size());
+    for (RepellingUnits.Attempt attempt : repelling.attemptsOn(trials.usableNodes(job.head()))) {
+      Choice found = searchInTrials(List.of(job.head().withNodeName(attempt.node())), attempt.candidates());
+      if (found != null || steps.isSpent()) {
         return found;
       }
     }
@@ -381,14 +376,11 @@ public final class VictimSearch {
     return units.stream().filter(unit -> !draft.victims.covers(unit)).collect(Collectors.toSet());
   }
 
-  /** Returns the rank of each node by the price of all its units, except those that go anyway. */
-  private ToLongFunction<String> rankNodesByPrice(List<PricedUnit> goingAnyway) {
-    Set<PricedUnit> free = Set.copyOf(goingAnyway);
+  /** Returns the rank of each node by the price of all its units. */
+  private ToLongFunction<String> rankNodesByPrice() {
     Map<String, VictimPrice> prices = new HashMap<>();
     for (NodeInfo node : inventory.snapshot.nodes()) {
-      List<PricedUnit> units = offer.on(node.name()).stream().filter(unit -> !free.contains(unit)).toList();
-      long overBudget = units.stream().filter(unit -> unit.pods().get(0).overBudget()).count();
-      prices.put(node.name(), VictimSet.priceOf(units, (int) overBudget));
+      prices.put(node.name(), VictimSet.guessPriceOf(offer.on(node.name())));
     }
     List<VictimPrice> sorted = prices.values().stream().distinct().sorted().toList();
     return node -> Collections.binarySearch(sorted, prices.getOrDefault(node, sorted.get(0)));

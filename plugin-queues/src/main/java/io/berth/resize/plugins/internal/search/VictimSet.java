@@ -185,6 +185,11 @@ public final class VictimSet {
     return priceOf(units, podsOverBudget);
   }
 
+  /** Returns the price of the units, with the budgets that each of them would break alone. */
+  static VictimPrice guessPriceOf(List<PricedUnit> units) {
+    return priceOf(units, (int) units.stream().filter(unit -> unit.pods().get(0).overBudget()).count());
+  }
+
   static VictimPrice priceOf(Collection<PricedUnit> units, int podsOverBudget) {
     var price = new VictimPrice(podsOverBudget, Integer.MIN_VALUE, Loss.NONE);
     for (PricedUnit unit : units) {
