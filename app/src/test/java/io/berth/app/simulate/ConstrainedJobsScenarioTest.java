@@ -99,6 +99,25 @@ class ConstrainedJobsScenarioTest {
     assertThat(GpuOutcome.of(story, "1h5m", folder).starts("me")).containsExactly(60);
   }
 
+  /** The racks have four and two pods that count. The cheap gang has two in the second, so its eviction would raise the skew. */
+  @Test
+  void aPodTakesNoMoreVictimsThanItsSkewNeedsBesideAGangThatSpansRacks() throws IOException {
+    String spread = """
+        topologySpreadConstraints: [{maxSkew: 1, topologyKey: rack, whenUnsatisfiable: DoNotSchedule, nodeAffinityPolicy: Ignore,
+          labelSelector: {matchExpressions: [{key: app, operator: In, values: [web, near, far]}]}}]""";
+    Work near = job("near", "b", 1).inPodGroup("cheap").on("n1");
+    GpuStory story = racks(5, 1).queue("c", 14)
+        .add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: cheap}, spec: {queue: b, minMember: 3}}")
+        .at("0s", job("early", "c", 8).on("n0").runs("10m"), job("owner", "c", 6).on("n5"), near,
+            job("far", "b", 1).pods(2).inPodGroup("cheap").on("n5"))
+        .at("1m", job("web", "b", 8).pods(3)).at("1h", job("me", "a", 8).on("n0").spec(spread));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "1h1m", folder);
+
+    assertThat(outcome.starts("me")).containsExactly(60);
+    assertThat(outcome.minutes("preempted", "web")).hasSize(1);
+  }
+
   /** The gang has all GPUs of n0 through one claim, and a lower priority of its queue has those of n1. */
   private static GpuStory gangThatSharesAClaim(int graceSeconds) {
     Work gang = job("gang", "b", 0).sharedClaim("shared").gang(2).spec("terminationGracePeriodSeconds: " + graceSeconds);

@@ -9,14 +9,13 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +24,8 @@ import java.util.stream.Stream;
  */
 final class RepellingUnits {
   private static final String HOSTNAME = "kubernetes.io/hostname";
+  /** If so many nodes fail, the cause is probably a pod of their domain that may not be evicted. */
+  private static final int MOST_NODES_OF_A_DOMAIN = 4;
 
   private final PodInfo pod;
   private final Offer offer;
@@ -36,13 +37,12 @@ final class RepellingUnits {
   /**
    * A node to try.
    *
-   * @param repelling the repelling units of its domains
-   * @param others its own further units
-   * @param price that of both together
+   * @param units the repelling units of each of its domains, and its own further units
+   * @param price that of all of them
    */
-  record Attempt(String node, Set<PricedUnit> repelling, List<PricedUnit> others, VictimPrice price) {
+  record Attempt(String node, List<List<PricedUnit>> units, VictimPrice price) {
     List<PricedUnit> candidates() {
-      return Stream.concat(repelling.stream(), others.stream()).toList();
+      return units.stream().flatMap(List::stream).distinct().toList();
     }
   }
 
@@ -66,7 +66,7 @@ final class RepellingUnits {
         spread.stream().filter(constraint -> constraint.mergedSelector().matches(other.labels())).map(SpreadConstraint::topologyKey);
     return Stream.of(antiAffinityKeys(pod, other), antiAffinityKeys(other, pod), ofSpread).flatMap(keys -> keys)
         .filter(key -> !key.equals(HOSTNAME))
-        .flatMap(key -> Stream.ofNullable(offer.inventory.snapshot.node(other.nodeName())).map(node -> domainOf(node, key)));
+        .flatMap(key -> Stream.ofNullable(offer.inventory.snapshot.node(other.nodeName())).flatMap(node -> domainOf(node, key)));
   }
 
   private static Stream<String> antiAffinityKeys(PodInfo owner, PodInfo other) {
@@ -74,45 +74,39 @@ final class RepellingUnits {
         .map(AffinityTerm::topologyKey);
   }
 
-  private static Domain domainOf(NodeInfo node, String key) {
-    return new Domain(key, node.labels().getOrDefault(key, ""));
+  private static Stream<Domain> domainOf(NodeInfo node, String key) {
+    return Stream.ofNullable(node.labels().get(key)).map(value -> new Domain(key, value));
   }
 
   boolean isEmpty() {
     return byDomain.isEmpty();
   }
 
-  /**
-   * Returns the usable nodes of the domains that have such units. The cheapest node of each domain comes first, then the second of each,
-   * and so on. So a large zone that cannot be cleared does not use up the search.
-   */
-  List<Attempt> attemptsOn(Predicate<String> usable) {
+  /** Returns the cheapest usable nodes of each domain that has such units, the cheapest first. */
+  List<Attempt> attemptsOn(Predicate<NodeInfo> usable) {
     List<String> keys = byDomain.keySet().stream().map(Domain::topologyKey).distinct().toList();
-    Map<List<Domain>, List<NodeInfo>> nodesByDomains = offer.inventory.snapshot.nodes().stream().filter(node -> usable.test(node.name()))
-        .collect(Collectors.groupingBy(node -> keys.stream().map(key -> domainOf(node, key)).filter(byDomain::containsKey).toList(),
-            LinkedHashMap::new, Collectors.toList()));
-    nodesByDomains.remove(List.of());
-    List<List<Attempt>> rounds = new ArrayList<>();
-    nodesByDomains.forEach((domains, nodes) -> {
-      List<Attempt> attempts = cheapestFirst(domains, nodes);
-      for (int i = 0; i < attempts.size(); i++) {
-        if (i == rounds.size()) {
-          rounds.add(new ArrayList<>());
-        }
-        rounds.get(i).add(attempts.get(i));
+    Map<Domain, VictimPrice> prices = new HashMap<>();
+    byDomain.forEach((domain, units) -> prices.put(domain, VictimSet.guessPriceOf(units)));
+    Map<List<Domain>, List<Attempt>> attempts = new LinkedHashMap<>();
+    for (NodeInfo node : offer.inventory.snapshot.nodes()) {
+      List<Domain> domains = keys.stream().flatMap(key -> domainOf(node, key)).filter(byDomain::containsKey).toList();
+      if (!domains.isEmpty() && usable.test(node)) {
+        attempts.computeIfAbsent(domains, unused -> new ArrayList<>()).add(attemptOn(node, domains, prices));
       }
-    });
-    return rounds.stream().flatMap(round -> round.stream().sorted(Comparator.comparing(Attempt::price))).toList();
+    }
+    Comparator<Attempt> byPrice = Comparator.comparing(Attempt::price);
+    return attempts.values().stream().flatMap(ofDomain -> ofDomain.stream().sorted(byPrice).limit(MOST_NODES_OF_A_DOMAIN)).sorted(byPrice)
+        .toList();
   }
 
-  private List<Attempt> cheapestFirst(List<Domain> domains, List<NodeInfo> nodes) {
-    Set<PricedUnit> repelling =
-        domains.stream().flatMap(domain -> requireNonNull(byDomain.get(domain)).stream())
-            .collect(Collectors.toCollection(LinkedHashSet::new));
-    VictimPrice ofDomains = VictimSet.guessPriceOf(List.copyOf(repelling));
-    return nodes.stream().map(node -> {
-      List<PricedUnit> others = offer.on(node.name()).stream().filter(unit -> !repelling.contains(unit)).toList();
-      return new Attempt(node.name(), repelling, others, ofDomains.plus(VictimSet.guessPriceOf(others)));
-    }).sorted(Comparator.comparing(Attempt::price)).toList();
+  private Attempt attemptOn(NodeInfo node, List<Domain> domains, Map<Domain, VictimPrice> prices) {
+    List<PricedUnit> others = offer.on(node.name()).stream().filter(unit -> Collections.disjoint(domainsClosedBy(unit), domains)).toList();
+    List<List<PricedUnit>> units = new ArrayList<>(List.of(others));
+    VictimPrice price = VictimSet.guessPriceOf(others);
+    for (Domain domain : domains) {
+      units.add(requireNonNull(byDomain.get(domain)));
+      price = price.plus(requireNonNull(prices.get(domain)));
+    }
+    return new Attempt(node.name(), units, price);
   }
 }

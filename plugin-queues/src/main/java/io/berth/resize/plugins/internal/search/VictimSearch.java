@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -316,7 +317,11 @@ public final class VictimSearch {
     Draft draft = Draft.withoutTable(offer, steps);
     choice.units().forEach(draft::add);
     Supplier<List<PodInfo>> trial = () -> confirm.apply(choice.placed(), PricedUnit.podsOf(draft.victims.units()));
-    draft.spare(() -> !steps.isSpent() && !trial.get().isEmpty());
+    int before;
+    do { // under a spread constraint, a victim may have been needed only because of another that is spared now
+      before = draft.victims.units().size();
+      draft.spare(() -> !steps.isSpent() && !trial.get().isEmpty());
+    } while (draft.victims.units().size() < before && offer.needs.mayNeedOtherPods());
     List<PodInfo> placed = draft.victims.units().size() < choice.units().size() && draft.isAllowed() ? trial.get() : List.of();
     return placed.isEmpty() ? choice : draft.toChoice(placed);
   }
@@ -355,10 +360,13 @@ public final class VictimSearch {
     if (repelling.isEmpty()) {
       return null;
     }
-    steps.read(inventory.snapshot.nodes().size());
-    for (RepellingUnits.Attempt attempt : repelling.attemptsOn(trials.usableNodes(job.head()))) {
+    StepBudget forDomains = steps.mostOfRest();
+    Predicate<String> usable = trials.usableNodes(job.head());
+    for (RepellingUnits.Attempt attempt : repelling
+        .attemptsOn(node -> usable.test(node.name()) && !DomainSearch.isHopeless(offer, kinds, List.of(node), steps))) {
       Choice found = searchInTrials(List.of(job.head().withNodeName(attempt.node())), attempt.candidates());
-      if (found != null || steps.isSpent()) {
+      if (found != null || forDomains.isSpent()) {
+        gaveUp |= found == null;
         return found;
       }
     }
