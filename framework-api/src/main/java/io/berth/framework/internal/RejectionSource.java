@@ -21,7 +21,10 @@ public interface RejectionSource extends Plugin {
     return List.of();
   }
 
-  /** Returns how much of a bound these members of one job use on each node, if the plugin enforces one and the amount differs. */
+  /**
+   * Returns a cost by node name, which grows with what one job's members count against the plugin's quota or limit there. A gang that the
+   * plugin has rejected then tries the nodes with the lowest cost. It is empty if the members count the same on all nodes.
+   */
   default Optional<ToLongFunction<String>> chargeByNode(List<PodInfo> members) {
     return Optional.empty();
   }

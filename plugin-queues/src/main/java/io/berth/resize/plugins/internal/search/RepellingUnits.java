@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The units that may keep a pod out of a zone or rack, by an anti-affinity of either side or by a spread constraint of the pod. This is a
+ * The units that may keep a pod out of a zone or rack, by its anti-affinity, by theirs, or by its spread constraint. This is a
  * guess from labels alone, which trials confirm. Rules about hostnames are left out, since they concern no other node.
  */
 final class RepellingUnits {
@@ -37,8 +37,8 @@ final class RepellingUnits {
   /**
    * A node to try.
    *
-   * @param units the repelling units of each of its domains, and its own further units
-   * @param price that of all of them
+   * @param units the repelling units of each of its domains, and the other units on the node
+   * @param price the price of all these units
    */
   record Attempt(String node, List<List<PricedUnit>> units, VictimPrice price) {
     List<PricedUnit> candidates() {

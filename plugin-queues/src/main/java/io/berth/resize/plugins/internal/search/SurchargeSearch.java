@@ -11,10 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of a {@link VictimSearch}, for a job whose {@link Surcharges} may have taken it beyond its quota or limit.
+ * A part of a {@link VictimSearch}, for a job that takes more GPUs on some nodes than on others. These {@link Surcharges} may have taken
+ * it beyond its quota or limit.
  *
  * <ol>
- *   <li>Confine as few members as possible to the nodes below the highest surcharge, then below the next, and so on.
+ *   <li>Keep as few members as possible off the nodes with the highest surcharge, then off the next too, and so on.
  *   <li>Pay for the surcharge of a refused choice with further victims that free quota.
  *   <li>Spare each victim that the result can do without.
  * </ol>
@@ -73,7 +74,7 @@ final class SurchargeSearch {
         .flatMap(choice -> payWithFurtherVictims(choice).stream()).findFirst().orElse(null);
   }
 
-  /** Begins with all members, and bisects. With too few, the job is refused. With too many, it lacks room, or evicts beside idle nodes. */
+  /** Begins with all members, and bisects. With too few, the job is refused. With too many, it lacks room, or evicts needlessly. */
   private @Nullable Choice confineFewestMembers(Surcharges surcharges, BigDecimal most) {
     List<Choice> found = new ArrayList<>();
     int tooFew = 0;
@@ -98,7 +99,7 @@ final class SurchargeSearch {
     return new Probe(choice, choice == null && refused.size() > refusedBefore);
   }
 
-  /** A table keeps its members confined, also where a victim could stay if one of them took a dearer node. */
+  /** A table keeps its members confined, also where a victim could stay if one of them took a node with a higher surcharge. */
   private Choice spareByMovingMembers(Choice choice) {
     List<PricedUnit> units = choice.units().stream().sorted(PricedUnit.CHEAPEST_FIRST).toList();
     Choice spared = choice;
@@ -110,7 +111,7 @@ final class SurchargeSearch {
     return spared;
   }
 
-  /** Adds the cheapest units that make a refused choice hold. */
+  /** Adds the cheapest victims with which a refused choice is accepted. */
   private Optional<Choice> payWithFurtherVictims(Choice choice) {
     List<PricedUnit> further = offer.where(offer.rule::freesQuota).stream().filter(unit -> !choice.units().contains(unit))
         .sorted(PricedUnit.CHEAPEST_FIRST).toList();
