@@ -263,7 +263,7 @@ public final class QueueCapacity
   public Optional<ToLongFunction<String>> chargeByNode(List<PodInfo> members) {
     boolean differs = !queues.ignoresBounds() && members.stream().flatMap(pod -> Stream.ofNullable(pending(pod)))
         .anyMatch(accounting::demandDependsOnNode);
-    return differs ? Optional.of(queues.gpusByNode(members)) : Optional.empty();
+    return differs ? Optional.of(queues.questions().gpusByNode(members)) : Optional.empty();
   }
 
   @Override

@@ -3,20 +3,16 @@ package io.berth.resize.plugins.internal.accounting;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
-import io.berth.framework.Status;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.disruption.EvictionCause;
-import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.ShortcutCheck;
-import io.berth.framework.disruption.internal.StartCheck;
-import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
@@ -62,7 +58,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +77,7 @@ public final class SchedulerQueues implements QueueListener {
   private final PendingJobs pending;
   private final Dependents dependents;
   private final NodeGpus nodes;
+  private final PlacementQuestions questions = new PlacementQuestions(this);
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
   private final Informer<KaiQueue> queues;
@@ -178,6 +174,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public NodeGpus nodes() {
     return nodes;
+  }
+
+  public PlacementQuestions questions() {
+    return questions;
   }
 
   public UnreleasedPods ended() {
@@ -394,15 +394,6 @@ public final class SchedulerQueues implements QueueListener {
     return accounting.demandTogether(pending);
   }
 
-  /** Returns a cost for each node, which grows with the GPUs that each kind of a job's members is charged there. */
-  public ToLongFunction<String> gpusByNode(List<PodInfo> members) {
-    Set<NodeNeeds> seen = new HashSet<>();
-    List<PodInfo> kinds = members.stream().filter(pod -> seen.add(NodeNeeds.of(pod))).toList();
-    Map<String, Long> costs = new HashMap<>();
-    return node -> costs.computeIfAbsent(node, unused -> demandOf(kinds.stream().map(pod -> pod.withNodeName(node)).toList())
-        .get(QueueResource.GPU).movePointRight(6).longValue());
-  }
-
   /** Adds a listener for changes of specs, usage, held room, pods and jobs. Trials leave nothing changed, so it is not called in them. */
   public void subscribe(QueueListener subscriber) {
     subscribers.add(subscriber);
@@ -417,31 +408,6 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns a number that grows whenever a pod, a queue or held room changes, also in a trial. */
   public long version() {
     return version;
-  }
-
-  /** Returns the view for a question that is only about nodes. The devices of {@linkplain UnreleasedPods ended pods} are free in it. */
-  public TrialView nodeView() {
-    return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(ended.all());
-  }
-
-  /**
-   * Returns the view in which to look for the nodes of waiting jobs, given a pod of each. The bounds of queues count only if they can
-   * rule out some placements: those of a claim that takes more GPUs on one node than on another, or of a gang with spare members.
-   */
-  public TrialView nodeViewFor(List<PodInfo> jobs) {
-    return jobs.stream().anyMatch(pending()::mayMeetBoundInCycle) ? TrialView.REAL.without(ended.all()) : nodeView();
-  }
-
-  /** Returns the view for a question about one node. */
-  public TrialView nodeView(String node) {
-    return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(ended.all().stream().filter(pod -> pod.nodeName().equals(node)).toList());
-  }
-
-  /** Returns whether the job would start in a view without its victims, and has its request await all other pods that it counts on. */
-  public Status wouldStart(Handle profile, List<PodInfo> job, TrialView view, RoomRequest.Builder request) {
-    List<PodInfo> releasing = ended.onNodesOf(job);
-    releasing.forEach(request::await);
-    return StartCheck.wouldStartAfterLeaving(profile, job, view.without(releasing), request::await);
   }
 
   /** Returns whether a trial runs that the accounting does not follow. */

@@ -195,12 +195,12 @@ public final class OptionalQueues {
   }
 
   ToLongFunction<String> gpusByNode(WaitingJob job) {
-    return requireNonNull(queues).gpusByNode(job.core());
+    return requireNonNull(queues).questions().gpusByNode(job.core());
   }
 
   /** Returns the view of a question about nodes alone. All of backfill's questions are about a later time. */
   TrialView nodeView() {
-    return (queues == null ? TrialView.REAL : queues.nodeView()).assuming(Assumption.NO_PAUSES);
+    return (queues == null ? TrialView.REAL : queues.questions().nodeView()).assuming(Assumption.NO_PAUSES);
   }
 
   /** Returns the budget of one job's search for room. */

@@ -51,7 +51,7 @@ final class LiftedSearches implements EvictionOutlook.Searches {
   public boolean fitsWithoutProtectedPods() {
     List<PodInfo> gone = Stream.of(queues.planned().leaving(), queues.lowerInQueueOf(job.head()),
         reclaim == null ? List.<PodInfo>of() : reclaim.podsOfGivers()).flatMap(List::stream).toList();
-    return !job.placeIn(handle, queues.nodeView().without(gone).chargedTo(steps)).isEmpty();
+    return !job.placeIn(handle, queues.questions().nodeView().without(gone).chargedTo(steps)).isEmpty();
   }
 
   @Override

@@ -265,14 +265,14 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (queues.ended().all().isEmpty() && placeInRoomComingFree(job, steps).isEmpty()) {
       return false;
     }
-    List<PodInfo> placed = job.placeIn(handle, queues.nodeViewFor(List.of(job.head())).chargedTo(steps));
+    List<PodInfo> placed = job.placeIn(handle, queues.questions().nodeViewFor(List.of(job.head())).chargedTo(steps));
     return placed.isEmpty() ? !placeInRoomComingFree(job, steps).isEmpty() : !queues.ended().onNodesOf(placed).isEmpty();
   }
 
   private List<PodInfo> placeInRoomComingFree(WaitingJob job, StepBudget steps) {
     List<PodInfo> leaving = leavingSoon(handle);
     return leaving.isEmpty() ? List.of()
-        : job.placeIn(handle, queues.nodeViewFor(List.of(job.head())).without(leaving).chargedTo(steps.quarterOfRest()));
+        : job.placeIn(handle, queues.questions().nodeViewFor(List.of(job.head())).without(leaving).chargedTo(steps.quarterOfRest()));
   }
 
   /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */
@@ -322,7 +322,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
     found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
     found.victims().forEach(victim -> request.evict(victim, message));
-    boolean opened = queues.wouldStart(handle, found.placed(), view.without(found.victims()), request).isSuccess()
+    boolean opened = queues.questions().wouldStart(handle, found.placed(), view.without(found.victims()), request).isSuccess()
         && handle.room().open(request.build(), new RoomListener() {}) instanceof RoomService.Opening.Opened;
     if (opened && !found.victims().isEmpty()) {
       handle.metrics().preemptionVictims(found.victims().size());

@@ -204,7 +204,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     Snapshot snapshot = handle.planning().currentSnapshot();
     List<PodInfo> gone =
         nodes.stream().flatMap(name -> Stream.ofNullable(snapshot.node(name))).flatMap(node -> yieldingTo(job, node).stream()).toList();
-    TrialView asInCycle = queues.nodeView().assuming(Assumption.LOWER_PREEMPTORS_YIELD);
+    TrialView asInCycle = queues.questions().nodeView().assuming(Assumption.LOWER_PREEMPTORS_YIELD);
     Predicate<TrialView> fits =
         view -> view.trial(handle, trial -> members.stream().flatMap(pod -> trial.fits(pod, nodes).values().stream())
             .anyMatch(status -> !status.isRejected() || !rejectedBy.contains(String.valueOf(status.plugin()))));

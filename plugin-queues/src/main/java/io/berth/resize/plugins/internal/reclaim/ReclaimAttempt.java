@@ -318,7 +318,7 @@ final class ReclaimAttempt {
   private boolean fitsAlready(WaitingJob waiting, PlanningTrials trials) {
     if (!waiting.isSingle()) {
       return shared.limits.gangs().hold(job.head(), job.counted()) == null
-          && !waiting.placeIn(job.handle(), queues.nodeViewFor(List.of(job.head())).chargedTo(steps.quarterOfRest())).isEmpty();
+          && !waiting.placeIn(job.handle(), queues.questions().nodeViewFor(List.of(job.head())).chargedTo(steps.quarterOfRest())).isEmpty();
     }
     CapacityCheck capacity = queues.planned().newCapacityCheck();
     return trials.statusesOf(job.head()).entrySet().stream()

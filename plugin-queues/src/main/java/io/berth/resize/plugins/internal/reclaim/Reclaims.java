@@ -85,7 +85,7 @@ public final class Reclaims {
     }
     List<PodInfo> job = ReclaimChoice.placed(reclaims);
     List<PodInfo> victims = reclaims.stream().flatMap(reclaim -> reclaim.victims().stream()).map(ReclaimChoice.Victim::pod).toList();
-    Status verdict = queues.wouldStart(handle, job, TrialView.REAL.without(victims).chargedTo(steps), request);
+    Status verdict = queues.questions().wouldStart(handle, job, TrialView.REAL.without(victims).chargedTo(steps), request);
     Refusal objection = verdict.isSuccess()
         ? shared.owners.objectionTo(job, job, victims, steps)
         : ReclaimRefusals.wouldNotStart(verdict);

@@ -56,7 +56,7 @@ final class StartingJobs {
     if (due.isEmpty()) {
       return false;
     }
-    List<AskingJob> fitting = queues.nodeViewFor(due.stream().map(AskingJob::head).toList()).without(queues.planned().leaving())
+    List<AskingJob> fitting = queues.questions().nodeViewFor(due.stream().map(AskingJob::head).toList()).without(queues.planned().leaving())
         .chargedTo(steps).trial(handle, trial -> due.stream().filter(job -> place(job, trial)).toList());
     fitting.forEach(this::charge);
     return !fitting.isEmpty();

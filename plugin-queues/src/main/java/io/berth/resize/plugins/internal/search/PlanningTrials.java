@@ -234,6 +234,6 @@ public final class PlanningTrials implements Trials {
   }
 
   private TrialView withoutLeavingPodsOn(String node) {
-    return view.without(queues.nodeView(node).gone()).without(leavingByNode.getOrDefault(node, List.of()));
+    return view.without(queues.questions().nodeView(node).gone()).without(leavingByNode.getOrDefault(node, List.of()));
   }
 }
