@@ -113,7 +113,7 @@ final class Givers {
 
   List<PodInfo> podsOf(QueueShare queue) {
     return queue.equals(ReclaimCheck.PLACEHOLDERS)
-        ? inventory.snapshot().nodes().stream().flatMap(node -> node.pods().stream()).filter(this::isPlaceholder).toList()
+        ? shared.placeholders().filter(this::isPlaceholder).toList()
         : queues.placed().in(queue.name(), true).map(queues::info).toList();
   }
 

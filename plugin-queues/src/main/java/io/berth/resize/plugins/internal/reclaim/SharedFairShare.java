@@ -44,7 +44,9 @@ import io.fabric8.kubernetes.api.model.Node;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -88,8 +90,9 @@ public final class SharedFairShare implements QueueListener {
   private final @Nullable HopelessPods hopeless;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
   private final Map<String, QueuePod> unqueuedClaimants = new HashMap<>();
+  /** The UIDs of the placeholders that have a node. */
+  private final Set<String> placedPlaceholders = new HashSet<>();
   private Runnable afterRound = () -> {};
-  private int placedPlaceholders;
   private boolean divided;
   private boolean pathsChanged;
 
@@ -218,8 +221,6 @@ public final class SharedFairShare implements QueueListener {
     if (queues.ignoresBounds()) {
       return;
     }
-    placedPlaceholders +=
-        (after != null && after.key().placedPlaceholder ? 1 : 0) - (before != null && before.key().placedPlaceholder ? 1 : 0);
     if (before != null && !before.key().unqueuedOn.isEmpty()) {
       total.add(before.key().unqueuedOn, QueueAmounts.of(before.amount()));
     }
@@ -227,6 +228,11 @@ public final class SharedFairShare implements QueueListener {
       total.add(after.key().unqueuedOn, QueueAmounts.ZERO.minus(QueueAmounts.of(after.amount())));
     }
     PodInfo pod = requireNonNull(after == null ? before : after).pod();
+    if (after != null && after.key().placedPlaceholder) {
+      placedPlaceholders.add(pod.uid());
+    } else {
+      placedPlaceholders.remove(pod.uid());
+    }
     if (after == null || after.key().unqueuedOn.isEmpty()) {
       unqueuedClaimants.remove(pod.uid());
     } else if (!requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.of()).isEmpty()
@@ -343,7 +349,13 @@ public final class SharedFairShare implements QueueListener {
   }
 
   boolean hasPlaceholders() {
-    return placedPlaceholders > 0;
+    return !placedPlaceholders.isEmpty();
+  }
+
+  /** Returns the placeholders that have a node, by node and name. */
+  Stream<PodInfo> placeholders() {
+    return placedPlaceholders.stream().flatMap(uid -> Stream.ofNullable(states.charge(uid))).map(Charge::pod)
+        .sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
   }
 
   /** Must be called before a division. The first one may be made inside the scheduling queue, where no trial should run. */

@@ -94,7 +94,7 @@ final class WaitReporter {
     if (isProvisional && refusals.foldsReports(pod) && report.published.text().isEmpty() && !report.hasWaitedForAnswer) {
       postponeFirstMessage(pod, report);
       statuses.nominated(pod, nominating);
-      return compose(pod, report);
+      return compose(refusals.reasonOf(pod), report);
     }
     reword(pod, report);
     sendEventsIfDue(pod, report);
@@ -168,20 +168,20 @@ final class WaitReporter {
 
   /** Returns the pod's message with its latest figures, which its condition may not have yet. */
   Optional<String> latestMessage(PodInfo pod) {
-    return Optional.ofNullable(byUid.get(pod.uid())).map(report -> compose(pod, report));
+    return Optional.ofNullable(byUid.get(pod.uid())).map(report -> compose(refusals.reasonOf(pod), report));
   }
 
-  private String compose(PodInfo pod, Report report) {
-    String message = refusals.reasonOf(pod).message(report.cycle.message(), report.cycle.endsWithClause());
+  private static String compose(WaitReason reason, Report report) {
+    String message = reason.message(report.cycle.message(), report.cycle.endsWithClause());
     return FailureHandler.withRemark(message, report.whyNoNodeIsNeeded);
   }
 
   /** Composes the message, and returns whether it replaces the published one. */
   private boolean reword(PodInfo pod, Report report) {
     refusals.survey().check(pod);
-    String message = compose(pod, report);
-    Instant now = context.timers().now();
     WaitReason reason = refusals.reasonOf(pod);
+    String message = compose(reason, report);
+    Instant now = context.timers().now();
     // The names of held nodes may look like figures.
     if (message.equals(report.published.text())
         || (report.published.postpones(message, now) && reason.hasSameTurn(report.publishedReason))) {
