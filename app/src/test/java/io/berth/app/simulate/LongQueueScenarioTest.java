@@ -103,6 +103,73 @@ class LongQueueScenarioTest {
     assertThat(outcome.starts("w")).isEmpty();
   }
 
+  /** Adds a gang of a head on a node of the pool {@code cpu}, and a worker of eight GPUs, behind many jobs that no node admits. */
+  private static GpuStory withHeadAndWorker(GpuStory story, String specOfWorker) {
+    return story.queue("a", 32).add("""
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: ray}, spec: {queue: a, minMember: 2}}""")
+        .at("30s", different(9)).at("1m", job("head", "a", 0).inPodGroup("ray").spec("nodeSelector: {pool: cpu}"))
+        .at("70s", job("worker", "a", 8).inPodGroup("ray").spec(specOfWorker));
+  }
+
+  private static String inZoneOf(String job) {
+    return "{requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {matchLabels: {job-name: " + job + "}}}]}";
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangStartsWhenANodeComesFreeThatAMemberCanUseOnlyNearItsHead(boolean claims) throws IOException {
+    GpuStory story = cluster(0, claims).node(8, "zone: a").node(8, "zone: b").node(0, "zone: a, pool: cpu")
+        .at("0s", job("z", "a", 8).on("n0").runs("3m"));
+    withHeadAndWorker(story, "affinity: {podAffinity: " + inZoneOf("head") + "}");
+
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangStartsWhenThePodEndsThatRepelsOnlyItsWorker(boolean claims) throws IOException {
+    GpuStory story = cluster(0, claims).node(8, "zone: a").node(0, "zone: a").node(0, "zone: b, pool: cpu")
+        .at("0s", job("z", "a", 0).on("n1").runs("3m"));
+    withHeadAndWorker(story, "affinity: {podAntiAffinity: " + inZoneOf("z") + "}");
+
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangStartsWhenANodeKeepsOnlyTheTaintThatItsWorkerTolerates(boolean claims) throws IOException {
+    String gpu = "{key: gpu, effect: NoSchedule}";
+    GpuStory story = cluster(0, claims).node(8, "", "taints: [" + gpu + ", {key: booting, effect: NoSchedule}]").node(0, "pool: cpu")
+        .node(8, "").at("0s", job("x", "a", 8).on("n2")).at("10s", job("older", "a", 8).on("n2"));
+    withHeadAndWorker(story, "tolerations: [{key: gpu, operator: Exists}]").step("3m",
+        "patch: node/n0, with: {spec: {taints: [" + gpu + "]}}");
+
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangStartsWhenANodeGetsTheLabelThatOnlyItsWorkerSelects(boolean claims) throws IOException {
+    GpuStory story = cluster(1, claims).node(0, "pool: cpu").node(8, "pool: gpu")
+        .at("0s", job("x", "a", 8).on("n2")).at("10s", job("older", "a", 8).on("n2"));
+    withHeadAndWorker(story, "nodeSelector: {pool: gpu}").step("3m", "patch: node/n0, with: {metadata: {labels: {pool: gpu}}}");
+
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
+  }
+
+  @Test
+  void aJobWhoseExtendedResourceComesFromADriverHearsOfNewDevicesOnceItHasItsCpus() throws IOException {
+    String slice = """
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.nvidia.com, nodeName: n0,
+         pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: [{name: gpu}]}}""";
+    GpuStory story = cluster(0, false).node(0, "").queue("a", 8).add(slice.formatted("old"))
+        .add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: nvidia.com/gpu}}")
+        .at("0s", job("x", "a", 1), job("z", "a", 0).cpus(60).runs("2m")).at("30s", different(9)).at("1m", job("me", "a", 1).cpus(32))
+        .step("3m", "create: " + slice.formatted("new"));
+
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("me")).containsExactly(3);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theRoomOfATurnThatEndsGoesToTheJobsThatItHasKeptOut(boolean claims) throws IOException {

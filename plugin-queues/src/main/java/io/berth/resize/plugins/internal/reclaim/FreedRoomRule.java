@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
@@ -16,6 +17,7 @@ import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
 import io.berth.resize.plugins.internal.accounting.NodeGpus;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
@@ -49,6 +51,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final RejectionKinds kinds;
+  private final DeviceClassResolver deviceClasses;
   private final HeldRoom held;
   private final ShortcutCheck check;
   /** The slices whose devices more than one node can use. */
@@ -59,6 +62,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     this.shared = shared;
     this.queues = shared.queues;
     kinds = RejectionKinds.of(handle);
+    deviceClasses = DeviceClassResolver.of(handle);
     held = HeldRoom.of(handle);
     check = held.shortcutCheck();
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES),
@@ -125,7 +129,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     return job;
   }
 
-  /** Only the first pod of a gang is asked about, since the others follow it. They may differ from it, as workers do from their head. */
+  /** The members that follow the pod which is asked about may differ from it, as workers do from their head. */
   private List<PodInfo> membersWithRoom(PendingJob job, Set<String> rejectedBy, Set<String> nodes) {
     List<PodInfo> members = new ArrayList<>(0);
     for (PodInfo member : job.members()) {
@@ -153,12 +157,13 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   private boolean lacksRoom(PendingJob job, PodInfo pod, Set<String> rejectedBy, Set<String> nodes) {
     Snapshot snapshot = handle.planning().currentSnapshot();
     boolean countsResources = hasKind(rejectedBy, RejectionKind.RESOURCES);
-    boolean countsGpus = NodeNeeds.hasClaims(pod) ? hasKind(rejectedBy, RejectionKind.DEVICES) : countsResources;
+    boolean countsDevices = hasKind(rejectedBy, RejectionKind.DEVICES);
     for (String name : nodes) {
       NodeInfo node = snapshot.node(name);
       if (node == null || !pod.requiredNodeAffinity().matches(name, node.labels())) {
         continue;
       }
+      boolean countsGpus = takesDevicesOn(node, pod) ? countsDevices : countsResources;
       List<PodInfo> gone = yieldingTo(job, node);
       boolean hasResources = PlannedUsage.mayFit(pod, node, gone.isEmpty() ? node.requested()
           : node.requested().minus(PlannedUsage.requests(gone.stream())));
@@ -167,6 +172,16 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
       }
     }
     return true;
+  }
+
+  /** A device class provides an extended resource on the nodes that do not list it. */
+  private boolean takesDevicesOn(NodeInfo node, PodInfo pod) {
+    for (ResourceName name : pod.resources().incoming().names()) {
+      if (node.allocatable().get(name) == 0 && deviceClasses.getDeviceClass(name) != null) {
+        return true;
+      }
+    }
+    return NodeNeeds.hasClaims(pod);
   }
 
   /** Returns the pods on a node that the job could preempt, and those whose room it would then await. */

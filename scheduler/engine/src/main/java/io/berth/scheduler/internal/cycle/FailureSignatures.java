@@ -72,25 +72,51 @@ final class FailureSignatures {
     parts.add(ofFilters == null && context.queue().wantsUniqueSignatures() ? pod.uid() : ofFilters);
     parts.add(context.room().held().signatureOf(pod));
     for (FailureSigner plugin : signersOf(profile).values()) {
-      parts.add(PluginExceptions.getOrNull(plugin.name(), "failureSignature", () -> plugin.failureSignature(state, pod)));
+      parts.add(signatureBy(plugin, state, pod));
     }
     return parts.contains(null) ? null : new Signature(parts, parts.hashCode());
   }
 
-  /** Returns the signature of the members of a gang that has no placed member, or {@code null}. */
-  @Nullable Object ofGang(SearchTrial trial, List<PodInfo> members, Rejection before) {
+  /**
+   * Returns by UID the signatures of the members of a gang that has no placed member, or none.
+   *
+   * <p>Only the leader of a cohort hears events. So a member's signature has two parts: that of the whole gang, and the member's own for the
+   * plugins that have rejected the gang. For example, a node loses the last taint that a gang's workers do not tolerate. The hint says no
+   * for the gang's head, which has no tolerations, so the workers need a leader of their own.
+   *
+   * <p>A plugin that cannot sign may judge each member differently, and by the places of the others. Such a gang is retried as usual.
+   */
+  Map<String, Object> ofGang(SearchTrial trial, List<PodInfo> members, Rejection before) {
     List<Object> parts = new ArrayList<>();
+    Map<String, Object> byUid = new HashMap<>();
     for (PodInfo member : members) {
       ProfileRunner profile = trial.runnerOf(member);
       var state = new CycleState();
-      boolean passes = profile.runPreFilterPlugins(state, member, trial.snapshot()).status().isSuccess();
+      boolean passes = areSigners(profile, before) && profile.runPreFilterPlugins(state, member, trial.snapshot()).status().isSuccess();
       Object own = passes ? of(profile, state, member, before) : null;
-      if (own == null) {
-        return null;
+      Object ofRejectors = own == null ? null : ofRejectors(profile, state, member, before);
+      if (own == null || ofRejectors == null) {
+        return Map.of();
       }
       parts.add(own);
+      byUid.put(member.uid(), ofRejectors);
     }
-    return new Signature(parts, parts.hashCode());
+    var whole = new Signature(parts, parts.hashCode());
+    byUid.replaceAll((uid, ofRejectors) -> List.of(whole, ofRejectors));
+    return byUid;
+  }
+
+  private @Nullable Object ofRejectors(ProfileRunner profile, CycleState state, PodInfo pod, Rejection by) {
+    List<FailureSigner> rejectors =
+        signersOf(profile).values().stream().filter(plugin -> by.unschedulablePlugins().contains(plugin.name())).toList();
+    List<@Nullable Object> parts =
+        new ArrayList<>(profile.signaturesOfFilterPlugins(state, pod, rejectors.stream().map(Plugin::name).toList()));
+    rejectors.forEach(plugin -> parts.add(signatureBy(plugin, state, pod)));
+    return parts.contains(null) ? null : parts;
+  }
+
+  private static @Nullable Object signatureBy(FailureSigner plugin, CycleState state, PodInfo pod) {
+    return PluginExceptions.getOrNull(plugin.name(), "failureSignature", () -> plugin.failureSignature(state, pod));
   }
 
   /** A list that is hashed once, since each member of a gang carries the signature of all. */

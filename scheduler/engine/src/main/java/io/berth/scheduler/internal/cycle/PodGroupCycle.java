@@ -190,10 +190,10 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
       group.failed(failure.asStatus(), result.asFit().placed());
       Verdict verdict = failure.unschedulable() ? postFilter(group, members, failure)
           : new Verdict(failure, UndecidedNodes.isUndecided(failure.asStatus()));
-      Object signature = verdict.provisional ? null : signatureOf(group, members, failure.rejection(), verdict.failure);
-      attempts.values()
-          .forEach(
-              attempt -> bindings.failures.failed(attempt, verdict.failure, nominationAfterFailure(attempt.pod(), verdict), signature));
+      Map<String, Object> signatures = verdict.provisional ? Map.of() : signaturesOf(group, members, failure.rejection(), verdict.failure);
+      for (Attempt attempt : attempts.values()) {
+        bindings.failures.failed(attempt, verdict.failure, nominationAfterFailure(attempt.pod(), verdict), signatures.get(attempt.uid()));
+      }
       boolean hasRoom = members.stream().anyMatch(member -> context.room().reservationOf(member) != null);
       outcome = !failure.unschedulable() ? "error" : hasRoom ? "waiting_on_preemption" : "unschedulable";
     }
@@ -202,12 +202,12 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   /** A gang is like another only if all its members have been tried, and none has a node. */
-  private @Nullable Object signatureOf(IndexedGroup group, List<PodInfo> members, Rejection ofSearch, CycleFailure failure) {
+  private Map<String, Object> signaturesOf(IndexedGroup group, List<PodInfo> members, Rejection ofSearch, CycleFailure failure) {
     FailureSignatures signatures = parts.cycle.signatures;
     boolean whole = group.root().count(group::placedIn) == 0 && members.size() == group.pending().size();
     return whole && signatures.mayHaveOne(profileOf(members.get(0)), failure)
         ? parts.trials.groupTrial(trial -> signatures.ofGang(trial, members, ofSearch))
-        : null;
+        : Map.of();
   }
 
   /**

@@ -85,7 +85,21 @@ final class CycleSignatures {
 
   /** As {@link #ofLeading}, without the parts that only reflect the cluster. */
   Object ofPod() {
-    return ofLeading().stream().map(part -> part instanceof TwoPartSignature two ? two.ofPod() : part).toList();
+    return ofLeading().stream().map(CycleSignatures::withoutCluster).toList();
+  }
+
+  /** As {@link #ofPod()}, for one plugin. Returns the empty string if it does not filter this pod, and {@code null} if it has no signature. */
+  @Nullable Object ofPod(String plugin) {
+    for (int i = 0; i < signatures.length; i++) {
+      if (selection.plugins()[i].name().equals(plugin)) {
+        return withoutCluster(signatures[i]);
+      }
+    }
+    return "";
+  }
+
+  private static @Nullable Object withoutCluster(@Nullable Object signature) {
+    return signature instanceof TwoPartSignature two ? two.ofPod() : signature;
   }
 
   /** Returns the plugins before {@link #firstUnsigned}. */

@@ -144,6 +144,12 @@ public final class ProfileRunner implements PluginsRunner {
     return signatures.firstUnsigned() < selection.plugins().length ? null : signatures.ofPod();
   }
 
+  /** Returns the signature of each of these plugins as a filter, with {@code null} for one that has none. */
+  public List<@Nullable Object> signaturesOfFilterPlugins(CycleState state, PodInfo pod, List<String> names) {
+    var signatures = new CycleSignatures(filter.select(state), state, pod);
+    return names.stream().<@Nullable Object>map(signatures::ofPod).toList();
+  }
+
   /** The Filter plugins of a cycle have been run on all nodes: measures the time, and tells how often each was called. */
   public void filtered(Code code, long start) {
     meter.point(ExtensionPoint.FILTER, code, start);
