@@ -45,6 +45,7 @@ final class QueueFindings {
     List<QueueInfo> children = tree.children(queue.name());
     for (QueueResource resource : QueueResource.values()) {
       checks.negativeBounds(resource);
+      checks.negativeWeight(resource);
       checks.childQuotas(children, resource);
     }
     checks.gpuModels(pools.named().isEmpty() ? gpuModels : Set.of(), tree);
@@ -125,6 +126,14 @@ final class QueueFindings {
         add("NegativeBound", "queue " + queue + " has the " + resource + " " + bound + " " + resource.format(value)
             + ", which no new pod can meet; use -1 for unlimited");
       }
+    }
+  }
+
+  /** Beside bounds of -1, a weight of -1 looks like "unlimited". */
+  private void negativeWeight(QueueResource resource) {
+    if (queue.weight(resource).signum() < 0) {
+      add("IgnoredField", "queue " + queue + " has a negative " + resource + " overQuotaWeight, which counts as 0 and gives it none of the"
+          + " surplus; use a weight such as 1");
     }
   }
 

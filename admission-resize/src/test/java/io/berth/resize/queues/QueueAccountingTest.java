@@ -90,6 +90,14 @@ final class QueueAccountingTest {
   }
 
   @Test
+  void aNegativeWeightIsReported() {
+    put(KaiQueue.of("q", "").withWeight("gpu", -1));
+
+    assertThat(findings()).singleElement().asString().startsWith("IgnoredField")
+        .contains("negative GPU overQuotaWeight, which counts as 0");
+  }
+
+  @Test
   void sidecarsInitPeaksAndOverheadAreCharged() {
     put(Q, JOB, member("p").cpu("4").sidecarReq("cpu", "250m").on("n").obj());
     assertThat(allocated("q", QueueResource.CPU)).isEqualByComparingTo("4250");

@@ -65,7 +65,7 @@ final class ClaimChecks {
     List<DeviceSubRequest> alternatives = request.getFirstAvailable();
     names.add(String.valueOf(request.getName()));
     if ((request.getExactly() == null) == alternatives.isEmpty()) {
-      checks.wrong(field, "needs one of exactly and firstAvailable", "give one of them");
+      checks.wrong(field, "needs one of exactly and firstAvailable", "give one of them (an empty list counts as missing)");
     } else if (request.getExactly() != null) {
       exactly(field + ".exactly", request.getExactly());
     }

@@ -35,9 +35,11 @@ class DeviceManifestsTest {
   void claimsTemplatesSlicesClassesAndTaintRulesAreRead() {
     var claim = Reading.of(object("ResourceClaim", "devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu.example.com}}]}"));
     assertThat(claim.only(ResourceClaim.class).getMetadata().getNamespace()).isEqualTo("default");
-    var template = Reading.of(object("ResourceClaimTemplate", "spec: {devices: {requests: [{name: g, firstAvailable: [{name: a, deviceClassName: c}]}]}}"));
+    var template = Reading
+        .of(object("ResourceClaimTemplate", "spec: {devices: {requests: [{name: g, firstAvailable: [{name: a, deviceClassName: c}]}]}}"));
     assertThat(template.only(ResourceClaimTemplate.class).getSpec().getSpec().getDevices().getRequests()).hasSize(1);
-    var slice = Reading.of(slice("nodeName: n1, devices: [{name: gpu-0, attributes: {model: {string: A100}}, capacity: {memory: {value: 80Gi}}}]"));
+    var slice =
+        Reading.of(slice("nodeName: n1, devices: [{name: gpu-0, attributes: {model: {string: A100}}, capacity: {memory: {value: 80Gi}}}]"));
     assertThat(slice.only(ResourceSlice.class).getSpec().getDevices().get(0).getAttributes().get("model").getString()).isEqualTo("A100");
     var type = Reading.of(object("DeviceClass", "extendedResourceName: example.com/gpu, selectors: [{cel: {expression: \"true\"}}]"));
     assertThat(type.only(DeviceClass.class).getMetadata().getNamespace()).isNull();
@@ -46,7 +48,8 @@ class DeviceManifestsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"v1beta2 ResourceClaim", "v1beta2 ResourceSlice", "v1beta1 DeviceClass", "v1beta2 DeviceTaintRule", "v1alpha3 DeviceTaintRule"})
+  @ValueSource(strings = {"v1beta2 ResourceClaim", "v1beta2 ResourceSlice", "v1beta1 DeviceClass", "v1beta2 DeviceTaintRule",
+    "v1alpha3 DeviceTaintRule"})
   void olderVersionsWithTheSameFieldsAreReadAlike(String kind) {
     String text = switch (kind.substring(kind.indexOf(' ') + 1)) {
       case "ResourceSlice" -> slice("allNodes: true");
@@ -154,12 +157,14 @@ class DeviceManifestsTest {
   }
 
   private static String policy(String policy) {
-    return slice("nodeName: n1, devices: [{name: a, allowMultipleAllocations: true, capacity: {m: {value: 16, requestPolicy: {" + policy + "}}}}]");
+    return slice(
+        "nodeName: n1, devices: [{name: a, allowMultipleAllocations: true, capacity: {m: {value: 16, requestPolicy: {" + policy + "}}}}]");
   }
 
   @Test
   void aDevicesNodesMayBeChosenByWhicheverOfSeveralTermsAndASlicesByOne() {
-    String two = "nodeSelector: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: Exists}]}, {matchExpressions: [{key: b, operator: Exists}]}]}";
+    String two =
+        "nodeSelector: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: Exists}]}, {matchExpressions: [{key: b, operator: Exists}]}]}";
     assertThat(Reading.of(slice("perDeviceNodeSelection: true, devices: [{name: a, " + two + "}]")).errors()).isEmpty();
     assertThat(first(slice(two))).endsWith("spec.nodeSelector.nodeSelectorTerms: has 2 entries; give exactly one");
   }
@@ -192,15 +197,18 @@ class DeviceManifestsTest {
   @Test
   void countersOfAnotherSliceNegativeCapacityAndUnknownClassesReachTheScheduler() {
     assertThat(Reading.of(slice("nodeName: n1, devices: [{name: a, capacity: {m: {value: -1}}}]")).errors()).isEmpty();
-    assertThat(Reading.of(slice("nodeName: n1, devices: [{name: a, consumesCounters: [{counterSet: s, counters: {c: {value: 1}}}]}]")).errors()).isEmpty();
-    assertThat(Reading.of(object("ResourceClaim", "devices: {requests: [{name: g, exactly: {deviceClassName: nowhere}}]}")).errors()).isEmpty();
+    assertThat(
+        Reading.of(slice("nodeName: n1, devices: [{name: a, consumesCounters: [{counterSet: s, counters: {c: {value: 1}}}]}]")).errors())
+        .isEmpty();
+    assertThat(Reading.of(object("ResourceClaim", "devices: {requests: [{name: g, exactly: {deviceClassName: nowhere}}]}")).errors())
+        .isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "requests: [{name: g}] | requests[0]: needs one of exactly and firstAvailable; give one of them",
+        "requests: [{name: g}] | requests[0]: needs one of exactly and firstAvailable; give one of them (an empty list counts as missing)",
         "requests: [{name: g, exactly: {}}] | requests[0].exactly.deviceClassName: is missing; give it",
         "requests: [{name: g, exactly: {deviceClassName: c, count: -1}}] | requests[0].exactly.count: -1 is negative; give 1 or more",
         "requests: [{name: g, exactly: {deviceClassName: c, allocationMode: All, count: 2}}] | requests[0].exactly.count: 2 is given; leave it out with All",
@@ -214,7 +222,8 @@ class DeviceManifestsTest {
         "constraints: [{distinctAttribute: a/b-c}] | constraints[0].distinctAttribute: \"a/b-c\" is no attribute with its domain; write it like gpu.example.com/model"
       })
   void claimsThatAnApiServerRefusesAreErrors(String devices, String told) {
-    assertThat(first(object("ResourceClaim", "devices: {" + devices + "}"))).isEqualTo(AT + "ResourceClaim default/x: spec.devices." + told);
+    assertThat(first(object("ResourceClaim", "devices: {" + devices + "}")))
+        .isEqualTo(AT + "ResourceClaim default/x: spec.devices." + told);
   }
 
   @ParameterizedTest
@@ -233,7 +242,8 @@ class DeviceManifestsTest {
   @Test
   void anExpressionThatIsTooLongIsAnError() {
     String selector = "selectors: [{cel: {expression: \"" + "!".repeat(10_241) + "\"}}]";
-    assertThat(first(object("DeviceClass", selector))).isEqualTo(AT + "DeviceClass x: spec.selectors[0].cel.expression: is too long; the limit is 10240 characters");
+    assertThat(first(object("DeviceClass", selector)))
+        .isEqualTo(AT + "DeviceClass x: spec.selectors[0].cel.expression: is too long; the limit is 10240 characters");
   }
 
   @ParameterizedTest
