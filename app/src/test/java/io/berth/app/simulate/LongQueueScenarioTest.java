@@ -158,6 +158,15 @@ class LongQueueScenarioTest {
   }
 
   @Test
+  void anEndCostsAGangOfUnequalMembersOneCycle() throws IOException {
+    GpuStory story = cluster(1, false).node(0, "pool: cpu").at("0s", job("x", "a", 8), job("z", "a", 0).on("n1").runs("3m"))
+        .at("10s", job("older", "a", 8).cpus(64));
+    withHeadAndWorker(story, "hostname: worker");
+
+    assertThat(GpuOutcome.of(story, "4m", folder).minutes("cycle", "worker")).containsOnlyOnce(3);
+  }
+
+  @Test
   void aJobWhoseExtendedResourceComesFromADriverHearsOfNewDevicesOnceItHasItsCpus() throws IOException {
     String slice = """
         {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.nvidia.com, nodeName: n0,

@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.reclaim;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
@@ -11,6 +12,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
@@ -226,9 +228,16 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     return fits.test(asInCycle.without(gone)) || (!gone.isEmpty() && fits.test(asInCycle)); // the pod may need one of them as company
   }
 
+  /** Another event may have woken a member that does not follow this pod. The gang then has its cycle anyway. */
+  private boolean isSiblingWoken(PendingJob job, PodInfo pod) {
+    return Followers.of(handle).orTheirLeaders(job.members()).stream().filter(other -> !other.uid().equals(pod.uid()))
+        .flatMap(other -> Stream.ofNullable(handle.podWait(other.uid())))
+        .anyMatch(wait -> wait.stage() == PodWait.Stage.ACTIVE || wait.stage() == PodWait.Stage.BACKOFF);
+  }
+
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null) {
+    if (job == null || isSiblingWoken(pending, pod)) {
       return;
     }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);

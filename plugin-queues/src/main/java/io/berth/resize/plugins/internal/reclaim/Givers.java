@@ -113,7 +113,7 @@ final class Givers {
 
   List<PodInfo> podsOf(QueueShare queue) {
     return queue.equals(ReclaimCheck.PLACEHOLDERS)
-        ? shared.placeholders().filter(this::isPlaceholder).toList()
+        ? shared.placeholders().filter(pod -> isPlaceholder(pod) && inventory.snapshot().node(pod.nodeName()) != null).toList()
         : queues.placed().in(queue.name(), true).map(queues::info).toList();
   }
 

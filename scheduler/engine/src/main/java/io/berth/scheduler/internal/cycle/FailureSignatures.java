@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes the signatures by which the scheduling queue lets one failed attempt stand for those of equal pods. */
 final class FailureSignatures {
+  /** Freed room is compared with all members for each leader, so that more leaders would cost more than a cycle. */
+  private static final int MOST_LEADERS_OF_A_GANG = 8;
+
   private final CycleContext context;
   /** By profile and name. Empty for a profile whose failures have no signatures. */
   private final Map<String, Map<String, FailureSigner>> signers = new HashMap<>();
@@ -80,11 +83,12 @@ final class FailureSignatures {
   /**
    * Returns by UID the signatures of the members of a gang that has no placed member, or none.
    *
-   * <p>Only the leader of a cohort hears events. So a member's signature has two parts: that of the whole gang, and the member's own for the
-   * plugins that have rejected the gang. For example, a node loses the last taint that a gang's workers do not tolerate. The hint says no
-   * for the gang's head, which has no tolerations, so the workers need a leader of their own.
+   * <p>Queueing hints are called only for the leader of a cohort. So a member's signature has two parts: that of the whole gang, and the
+   * member's own for the plugins that have rejected the gang. For example, a node loses the last taint that a gang's workers do not tolerate.
+   * The hint skips the gang's head, which has no tolerations, so the workers need a leader of their own.
    *
-   * <p>A plugin that cannot sign may judge each member differently, and by the places of the others. Such a gang is retried as usual.
+   * <p>If a plugin without signatures has rejected the gang, its answer for one member may depend on the nodes of the others. Such a gang
+   * has no signatures.
    */
   Map<String, Object> ofGang(SearchTrial trial, List<PodInfo> members, Rejection before) {
     List<Object> parts = new ArrayList<>();
@@ -100,6 +104,9 @@ final class FailureSignatures {
       }
       parts.add(own);
       byUid.put(member.uid(), ofRejectors);
+    }
+    if (byUid.values().stream().distinct().count() > MOST_LEADERS_OF_A_GANG) {
+      return Map.of();
     }
     var whole = new Signature(parts, parts.hashCode());
     byUid.replaceAll((uid, ofRejectors) -> List.of(whole, ofRejectors));

@@ -31,6 +31,11 @@ final class Departures {
     return first;
   }
 
+  /** Returns the number that the next departure will get. */
+  long next() {
+    return next;
+  }
+
   /** Returns the nodes of this departure and all later ones. */
   Set<String> nodesFrom(long first) {
     if (answered != first) {

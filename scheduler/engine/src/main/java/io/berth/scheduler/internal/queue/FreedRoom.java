@@ -300,6 +300,11 @@ final class FreedRoom {
     return !requireNonNull(rule).mayGain(pod.pod(), pod.unschedulablePlugins(), departures.nodesFrom(departure));
   }
 
+  /** Must be called when a pod's attempt begins. It sees all departures so far, also if a sibling was woken for them. */
+  void attemptBegins(QueuedPod pod) {
+    inLines.replace(pod, departures.next());
+  }
+
   /** Must be called when a woken pod has another reason for a cycle, or leaves its place. */
   void forget(String uid) {
     woken.remove(uid);

@@ -221,6 +221,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     pod.startAttempt();
     places.inFlight.begin(pod);
     places.cohorts.popped(pod);
+    places.freedRoom.attemptBegins(pod);
     settle();
   }
 
