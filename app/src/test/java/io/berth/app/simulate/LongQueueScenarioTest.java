@@ -157,6 +157,36 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangPreemptsWhenThePodEndsThatRepelsOnlyItsSecondMember(boolean claims) throws IOException {
+    GpuStory story = cluster(0, claims).node(8, "zone: a").node(0, "zone: a").node(8, "zone: b").queue("a", 32).add("""
+        {apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: pair},
+         spec: {queue: a, minMember: 2, priorityClassName: urgent}}""")
+        .at("0s", job("low", "a", 8).on("n0").priority("best-effort"), job("z", "a", 0).on("n1").priority("urgent").runs("4m"),
+            job("x", "a", 8).on("n2").priority("urgent"))
+        .at("10s", job("older", "a", 8).priority("urgent").on("n2")).at("30s", different(9))
+        .at("150s", job("first", "a", 4).inPodGroup("pair").priority("urgent"))
+        .at("155s", job("second", "a", 4).inPodGroup("pair").priority("urgent").spec("affinity: {podAntiAffinity: " + inZoneOf("z") + "}"));
+
+    assertThat(GpuOutcome.of(story, "5m", folder).minutes("preempted", "low")).containsExactly(4);
+  }
+
+  @Test
+  void aJobThatWasPassedOverPreemptsWhenALowerPriorityBecomesPreemptible() throws IOException {
+    GpuStory story = cluster(2, false).queue("a", 32)
+        .at("0s", job("z", "a", 0).cpus(60).on("n0").priority("urgent").runs("3m"), job("x", "a", 8).on("n1").priority("urgent"))
+        .at("10s", job("older", "a", 8).priority("urgent").on("n1")).at("30s", different(9))
+        .at("1m", job("me", "a", 8).cpus(32).priority("urgent"))
+        .step("70s", """
+            create: {apiVersion: v1, kind: Pod, metadata: {name: low, labels: {kai.scheduler/queue: a, kai.scheduler/preemptibility: non-preemptible}},
+              spec: {schedulerName: berth, priorityClassName: train, nodeName: n0,
+              containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 8}}}]}}""")
+        .step("4m", "patch: pod/low, with: {metadata: {labels: {kai.scheduler/preemptibility: preemptible}}}");
+
+    assertThat(GpuOutcome.of(story, "330s", folder).starts("me")).containsExactly(4);
+  }
+
   @Test
   void anEndCostsAGangOfUnequalMembersOneCycle() throws IOException {
     GpuStory story = cluster(1, false).node(0, "pool: cpu").at("0s", job("x", "a", 8), job("z", "a", 0).on("n1").runs("3m"))

@@ -34,7 +34,7 @@ public final class PendingJob {
   private @Nullable Refusal lastRefusal;
 
   /**
-   * A value that is equal for jobs whose searches for victims have the same result.
+   * A value that is equal for jobs whose searches for victims have the same result, if held room treats them alike.
    *
    * @param spec the gang, or else the {@link PodShape}
    */

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
@@ -91,10 +92,17 @@ public final class PendingJobs {
     return Collections.unmodifiableSet(podKeys);
   }
 
-  /** Returns a value that is equal for pods whose searches for victims have the same result. A pod without a job is like no other. */
+  /**
+   * Returns a value that is equal for pods whose searches for victims have the same result now. A pod without a job is like no other, and
+   * so is a pod that has its turn.
+   */
   public Object shapeOf(PodInfo pod) {
     PendingJob job = of(pod);
-    return job == null ? pod.uid() : job.shape();
+    if (job != null && job.gang() != null) {
+      return job.shape();
+    }
+    Object admission = HeldRoom.of(handle).admissionOf(pod);
+    return job == null || admission == null ? pod.uid() : List.of(job.shape(), admission);
   }
 
   /** Returns whether a bound of the pod's queues can reject it in a cycle, although they have admitted its job at PreEnqueue. */

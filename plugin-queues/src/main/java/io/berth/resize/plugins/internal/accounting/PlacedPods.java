@@ -61,6 +61,11 @@ public final class PlacedPods {
     return section(queue, true).lowerKey(priority) != null;
   }
 
+  /** Returns whether the queue itself runs any pod of a lower priority. */
+  public boolean hasAnyBelow(String queue, int priority) {
+    return hasBelow(queue, priority) || section(queue, false).lowerKey(priority) != null;
+  }
+
   /** Returns the queues that run preemptible pods, by name. */
   public Stream<String> queuesWithPreemptible() {
     return keys.keySet().stream().filter(Section::preemptible).map(Section::queue).sorted();

@@ -319,8 +319,9 @@ final class Turn {
     return nodeLostAt != null && now.isBefore(nodeLostAt);
   }
 
+  /** A member may have started during the turn, on any node. */
   private boolean isNodeAway(PodInfo member) {
-    return handle.planning().currentSnapshot().node(member.nodeName()) != null
+    return !RoomTracker.of(handle).isPlaced(member) && handle.planning().currentSnapshot().node(member.nodeName()) != null
         && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 

@@ -142,8 +142,9 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     return members;
   }
 
+  /** A pod that is not preemptible counts too. The job needs a cycle in which it is refused, to be retried when that pod's label changes. */
   private boolean mayPreempt(PendingJob job) {
-    return shared.hasPlaceholders() || queues.placed().hasBelow(job.membership().queue(), job.priority());
+    return shared.hasPlaceholders() || queues.placed().hasAnyBelow(job.membership().queue(), job.priority());
   }
 
   private boolean hasKind(Set<String> plugins, RejectionKind kind) {

@@ -18,9 +18,13 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Planning;
+import io.berth.framework.podgroup.PodGroupFit;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -226,7 +230,28 @@ public final class PlanningTrials implements Trials {
     String own = queues.job(job.head()).membership().queue();
     boolean hasOwnVictims = victims.stream().anyMatch(victim -> queues.job(victim).membership().queue().equals(own));
     TrialView emptied = withoutLeavingPods().without(victims);
-    return job.placeIn(handle, hasOwnVictims ? emptied : emptied.assuming(Assumption.NO_BOUNDS), nodeCost);
+    TrialView seen = hasOwnVictims ? emptied : emptied.assuming(Assumption.NO_BOUNDS);
+    PodGroupState gang = job.gang();
+    if (gang == null) {
+      return job.placeIn(handle, seen, nodeCost);
+    }
+    PodGroupFit fit = seen.trial(handle, trial -> gang.search(trial, job.pods(), nodeCost));
+    if (fit.status().isSuccess()) {
+      return fit.placed();
+    }
+    noteRefusersOfMembersLeftOut(fit, emptied);
+    return List.of();
+  }
+
+  /** The tables ask the filters only about the first member of each kind. Another member may have its own volume or affinity. */
+  private void noteRefusersOfMembersLeftOut(PodGroupFit fit, TrialView emptied) {
+    Set<String> placed = fit.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    Set<Object> kinds = new HashSet<>();
+    for (PodInfo member : job.pods()) {
+      if (!placed.contains(member.uid()) && kinds.add(List.of(NodeNeeds.of(member), member.resources().incoming()))) {
+        statusesIn(emptied, member).values().forEach(refusers::addFilter);
+      }
+    }
   }
 
   private TrialView withoutLeavingPods() {

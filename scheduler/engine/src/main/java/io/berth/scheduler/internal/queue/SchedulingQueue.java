@@ -444,18 +444,31 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       Set<String> uids = refused.podsOf(hint.plugin());
       for (String uid : target == null ? List.copyOf(uids) : List.of(target.uid())) {
         QueuedPod pod = uids.contains(uid) ? places.known.find(uid) : null;
-        if (pod != null && !pod.isFollower() && pod.pod().schedulerName().equals(profile)
+        QueuedPod retried = pod == null ? null : retriedFor(pod);
+        if (pod != null && retried != null && pod.pod().schedulerName().equals(profile)
             && hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) == QueueingHint.QUEUE
-            && !places.freedRoom.takesCareOf(pod, hint.plugin(), change)) {
-          places.freedRoom.forget(uid);
-          if (places.pool.contains(pod)) {
+            && !places.freedRoom.takesCareOf(retried, hint.plugin(), change)) {
+          places.freedRoom.forget(retried.uid());
+          if (places.pool.contains(retried)) {
             refused.remove(uid);
-            places.pool.remove(pod);
-            places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, event.label());
+            places.pool.remove(retried);
+            places.requeue(retried, QueueingStrategy.AFTER_BACKOFF, event.label());
           }
         }
       }
     }));
+  }
+
+  /**
+   * Returns the pod to wake for this pod's hints, or {@code null} if its leader's hints are the same. A gang's member equals its leader only
+   * for the plugins that have rejected them in a cycle.
+   */
+  private static @Nullable QueuedPod retriedFor(QueuedPod pod) {
+    Cohorts.Cohort cohort = pod.cohort;
+    if (cohort == null || !pod.isFollower()) {
+      return pod;
+    }
+    return pod.role instanceof Role.Member ? cohort.leader() : null;
   }
 
   /**
