@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -40,8 +41,10 @@ record FakeGroupSearch(List<Plugin> plugins) implements PodGroupIndex.Searcher {
     return placements.stream().filter(placement -> !placement.nodes().isEmpty() && placement.nodes().containsAll(used)).toList();
   }
 
+  /** Names no rejectors, since a fake has no scheduling queue that would ask their hints. */
   @Override
-  public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost) {
+  public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost,
+      Consumer<String> rejectors) {
     return placements(group, trial).stream()
         .map(placement -> fill(group, trial, placement, members, true,
             (pod, earlier) -> placement.nodes().stream().sorted(Comparator.comparingLong(nodeCost))))

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -420,7 +421,12 @@ public final class IndexedGroup implements PodGroupState {
 
   @Override
   public PodGroupFit search(Trial trial, List<PodInfo> candidates, ToLongFunction<String> nodeCost) {
-    return index.searcher().search(this, trial, candidates, nodeCost);
+    return search(trial, candidates, nodeCost, plugin -> {});
+  }
+
+  /** If the search fails, also passes the name of each plugin that has rejected a member to the callback. */
+  public PodGroupFit search(Trial trial, List<PodInfo> candidates, ToLongFunction<String> nodeCost, Consumer<String> rejectors) {
+    return index.searcher().search(this, trial, candidates, nodeCost, rejectors);
   }
 
   @Override

@@ -73,8 +73,8 @@ public final class PodGroupIndex implements PodGroups {
 
   /** The methods of {@link PodGroupState} that need a trial. */
   public interface Searcher {
-    /** Searches nodes for the group's missing core. */
-    PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost);
+    /** Searches nodes for the group's missing core. After a failure, the callback gets the plugins that have rejected a member. */
+    PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost, Consumer<String> rejectors);
 
     /** Searches nodes for all members, with ranks before scores. */
     PodGroupFit searchRanked(IndexedGroup group, Trial trial, List<PodInfo> members, Function<Set<String>, Comparator<String>> ranking);

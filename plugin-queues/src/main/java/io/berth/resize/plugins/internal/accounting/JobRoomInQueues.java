@@ -80,6 +80,11 @@ public final class JobRoomInQueues {
     byHold.values().stream().filter(sums -> sums.gone.contains(key)).forEach(sums -> sums.kept.clear());
   }
 
+  /** A pod that is gone may count in other ancestors now. */
+  void queuesEdited() {
+    byHold.values().forEach(sums -> sums.kept.clear());
+  }
+
   /** Returns the room that is kept from a pod in a queue. */
   public QueueUsage keptFrom(QueuePod counted, String queue) {
     PodInfo pod = byHold.isEmpty() ? null : handle.pod(counted.key());

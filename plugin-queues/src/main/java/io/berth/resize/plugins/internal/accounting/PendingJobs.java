@@ -94,7 +94,7 @@ public final class PendingJobs {
 
   /**
    * Returns a value that is equal for pods whose searches for victims have the same result now. A pod without a job is like no other, and
-   * so is a pod that has its turn.
+   * so is a single pod for which a hold makes an exception, such as the one that has its turn.
    */
   public Object shapeOf(PodInfo pod) {
     PendingJob job = of(pod);

@@ -14,6 +14,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** An index of the placed pods by queue, preemptibility and the priority of their jobs. It follows trials, as the accounting does. */
@@ -23,6 +24,7 @@ public final class PlacedPods {
   private final Map<String, Place> places = new HashMap<>();
   /** By queue and priority, until a placed pod of that queue changes. */
   private final Map<String, Map<Integer, QueueAmounts>> chargesBelow = new HashMap<>();
+  private Consumer<String> onReclassified = queue -> {};
 
   private record Section(String queue, boolean preemptible) {}
 
@@ -49,7 +51,15 @@ public final class PlacedPods {
     if (after != null && !after.equals(before)) {
       keys.computeIfAbsent(after.section, unused -> new TreeMap<>()).computeIfAbsent(after.priority, unused -> new LinkedHashSet<>())
           .add(key);
+      if (before != null && after.section.preemptible) {
+        onReclassified.accept(after.section.queue);
+      }
     }
+  }
+
+  /** Sets the callback for the queue of a running, preemptible pod whose queue, preemptibility or priority has just changed. */
+  public void onReclassified(Consumer<String> callback) {
+    onReclassified = callback;
   }
 
   public int size() {
@@ -59,11 +69,6 @@ public final class PlacedPods {
   /** Returns whether the queue itself runs a preemptible pod of a lower priority. */
   public boolean hasBelow(String queue, int priority) {
     return section(queue, true).lowerKey(priority) != null;
-  }
-
-  /** Returns whether the queue itself runs any pod of a lower priority. */
-  public boolean hasAnyBelow(String queue, int priority) {
-    return hasBelow(queue, priority) || section(queue, false).lowerKey(priority) != null;
   }
 
   /** Returns the queues that run preemptible pods, by name. */

@@ -492,6 +492,7 @@ public final class SchedulerQueues implements QueueListener {
   public void specChanged(String queue) {
     version++;
     planned.recount();
+    jobRoom.queuesEdited();
     notify(each -> each.specChanged(queue));
     lost.queuesEdited();
     unpublished.add(queue);

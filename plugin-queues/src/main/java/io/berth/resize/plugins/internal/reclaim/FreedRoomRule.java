@@ -20,6 +20,7 @@ import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
+import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.NodeGpus;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
@@ -28,6 +29,7 @@ import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -69,6 +71,24 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     check = held.shortcutCheck();
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES),
         (before, after) -> sharedSlices += (isShared(after) ? 1 : 0) - (isShared(before) ? 1 : 0));
+    var reclassified = new Batch(handle, Duration.ZERO, this::retryPreemptorsIn);
+    queues.placed().onReclassified(queue -> {
+      if (!handle.planning().isInTrial()) {
+        reclassified.add(queue);
+      }
+    });
+  }
+
+  /** A job that was passed over has not met the pods that have started since, so no hint retries it when one becomes its victim. */
+  private void retryPreemptorsIn(Set<String> changedQueues) {
+    List<PodInfo> preemptors = new ArrayList<>();
+    for (PodWait wait : handle.podWaits()) {
+      PendingJob job = wait.stage() == PodWait.Stage.UNSCHEDULABLE ? queues.pending().of(wait.pod()) : null;
+      if (job != null && changedQueues.contains(job.membership().queue()) && mayPreempt(job)) {
+        preemptors.add(wait.pod());
+      }
+    }
+    handle.activator().activate(Followers.of(handle).orTheirLeaders(preemptors));
   }
 
   private static boolean isShared(@Nullable ResourceSlice slice) {
@@ -142,9 +162,8 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     return members;
   }
 
-  /** A pod that is not preemptible counts too. The job needs a cycle in which it is refused, to be retried when that pod's label changes. */
   private boolean mayPreempt(PendingJob job) {
-    return shared.hasPlaceholders() || queues.placed().hasAnyBelow(job.membership().queue(), job.priority());
+    return shared.hasPlaceholders() || queues.placed().hasBelow(job.membership().queue(), job.priority());
   }
 
   private boolean hasKind(Set<String> plugins, RejectionKind kind) {

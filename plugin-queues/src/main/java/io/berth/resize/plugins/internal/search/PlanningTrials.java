@@ -19,12 +19,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Planning;
 import io.berth.framework.podgroup.PodGroupFit;
-import io.berth.framework.podgroup.PodGroupState;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -231,27 +229,12 @@ public final class PlanningTrials implements Trials {
     boolean hasOwnVictims = victims.stream().anyMatch(victim -> queues.job(victim).membership().queue().equals(own));
     TrialView emptied = withoutLeavingPods().without(victims);
     TrialView seen = hasOwnVictims ? emptied : emptied.assuming(Assumption.NO_BOUNDS);
-    PodGroupState gang = job.gang();
-    if (gang == null) {
-      return job.placeIn(handle, seen, nodeCost);
+    if (job.gang() instanceof IndexedGroup gang) {
+      // The tables ask the filters only about the first member of each kind. Another member may have its own volume or affinity.
+      PodGroupFit fit = seen.trial(handle, trial -> gang.search(trial, job.pods(), nodeCost, refusers::addFilter));
+      return fit.status().isSuccess() ? fit.placed() : List.of();
     }
-    PodGroupFit fit = seen.trial(handle, trial -> gang.search(trial, job.pods(), nodeCost));
-    if (fit.status().isSuccess()) {
-      return fit.placed();
-    }
-    noteRefusersOfMembersLeftOut(fit, emptied);
-    return List.of();
-  }
-
-  /** The tables ask the filters only about the first member of each kind. Another member may have its own volume or affinity. */
-  private void noteRefusersOfMembersLeftOut(PodGroupFit fit, TrialView emptied) {
-    Set<String> placed = fit.placed().stream().map(PodInfo::uid).collect(Collectors.toSet());
-    Set<Object> kinds = new HashSet<>();
-    for (PodInfo member : job.pods()) {
-      if (!placed.contains(member.uid()) && kinds.add(List.of(NodeNeeds.of(member), member.resources().incoming()))) {
-        statusesIn(emptied, member).values().forEach(refusers::addFilter);
-      }
-    }
+    return job.placeIn(handle, seen, nodeCost);
   }
 
   private TrialView withoutLeavingPods() {

@@ -43,6 +43,13 @@ public final class Refusers {
     }
   }
 
+  /** Notes a filter that has rejected a member of a gang whose search has failed. */
+  void addFilter(String plugin) {
+    if (!ALWAYS_FOLLOWED.contains(kinds.kindOf(plugin))) {
+      plugins.add(plugin);
+    }
+  }
+
   /** Notes a node's status after its victims have left. */
   void addFilterWithoutVictims(Status status) {
     addFilter(status);

@@ -38,9 +38,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -290,10 +292,14 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   @Override
-  public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost) {
+  public PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost,
+      Consumer<String> rejectors) {
     SearchTrial own = own(trial);
     Map<String, String> free = group.lastFit().stream().collect(Collectors.toMap(PodInfo::uid, PodInfo::nodeName));
-    return new PodGroupSearch(own, group, members, settings(own, new NodeFinder(100, null), new Random(0), free, nodeCost)).run().asFit();
+    PodGroupSearch.Result result =
+        new PodGroupSearch(own, group, members, settings(own, new NodeFinder(100, null), new Random(0), free, nodeCost)).run();
+    Optional.ofNullable(result.failure()).ifPresent(failure -> failure.rejection().unschedulablePlugins().forEach(rejectors));
+    return result.asFit();
   }
 
   @Override

@@ -43,7 +43,7 @@ final class FreedRoom {
   private final Comparator<QueuedPod> order;
   private final Map<String, Line> lines = new LinkedHashMap<>();
   private final Departures departures = new Departures();
-  /** The departure at which each pod joined its line. */
+  /** For each pod in a line, the first departure that it has not seen. */
   private final IdentityHashMap<QueuedPod, Long> inLines = new IdentityHashMap<>();
   /** By UID, the pods that have left the pool only because of departures. They go on hearing events. */
   private final Map<String, Woken> woken = new LinkedHashMap<>();

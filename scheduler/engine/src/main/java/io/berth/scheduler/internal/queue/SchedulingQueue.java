@@ -444,7 +444,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       Set<String> uids = refused.podsOf(hint.plugin());
       for (String uid : target == null ? List.copyOf(uids) : List.of(target.uid())) {
         QueuedPod pod = uids.contains(uid) ? places.known.find(uid) : null;
-        QueuedPod retried = pod == null ? null : retriedFor(pod);
+        QueuedPod retried = pod == null ? null : retriedFor(pod, hint.plugin());
         if (pod != null && retried != null && pod.pod().schedulerName().equals(profile)
             && hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) == QueueingHint.QUEUE
             && !places.freedRoom.takesCareOf(retried, hint.plugin(), change)) {
@@ -460,15 +460,15 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   }
 
   /**
-   * Returns the pod to wake for this pod's hints, or {@code null} if its leader's hints are the same. A gang's member equals its leader only
-   * for the plugins that have rejected them in a cycle.
+   * Returns the pod to wake for a plugin's hint about this pod, or {@code null} if the hint about its leader is the same.
+   * A gang's member equals its leader only for the plugins that have rejected them in a cycle.
    */
-  private static @Nullable QueuedPod retriedFor(QueuedPod pod) {
+  private static @Nullable QueuedPod retriedFor(QueuedPod pod, String plugin) {
     Cohorts.Cohort cohort = pod.cohort;
     if (cohort == null || !pod.isFollower()) {
       return pod;
     }
-    return pod.role instanceof Role.Member ? cohort.leader() : null;
+    return pod.role instanceof Role.Member && !pod.rejectedBy(plugin) ? cohort.leader() : null;
   }
 
   /**
