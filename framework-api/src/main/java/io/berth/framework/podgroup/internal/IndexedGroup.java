@@ -424,7 +424,7 @@ public final class IndexedGroup implements PodGroupState {
     return search(trial, candidates, nodeCost, plugin -> {});
   }
 
-  /** If the search fails, also passes the name of each plugin that has rejected a member to the callback. */
+  /** If the search fails, also passes the plugins to which the failure is attributed to the callback. */
   public PodGroupFit search(Trial trial, List<PodInfo> candidates, ToLongFunction<String> nodeCost, Consumer<String> rejectors) {
     return index.searcher().search(this, trial, candidates, nodeCost, rejectors);
   }

@@ -73,7 +73,7 @@ public final class PodGroupIndex implements PodGroups {
 
   /** The methods of {@link PodGroupState} that need a trial. */
   public interface Searcher {
-    /** Searches nodes for the group's missing core. After a failure, the callback gets the plugins that have rejected a member. */
+    /** Searches nodes for the group's missing core. After a failure, the callback gets the plugins to which it is attributed. */
     PodGroupFit search(IndexedGroup group, Trial trial, List<PodInfo> members, ToLongFunction<String> nodeCost, Consumer<String> rejectors);
 
     /** Searches nodes for all members, with ranks before scores. */

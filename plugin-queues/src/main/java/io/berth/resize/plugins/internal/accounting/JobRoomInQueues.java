@@ -80,9 +80,9 @@ public final class JobRoomInQueues {
     byHold.values().stream().filter(sums -> sums.gone.contains(key)).forEach(sums -> sums.kept.clear());
   }
 
-  /** A pod that is gone may count in other ancestors now. */
+  /** Counts all holds again, since the queues of their pods may have other ancestors now. */
   void queuesEdited() {
-    byHold.values().forEach(sums -> sums.kept.clear());
+    byHold.replaceAll((hold, sums) -> read(hold));
   }
 
   /** Returns the room that is kept from a pod in a queue. */
@@ -98,7 +98,7 @@ public final class JobRoomInQueues {
             && handle.room().reservationOf(pod) == null);
   }
 
-  /** Returns the demand of a hold's pods in a queue, as it was when the hold began. */
+  /** Returns the demand of a hold's pods in a queue, as it was when the hold or a queue last changed. */
   public QueueAmounts demandOf(JobRoom hold, String queue) {
     Sums sums = byHold.get(hold);
     return sums == null ? QueueAmounts.ZERO : sums.demand.getOrDefault(queue, QueueUsage.ZERO).allocated();

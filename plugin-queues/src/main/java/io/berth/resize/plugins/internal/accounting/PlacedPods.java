@@ -51,13 +51,13 @@ public final class PlacedPods {
     if (after != null && !after.equals(before)) {
       keys.computeIfAbsent(after.section, unused -> new TreeMap<>()).computeIfAbsent(after.priority, unused -> new LinkedHashSet<>())
           .add(key);
-      if (before != null && after.section.preemptible) {
+      if (before != null && after.section.preemptible && (!after.section.equals(before.section) || after.priority < before.priority)) {
         onReclassified.accept(after.section.queue);
       }
     }
   }
 
-  /** Sets the callback for the queue of a running, preemptible pod whose queue, preemptibility or priority has just changed. */
+  /** Sets the callback for the queue of a running, preemptible pod that has just become preemptible, joined it, or lost priority. */
   public void onReclassified(Consumer<String> callback) {
     onReclassified = callback;
   }

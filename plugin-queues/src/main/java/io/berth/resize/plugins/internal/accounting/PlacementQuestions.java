@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** Prepares the trials that ask where the job of a queue could start. The devices of {@linkplain UnreleasedPods ended pods} are free in them. */
+/** Prepares the trials that ask where a queue's job could start. The devices of {@linkplain UnreleasedPods ended pods} are free there. */
 public final class PlacementQuestions {
   private final SchedulerQueues queues;
 

@@ -43,13 +43,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a job of eight GPUs waits, and a pod of one GPU ends. If the other seven GPUs of that node run lower priorities of the
  * job's queue, the job is retried and preempts them. If they run another queue's pods, it is not. Lower priorities on other nodes do not
- * matter, since the job's last cycle has seen them.
+ * matter, since the job's last cycle has seen them, or the job is retried when they become possible victims.
  */
 final class FreedRoomRule implements NeedlessCycles.Rule {
   /** A trial on more nodes would save nothing over a cycle. */
   private static final int MOST_NODES_IN_A_TRIAL = 32;
   /** Counting more pairs of a member and a node would cost more than a cycle. */
   private static final int MOST_PAIRS_IN_A_COUNT = 10_000;
+  /** A pod that freed room has woken can still rest again without a cycle. */
+  private static final Set<PodWait.Stage> MAY_BE_PASSED_OVER =
+      Set.of(PodWait.Stage.UNSCHEDULABLE, PodWait.Stage.BACKOFF, PodWait.Stage.ACTIVE);
 
   private final Handle handle;
   private final SharedFairShare shared;
@@ -79,12 +82,16 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     });
   }
 
-  /** A job that was passed over has not met the pods that have started since, so no hint retries it when one becomes its victim. */
+  /**
+   * Retries the jobs that may preempt in these queues. A job that was passed over has not searched the pods that started since its last cycle,
+   * so no hint retries it when such a pod becomes a possible victim.
+   */
   private void retryPreemptorsIn(Set<String> changedQueues) {
     List<PodInfo> preemptors = new ArrayList<>();
     for (PodWait wait : handle.podWaits()) {
-      PendingJob job = wait.stage() == PodWait.Stage.UNSCHEDULABLE ? queues.pending().of(wait.pod()) : null;
-      if (job != null && changedQueues.contains(job.membership().queue()) && mayPreempt(job)) {
+      PendingJob job = MAY_BE_PASSED_OVER.contains(wait.stage()) ? queues.pending().of(wait.pod()) : null;
+      if (job != null && changedQueues.contains(job.membership().queue())
+          && queues.placed().hasBelow(job.membership().queue(), job.priority())) {
         preemptors.add(wait.pod());
       }
     }

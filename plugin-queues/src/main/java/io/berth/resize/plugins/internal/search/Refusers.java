@@ -43,7 +43,7 @@ public final class Refusers {
     }
   }
 
-  /** Notes a filter that has rejected a member of a gang whose search has failed. */
+  /** Notes a plugin to which the failure of a gang's search is attributed. */
   void addFilter(String plugin) {
     if (!ALWAYS_FOLLOWED.contains(kinds.kindOf(plugin))) {
       plugins.add(plugin);

@@ -88,7 +88,7 @@ final class CycleSignatures {
     return ofLeading().stream().map(CycleSignatures::withoutCluster).toList();
   }
 
-  /** As {@link #ofPod()}, for one plugin. Returns the empty string if it does not filter this pod, and {@code null} if it has no signature. */
+  /** As {@link #ofPod()}, for one plugin. Returns the empty string if it skips this pod, and {@code null} if it has no signature. */
   @Nullable Object ofPod(String plugin) {
     for (int i = 0; i < signatures.length; i++) {
       if (selection.plugins()[i].name().equals(plugin)) {
