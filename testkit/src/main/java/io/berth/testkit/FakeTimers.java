@@ -47,6 +47,11 @@ public final class FakeTimers implements Timers, Executor {
   }
 
   @Override
+  public boolean isVirtual() {
+    return true;
+  }
+
+  @Override
   public Timer schedule(Duration delay, Runnable task) {
     Due due = new Due(delay.isNegative() ? now : now.plus(delay), sequence++);
     timers.put(due, task);

@@ -132,9 +132,10 @@ final class RunningScheduler implements AutoCloseable {
 
   /** Returns when the watches have ended. While a write is in flight, the Lease is left to expire. */
   private void closeScheduler() {
+    CompletableFuture<Boolean> ended = scheduler.closed().thenApply(nothing -> true).toCompletableFuture()
+        .completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS); // first, because close() may use up a part of the time
     scheduler.close();
-    CompletableFuture<Boolean> ended = scheduler.closed().thenApply(nothing -> true).toCompletableFuture();
-    if (ended.completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS).join() && leadership != null) {
+    if (ended.join() && leadership != null) {
       leadership.release();
     }
   }

@@ -20,6 +20,9 @@ public final class HandleGuard {
       Pattern.compile(
           "java\\..*|io\\.berth\\..*\\.(guard\\.\\w+|\\w*Handle|\\w+Planning|FakeChecks|Lister|Scheduler|Engine|QueueView)(\\$.*)?");
 
+  /** The calls that a program makes. It has no handle, so its remedy differs from a plugin's. */
+  private static final Pattern PROGRAM_CALLS = Pattern.compile("(Scheduler|QueueView)\\..*");
+
   private final String caller;
   private final ThreadConfinement thread;
   private final Consumer<String> sink;
@@ -53,9 +56,10 @@ public final class HandleGuard {
   public void checkThread(String call) {
     String foreign = thread.foreignCaller();
     if (foreign != null && isDue("thread")) {
+      String remedy = PROGRAM_CALLS.matcher(call).matches() ? "scheduler.call(...)" : "schedulingExecutor().execute(...)";
       sink.accept(
           caller + " called " + call + " from " + foreign + callSite() + ". That is safe on the scheduler's thread only: "
-              + "wrap the call in schedulingExecutor().execute(...)");
+              + "wrap the call in " + remedy);
     }
   }
 

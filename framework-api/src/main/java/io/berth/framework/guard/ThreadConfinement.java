@@ -16,8 +16,11 @@ import org.jspecify.annotations.Nullable;
 public final class ThreadConfinement {
   private volatile @Nullable Thread owner;
 
-  /** The role that the owner plays for the moment, in a test that runs everything on one thread. Used by the owner only. */
-  private @Nullable String role;
+  /** The role that the owner plays for the moment, in a test that runs everything on one executor. */
+  private volatile @Nullable Role role;
+
+  /** A role names its thread, because on a pool the scheduler's next task may begin on another thread while the role lasts. */
+  private record Role(Thread player, String description) {}
 
   /** Creates a confinement that accepts every thread until the first {@link #claim}. */
   public ThreadConfinement() {}
@@ -27,13 +30,20 @@ public final class ThreadConfinement {
     if (!Thread.currentThread().equals(owner)) {
       owner = Thread.currentThread();
     }
+    if (role != null) { // an executor without threads runs the scheduler's task inside the timer that submits it
+      role = null;
+    }
   }
 
   /** Returns a description of the calling thread, or {@code null} if it is the scheduler's thread. */
   @Nullable String foreignCaller() {
     Thread expected = owner;
     Thread caller = Thread.currentThread();
-    return expected == null || expected.equals(caller) ? role : "thread \"" + caller.getName() + "\"";
+    if (expected != null && !expected.equals(caller)) {
+      return "thread \"" + caller.getName() + "\"";
+    }
+    Role played = role;
+    return played != null && played.player.equals(caller) ? played.description : null;
   }
 
   /** Returns an executor whose tasks never count as running on the scheduler's thread, as is true in production. */
@@ -55,6 +65,11 @@ public final class ThreadConfinement {
       }
 
       @Override
+      public boolean isVirtual() {
+        return timers.isVirtual();
+      }
+
+      @Override
       public Timer schedule(Duration delay, Runnable task) {
         return timers.schedule(delay, () -> runAs("a task of timers()", task));
       }
@@ -66,7 +81,7 @@ public final class ThreadConfinement {
       task.run();
       return;
     }
-    role = description;
+    role = new Role(Thread.currentThread(), description);
     try {
       task.run();
     } finally {

@@ -98,6 +98,7 @@ final class Engine {
   private final KindHandlers kindHandlers;
   private final NodeHandler nodeHandler;
   private final PodHandler podHandler;
+  private final boolean onOwnThreadInRealTime;
   private boolean cyclePosted;
   private boolean standby = true;
   private boolean tookOver;
@@ -105,6 +106,7 @@ final class Engine {
   Engine(SchedulerBuilder builder, EngineParts parts) {
     this.parts = parts;
     options = builder.options;
+    onOwnThreadInRealTime = builder.schedulingExecutor == null && parts.timers() instanceof RealTime;
     List<ProfileHandle> handles = new ArrayList<>();
     for (Profile profile : builder.profiles.values()) {
       var roomHandle = new ProfileHandle(profile.schedulerName(), "RoomService", parts);
@@ -161,6 +163,7 @@ final class Engine {
         LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
+    parts.thread().onLostTask(parts.health()::taskLost);
   }
 
   /** Creates the profile's plugins and the stores that they read; returns the plugins' handles. */
@@ -396,6 +399,9 @@ final class Engine {
     try {
       parts.room().held().shortcutCheck().audit();
       runCycle(pod);
+    } catch (AssertionError e) { // Scheduler.call survives a failed assertion, but not one that has left a cycle half done
+      parts.health().taskDied(e);
+      throw e;
     } finally {
       queue.cycleEnded();
     }
@@ -523,6 +529,14 @@ final class Engine {
     if (parts.ownThreads() != null) {
       parts.ownThreads().interruptStuckTasks(parts.thread(), parts.lifecycle()::isEnding);
     }
+  }
+
+  /**
+   * Returns whether the caller of {@link #close} can wait for a last write of the stored state. On an application's executor or clock, the
+   * caller may be the one who has to run the closing task.
+   */
+  boolean canAwaitLastWrite() {
+    return onOwnThreadInRealTime && parts.room().storedState().isKept() && !parts.thread().isInTask();
   }
 
   private void stop() {

@@ -6,6 +6,7 @@ import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.scheduler.internal.events.Health;
 import io.berth.scheduler.internal.runtime.PluginClasses;
+import io.berth.scheduler.internal.runtime.SchedulingThread;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * after the end. Thread-safe.
  */
 final class Lifecycle implements Executor {
-  private final Executor thread;
+  private final SchedulingThread thread;
   private final List<Plugin> plugins = new ArrayList<>();
   private final Queue<Runnable> held = new ArrayDeque<>(); // guarded by this
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -31,7 +32,7 @@ final class Lifecycle implements Executor {
   private volatile boolean ending;
   private boolean pluginsStarted; // confined to the scheduler's thread
 
-  Lifecycle(Executor thread) {
+  Lifecycle(SchedulingThread thread) {
     this.thread = thread;
   }
 
@@ -116,7 +117,8 @@ final class Lifecycle implements Executor {
   void close(ClusterSession session, Runnable stopEngine, Runnable releaseResources) {
     try {
       if (markClosed()) {
-        thread.execute(() -> end(session, stopEngine, releaseResources)); // first, or the engine would report the dropped writes
+        // first, or the engine would report the dropped writes
+        thread.executeClosingTask(() -> end(session, stopEngine, releaseResources));
       }
     } finally {
       session.stopWrites();

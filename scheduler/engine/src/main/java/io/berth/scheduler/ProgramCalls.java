@@ -43,7 +43,7 @@ final class ProgramCalls {
     }
     try {
       result.complete(call.call());
-    } catch (Exception e) {
+    } catch (Exception | AssertionError e) {
       result.completeExceptionally(e);
     } catch (Error e) {
       result.completeExceptionally(e);

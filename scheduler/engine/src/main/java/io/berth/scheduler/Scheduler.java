@@ -7,6 +7,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.scheduler.internal.explain.Explainer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,7 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Everything that a scheduler does happens in tasks of one executor, its own thread: events of the cluster, cycles, what follows from
- * timers and from writes. Nothing blocks it. Methods are for that thread unless said otherwise; {@link #call} is the way there.
+ * <p>Everything that a scheduler does happens in tasks that run one at a time, on what is called its thread: events of the cluster, cycles,
+ * what follows from timers and from writes. Nothing blocks it. Methods are for that thread unless said otherwise; {@link #call} is the way
+ * there.
  *
  * <p>For a real cluster, pass a {@code Fabric8Cluster} and leave out {@code singleThreaded}; the scheduler then has threads of its own.
  * {@link SchedulerBuilder} has all settings, and {@code SchedulerConfiguration} reads them from a file. Use {@link #healthy} for a
@@ -42,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/scheduler/scheduler.go, v1.38.0-rc.0.
  */
 public final class Scheduler implements AutoCloseable {
+  private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+
   private final Engine engine;
   private final QueueView queue;
   private final ProgramCalls calls;
@@ -100,8 +106,8 @@ public final class Scheduler implements AutoCloseable {
   }
 
   /**
-   * Whether the scheduler still sees its cluster, and no task of it has died of an {@link Error}, be it a plugin's. One that is not healthy
-   * binds no more pods; it has to be replaced. Any thread.
+   * Whether the scheduler still sees its cluster, its executor has refused no task, and no task has died of an {@link Error}, be it a
+   * plugin's. One that is not healthy binds no more pods; it has to be replaced. Any thread.
    */
   public boolean healthy() {
     return engine.parts().health().isHealthy();
@@ -205,7 +211,8 @@ public final class Scheduler implements AutoCloseable {
 
   /**
    * Runs a call on the scheduler's thread, between other tasks, for example {@code scheduler.call(scheduler.queue()::waits)} for a status
-   * page. The call must not block. It also runs before the start. Any thread.
+   * page. The call must not block. It also runs before the start. An exception or a failed assertion fails only the stage; any other
+   * {@link Error} also makes the scheduler {@linkplain #healthy unhealthy}. Any thread.
    *
    * @return a stage with what the call returns or throws. It fails with an {@link IllegalStateException} if the scheduler is closed before
    *     the call begins. Dependent actions may run on the scheduler's thread, so give slow ones an executor. Never wait for the stage
@@ -216,17 +223,21 @@ public final class Scheduler implements AutoCloseable {
   }
 
   /**
-   * Runs tasks on the scheduler's own thread, between others. After {@link #close()} tasks may be dropped, so use {@link #call} if you wait
-   * for a result. Any thread.
+   * Runs tasks on the scheduler's own thread, between others. Prefer {@link #call}, which returns the outcome: here a task may be dropped
+   * after {@link #close()}, and a failed assertion ends the scheduler. Any thread.
    */
   public Executor schedulingExecutor() {
     return engine.parts().thread();
   }
 
   /**
-   * Stops the scheduler, and returns without waiting. No cycle begins and no further write is sent, except that of the stored state.
-   * Writes in flight may still take effect until {@link #closed()} completes. Calls that still block a thread of the scheduler are
-   * interrupted. The cluster and its client stay open. Idempotent. Any thread.
+   * Stops the scheduler. No cycle begins and no further write is sent, except that of the stored state. Writes in flight may still take
+   * effect until {@link #closed()} completes. Calls that still block a thread of the scheduler are interrupted. The cluster and its client
+   * stay open. Idempotent. Any thread.
+   *
+   * <p>A scheduler that keeps a {@linkplain SchedulerBuilder#storedState stored state}, and runs on its own threads in real time, waits up
+   * to two seconds for the last write, so the client may be closed next. Otherwise, and on the scheduler's thread, this method returns
+   * without waiting. If the application's executor has ended first, the plugins are closed on the caller's thread.
    */
   @Override
   public void close() {
@@ -234,6 +245,24 @@ public final class Scheduler implements AutoCloseable {
       engine.close();
     } finally {
       calls.close();
+    }
+    if (engine.canAwaitLastWrite()) {
+      awaitClosed();
+    }
+  }
+
+  /** An earlier interrupt is often the reason for closing, so only a new one ends the wait. */
+  private void awaitClosed() {
+    var ended = new CountDownLatch(1);
+    closed().thenRun(ended::countDown);
+    boolean interrupted = Thread.interrupted();
+    try {
+      ended.await(CLOSE_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -75,9 +75,10 @@ public final class SchedulerBuilder {
    * brakes on evictions, and past usage. Only a scheduler with queues or plans reads and writes it. Without this call such a scheduler
    * forgets all that at each restart, and logs a warning unless its time is {@linkplain Timers#isVirtual virtual}.
    *
-   * <p>The scheduler reads the ConfigMap once after {@link Scheduler#start}, and writes it after changes and when it is closed. So wait for
-   * {@link Scheduler#closed} before you close the client. It needs the rights {@code get} and {@code update}, and {@code create} if the
-   * ConfigMap is missing. If it cannot read or write, it logs a warning and goes on scheduling.
+   * <p>The scheduler reads the ConfigMap once after {@link Scheduler#start}, and writes it after changes and when it is closed. So close
+   * the client after the scheduler; {@link Scheduler#close} says when it waits for that write. The scheduler needs the rights {@code get}
+   * and {@code update}, and {@code create} if the ConfigMap is missing. If it cannot read or write, it logs a warning and goes on
+   * scheduling.
    *
    * <p>Replicas of one scheduler share the ConfigMap; different schedulers must not. {@code berth run} uses the namespace of its Lease, and
    * the Lease's name with {@code -state}.
@@ -93,25 +94,30 @@ public final class SchedulerBuilder {
     return this;
   }
 
-  /** Sets the clock and timers for backoff, timeouts and plugins. */
+  /** Sets the clock and timers for backoff, timeouts and plugins. For a simulated clock, prefer {@link #singleThreaded}. */
   public SchedulerBuilder timers(Timers value) {
     timers = Objects.requireNonNull(value, "timers");
     return this;
   }
 
-  /** Runs the scheduler's tasks, one at a time and in the order in which they come. */
+  /**
+   * Sets the executor for the scheduler's tasks. Prefer the scheduler's own threads, or {@link #singleThreaded} in tests.
+   *
+   * <p>The tasks run one at a time and in order on any executor, so a thread pool is safe but no faster. If the executor refuses a task,
+   * and has no earlier one that the task can follow, the scheduler becomes {@linkplain Scheduler#healthy unhealthy}.
+   */
   public SchedulerBuilder schedulingExecutor(Executor value) {
     schedulingExecutor = Objects.requireNonNull(value, "schedulingExecutor");
     return this;
   }
 
-  /** Runs work of plugins that would occupy the scheduler's thread. */
+  /** Runs work of plugins that would occupy the scheduler's thread. In tests, prefer {@link #singleThreaded}. */
   public SchedulerBuilder workExecutor(Executor value) {
     workExecutor = Objects.requireNonNull(value, "workExecutor");
     return this;
   }
 
-  /** Runs everything on one clock and one serial executor, as simulations do: sets the timers and both executors. */
+  /** Runs everything on one clock and one executor, as tests and simulations do: sets the timers and both executors. */
   public SchedulerBuilder singleThreaded(Timers clock, Executor executor) {
     return timers(clock).schedulingExecutor(executor).workExecutor(executor);
   }

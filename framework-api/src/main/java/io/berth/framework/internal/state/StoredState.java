@@ -111,7 +111,8 @@ public final class StoredState {
     parts.add(new Part<>(name, type, save, restore));
   }
 
-  private boolean isKept() {
+  /** Returns whether there is a storage, and a plugin that needs it. Any thread, once the scheduler is built. */
+  public boolean isKept() {
     return enabled && storage != null;
   }
 

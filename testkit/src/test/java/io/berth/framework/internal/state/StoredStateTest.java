@@ -4,11 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.Handle;
+import io.berth.framework.RealTime;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,7 +107,7 @@ final class StoredStateTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void withoutAStorageThereIsOneWarningIfAPluginAsksForTheState(boolean asked) {
-    var state = new StoredState(() -> handle, warnings::add);
+    var state = new StoredState(this::handleInRealTime, warnings::add);
     if (asked) {
       state.enable();
     }
@@ -112,6 +117,21 @@ final class StoredStateTest {
     state.close();
 
     assertThat(warnings).hasSize(asked ? 1 : 0).allMatch(warning -> warning.contains("call storedState(namespace, name)"));
+  }
+
+  private Handle handleInRealTime() {
+    Timers real = new RealTime(new ScheduledThreadPoolExecutor(0)); // only read, so it starts no thread
+    return (Handle) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Handle.class},
+        (proxy, method, args) -> method.getName().equals("timers") ? real : method.invoke(handle, args));
+  }
+
+  @Test
+  void withoutAStorageThereIsNoWarningOnAFakeHandle() {
+    var state = new StoredState(() -> handle, warnings::add);
+    state.enable();
+    state.read(state::restore);
+
+    assertThat(warnings).isEmpty();
   }
 
   @Test

@@ -24,8 +24,20 @@ public final class Health {
 
   /** A task has ended in the middle, so that nobody knows what the scheduler has left undone. */
   public void taskDied(Error cause) {
-    LOG.error("a task of the scheduler has died; no pod is placed any more", cause);
-    problem = "a task has died: " + cause;
+    String died = "a task has died: " + cause;
+    if (!died.equals(problem)) { // a manual cycle and its task report the same error
+      LOG.error("a task of the scheduler has died; no pod is placed any more", cause);
+    }
+    problem = died;
+  }
+
+  /** Records that the application's executor has refused a task, which may have been an event of the cluster. */
+  public void taskLost(Exception refusal) {
+    if (isHealthy()) {
+      String lost = "the scheduler's executor is full or has ended, and has refused a task";
+      LOG.error("{}; no pod is placed any more. Close the scheduler before its executor, or let it use its own threads", lost, refusal);
+      problem = lost;
+    }
   }
 
   /** Records that a plugin's start threw. */

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -26,7 +27,7 @@ public final class SchedulingThread implements Executor {
 
   private static volatile @Nullable TaskMeter meter;
 
-  private final Executor executor;
+  private final SerialExecutor executor;
   private final List<Exception> failures = new ArrayList<>();
   private final Set<Throwable> reported = Collections.newSetFromMap(new WeakHashMap<>());
   private final ThreadConfinement confinement = new ThreadConfinement();
@@ -36,6 +37,7 @@ public final class SchedulingThread implements Executor {
   private LongSupplier nanoTime = () -> 0;
   private Runnable afterTask = () -> {};
   private Consumer<Error> onError = error -> {};
+  private Consumer<RejectedExecutionException> onLostTask = refusal -> {};
   private Consumer<PluginExceptions.Failure> onException = PluginExceptions.listener();
 
   /** A measurement of single tasks, for benchmarks. It is called on the scheduler's thread. */
@@ -51,13 +53,9 @@ public final class SchedulingThread implements Executor {
     meter = taskMeter;
   }
 
-  /**
-   * Wraps the executor.
-   *
-   * @param executor runs tasks one at a time, in the order in which they were handed in
-   */
+  /** Wraps any executor. The tasks run one at a time and in order, even if it has several threads. */
   public SchedulingThread(Executor executor) {
-    this.executor = executor;
+    this.executor = new SerialExecutor(executor, refusal -> onLostTask.accept(refusal));
   }
 
   /** What is done after each task. To be set before the first one. */
@@ -68,6 +66,11 @@ public final class SchedulingThread implements Executor {
   /** Who hears of a task that ends by an {@link Error}, which is then thrown on. To be set before the first one. */
   public void onError(Consumer<Error> action) {
     onError = action;
+  }
+
+  /** Sets the listener for a task that never runs because the executor has refused it, before the first task. */
+  public void onLostTask(Consumer<RejectedExecutionException> listener) {
+    onLostTask = listener;
   }
 
   /** Sets the listener for the exceptions that a task throws or {@linkplain PluginExceptions reports}, before the first task. */
@@ -83,6 +86,16 @@ public final class SchedulingThread implements Executor {
   @Override
   public void execute(Runnable task) {
     executor.execute(() -> run(task));
+  }
+
+  /** Runs the task that ends the scheduler. If the executor has ended first, the caller's thread stands in for it. */
+  public void executeClosingTask(Runnable task) {
+    executor.executeClosingTask(() -> run(task));
+  }
+
+  /** Returns whether the caller is inside one of the tasks. Any thread. */
+  public boolean isInTask() {
+    return executor.isInTask();
   }
 
   /**

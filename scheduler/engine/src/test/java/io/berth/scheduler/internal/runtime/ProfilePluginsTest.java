@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
+import io.berth.framework.QueueSortPlugin;
+import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.Status;
 import io.berth.scheduler.fake.Plugins;
 import java.util.List;
@@ -69,5 +71,24 @@ class ProfilePluginsTest {
         .hasMessageContaining("plugin Unknown is put first at Score but is not enabled")
         .hasMessageContaining("exactly one QueueSort plugin is needed, not none")
         .hasMessageContaining("at least one Bind plugin is needed");
+  }
+
+  @Test
+  void aSecondQueueSortPluginIsRefusedWithTheRemedy() {
+    QueueSortPlugin own = new QueueSortPlugin() {
+      @Override
+      public String name() {
+        return "Own";
+      }
+
+      @Override
+      public boolean less(QueuedPodInfo a, QueuedPodInfo b) {
+        return false;
+      }
+    };
+    Profile profile = Plugins.profile("p").enable("Own", handle -> own).build();
+
+    assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle()))
+        .hasMessageContainingAll("not [Sort, Own]; disable the others", "offByDefault", "without");
   }
 }

@@ -97,4 +97,9 @@ final class ControllerLoop implements Executor, Timers {
   public long nanoTime() {
     return time.nanoTime();
   }
+
+  @Override
+  public boolean isVirtual() {
+    return true;
+  }
 }
