@@ -11,6 +11,7 @@ import io.berth.app.simulate.QueuesCommand;
 import io.berth.app.simulate.SimulateCommand;
 import io.berth.app.webhook.WebhookCommand;
 import io.berth.framework.config.InvalidArgsException;
+import io.berth.framework.internal.Build;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,13 +64,12 @@ public final class BerthCommand implements Runnable {
 
   @Spec private CommandSpec spec;
 
-  /** The version of the jar, and the commit. The launcher names that, so that a new commit changes no jar. */
+  /** Berth's version and commit. The launcher of a clone names the commit itself, because it builds no jar for a change of other files. */
   static final class Version implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {
-      String version = BerthCommand.class.getPackage().getImplementationVersion();
-      String commit = System.getProperty("berth.commit", "");
-      String line = "berth " + (version == null ? "(not packaged)" : version);
+      String commit = System.getProperty("berth.commit", Build.commit().orElse(""));
+      String line = "berth " + Build.version().orElse("(not packaged)");
       return new String[] {commit.isEmpty() ? line : line + " (commit " + commit + ")"};
     }
   }

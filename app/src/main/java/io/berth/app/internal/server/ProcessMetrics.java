@@ -1,6 +1,7 @@
 package io.berth.app.internal.server;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.berth.framework.internal.Build;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.function.Supplier;
 
 /** The metrics of a server's process: Prometheus's standard {@code process_*} series, the JVM's, and {@code berth_build_info}. */
@@ -31,7 +31,7 @@ public final class ProcessMetrics implements AutoCloseable {
     new UptimeMetrics().bindTo(registry);
     Gauge.builder("berth.build.info", () -> 1) // the Prometheus registry would drop the suffix _info of a plain gauge
         .description("Always 1, with the versions of Berth and Java as labels.")
-        .tag("version", Objects.requireNonNullElse(ProcessMetrics.class.getPackage().getImplementationVersion(), "unknown"))
+        .tag("version", Build.version().orElse("unknown"))
         .tag("java_version", Runtime.version().toString())
         .register(registry);
     if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
