@@ -95,6 +95,13 @@ class JobLogCommandTest {
     assertThat(json(ran, "/queueJobs/total/waitSeconds/mean").asInt()).isBetween(mean, mean + 120);
   }
 
+  @Test
+  void aJobWithoutAPodYetIsSizedByItsLimits() throws IOException {
+    Ran ran = play(HEADER + "0,research,8,1h\n".repeat(4), quota("requests.nvidia.com/gpu: 8"), "--until=40m", "-ojson");
+
+    assertThat(json(ran, "/jobWaits")).singleElement().satisfies(row -> assertThat(row.get("jobs").asInt()).isEqualTo(4));
+  }
+
   @ParameterizedTest
   @CsvSource({"3,7200", "1,0"})
   void thePodsOfAManifestWaitBehindAQuotaOnlyOnceTheyAreWanted(int parallelism, int longest) throws IOException {

@@ -1,5 +1,7 @@
 package io.berth.app.workload.internal;
 
+import io.berth.defaults.internal.PodAdmission;
+import io.berth.framework.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -44,7 +46,15 @@ public final class RefusedPods {
   void refused(String owner, Pod draft) {
     HasMetadata workload = Workloads.owner(draft, cluster);
     Instant since = current(owner, draft).map(Wait::since).orElse(clock.instant());
-    waits.put(owner, new Wait(draft, since, workload == null ? 1 : Workloads.replicas(workload), generation(draft), true));
+    waits.put(owner, new Wait(withDefaults(draft), since, workload == null ? 1 : Workloads.replicas(workload), generation(draft), true));
+  }
+
+  /** A refused pod has not been defaulted, and one that gives only limits would be reported as asking for nothing. */
+  private static Pod withDefaults(Pod draft) {
+    Pod pod = Beans.shallow(draft);
+    pod.setSpec(Beans.shallow(draft.getSpec()));
+    PodAdmission.setDefaults(pod.getSpec());
+    return pod;
   }
 
   void created(String owner, Pod pod) {
