@@ -50,7 +50,8 @@ import java.util.stream.Stream;
  *     .run();
  * }</pre>
  *
- * <p>Pods that do not say how long they may take to end get the usual 30 seconds; kubelets need one.
+ * <p>Pods that do not say how long they may take to end get the usual 30 seconds; kubelets need one. The pod of a Job succeeds after one
+ * minute, and other pods run for ever; {@link #kubelets} changes that.
  *
  * <p>The scheduler is complete and has the default profile's plugins, to which {@code using} adds. The cluster is in memory, with kubelets,
  * on a clock that only {@link #after} moves. The invariants of cache, queue, nominator, bindings and kubelets are looked at after each
@@ -175,8 +176,9 @@ public final class Scenario {
   }
 
   /**
-   * As {@link #withConfiguration(Path)}, for a file that names your own plugins. As in {@code Berth.command()}, each is enabled in every
-   * profile unless the file disables it, and replaces a built-in plugin of its name. New plugins follow the others in the order of their names.
+   * As {@link #withConfiguration(Path)}, for a file that names your own plugins. Prefer {@link #withConfiguration(SchedulerSettings)} with
+   * your program's {@code PluginRegistry}. Each plugin is enabled in every profile unless the file disables it, and replaces a built-in
+   * plugin of its name. New plugins follow the others in the order of their names.
    *
    * @param plugins for each name, a function from the plugin's {@code args} in the file to its factory
    */

@@ -108,6 +108,7 @@ public final class World implements AutoCloseable {
     this.cluster = createCluster();
     this.kubelets =
         new SimulatedKubelet(portsFor(Component.KUBELETS), time, time.executor(), settings.kubelets());
+    observers.add(new PodEnds());
     observers.add(new EngineInvariants());
     if (settings.profile().plugins().stream().anyMatch(plugin -> plugin.name().equals(NodeResourcesFit.NAME))) {
       observers.add(new Overcommitment());

@@ -33,15 +33,19 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -224,5 +228,23 @@ final class FoundMistakesScenarioTest {
 
     assertThat(allowAs("holding").first().node()).isNullOrEmpty();
     assertThat(warnings()).containsOnlyOnce("plugin Holding called allow(\"holding\")").contains("allow(name())");
+  }
+
+  @Test
+  void aScenarioHasNoWarningsAboutAProcessOnARealCluster(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("scheduler.yaml"), """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        leaderElection: {leaderElect: true}
+        clientConnection: {kubeconfig: admin.conf, qps: 100}
+        enableProfiling: true
+        """);
+
+    Scenario.withNodes(node("n1")).strict().withConfiguration(file).using("Clock", handle -> {
+      assertThat(handle.timers().isVirtual()).as("virtual time, in which a missing stored state gets no warning").isTrue();
+      return () -> "Clock";
+    }).arrives(pod("p")).run();
+
+    assertThat(warnings()).isEmpty();
   }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * {@link PluginRegistry}:
  *
  * <pre>{@code
- * PluginRegistry plugins = PluginRegistry.builtIn().with("Licences", Licences::factory);
+ * PluginRegistry plugins = PluginRegistry.builtIn().plugin("Licences", Licences.Args.class, Licences::new);
  * SchedulerConfiguration configuration = SchedulerConfiguration.load(Path.of("custom-scheduler/licences.yaml"), plugins);
  * }</pre>
  *
@@ -96,9 +97,24 @@ public record SchedulerConfiguration(
 
   /** As {@link #load(Path, PluginRegistry)}, but passes the warnings to the consumer instead of the log. */
   public static SchedulerConfiguration load(Path file, PluginRegistry plugins, Consumer<String> warnings) {
+    return load(file, plugins, warnings, ProcessSettings::warningsForLibrary);
+  }
+
+  /**
+   * As {@link #load(Path, PluginRegistry, Consumer)}, without the warnings about a process on a real cluster, which a scenario is not.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public static SchedulerConfiguration loadForScenario(Path file, PluginRegistry plugins, Consumer<String> warnings) {
+    return load(file, plugins, warnings, process -> List.of());
+  }
+
+  private static SchedulerConfiguration load(
+      Path file, PluginRegistry plugins, Consumer<String> warnings, Function<ProcessSettings, List<String>> processWarnings) {
     var problems = new Problems();
     List<String> ignored = new ArrayList<>();
-    SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(process.warningsForLibrary()),
+    SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(processWarnings.apply(process)),
         new UnknownParts(false, UnknownParts.FOR_PROGRAMS));
     if (configuration == null || problems.hasErrors()) {
       throw new IllegalArgumentException(String.join("\n", problems.errors()));
@@ -109,22 +125,25 @@ public record SchedulerConfiguration(
     return configuration;
   }
 
-  /** Reads a file; {@code null} when it cannot be used, which is told. */
+  /** Reads a file; {@code null} when it cannot be used, which is told. Prefer {@link #load(Path)}, which throws. */
   public static @Nullable SchedulerConfiguration read(Path file, Problems problems) {
     return read(file, PluginRegistry.builtIn(), problems);
   }
 
-  /** Reads a file that may name any plugin of the registry; returns {@code null} after reporting errors. */
+  /** Reads a file with a registry; returns {@code null} after reporting errors. Prefer {@link #load(Path, PluginRegistry)}. */
   public static @Nullable SchedulerConfiguration read(Path file, PluginRegistry plugins, Problems problems) {
     return read(file, plugins, problems, unused -> {});
   }
 
-  /** Reads a file as {@link #read(Path, Problems)} does, and passes its process settings to {@code process} if it is valid. */
+  /**
+   * Reads a file as {@link #read(Path, Problems)} does, and passes its process settings to {@code process} if it is valid. Prefer
+   * {@link #load(Path)} unless you need those.
+   */
   public static @Nullable SchedulerConfiguration read(Path file, Problems problems, Consumer<ProcessSettings> process) {
     return read(file, PluginRegistry.builtIn(), problems, process);
   }
 
-  /** Reads a file that may name the plugins of this registry; returns {@code null} after reporting errors. */
+  /** As {@link #read(Path, Problems, Consumer)}, with a registry. Prefer {@link #load(Path, PluginRegistry)}. */
   public static @Nullable SchedulerConfiguration read(
       Path file, PluginRegistry plugins, Problems problems, Consumer<ProcessSettings> process) {
     return read(file, plugins, problems, process, new UnknownParts(false, UnknownParts.FOR_COMMANDS));
@@ -150,7 +169,8 @@ public record SchedulerConfiguration(
   }
 
   /**
-   * Reads a file that was written for another scheduler, without its extenders and the plugins that the registry lacks.
+   * Reads a file that was written for another scheduler, without its extenders and the plugins that the registry lacks. For a file of
+   * your own, prefer {@link #load(Path, PluginRegistry)}.
    *
    * @param skipped called with a description of each part that is left out, such as "plugin Coscheduling"
    */

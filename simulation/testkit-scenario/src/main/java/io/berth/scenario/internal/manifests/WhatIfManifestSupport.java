@@ -40,6 +40,6 @@ public final class WhatIfManifestSupport implements ManifestSupport {
     for (var plugin : plugins.entrySet()) {
       registry = registry.with(plugin.getKey(), plugin.getValue());
     }
-    return SchedulerConfiguration.load(file, registry, warnings);
+    return SchedulerConfiguration.loadForScenario(file, registry, warnings);
   }
 }
