@@ -15,17 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /**
- * The {@code berth} command with plugins of your own. {@code Berth.command().plugin("GpuReserve", GpuReserve::new).main(args)} is a
- * program with every subcommand and option of {@code berth}.
+ * The {@code berth} command with plugins of your own. Given a {@link PluginRegistry}, it is a program with every subcommand and option of
+ * {@code berth}.
  *
  * <p>This is the shortest way to a scheduler of your own. The program simulates manifests with your plugin, and runs it on a cluster
  * with leader election, probes and metrics:
  *
  * <pre>{@code
  * public static void main(String[] args) {
- *   Berth.command().plugin("Maintenance", handle -> new MyScheduler()).main(args);
+ *   Berth.command(PluginRegistry.builtIn().plugin("Maintenance", handle -> new MyScheduler())).main(args);
  * }
  * }</pre>
  *
@@ -58,25 +59,27 @@ public final class Berth {
   }
 
   /**
-   * Registers a plugin without arguments. A plugin of the same name is replaced, with a warning; see {@link #replace}.
+   * Registers a plugin without arguments. A plugin of the same name is replaced, with a warning. Prefer
+   * {@link PluginRegistry#plugin(String, PluginFactory)}, because a registry also serves tests and embedded schedulers.
    *
    * @param name the name that the plugin's {@code name()} returns
    * @param factory called once for each profile
    */
   public Berth plugin(String name, PluginFactory factory) {
-    return register(name, plugins.plugin(name, factory));
+    return register(name, registry -> registry.plugin(name, factory));
   }
 
   /**
-   * Registers a plugin whose {@code args} in {@code pluginConfig} are read into a record or bean.
-   * {@link PluginRegistry#plugin(String, Class, BiFunction)} lists the types that its fields may have.
+   * Registers a plugin whose {@code args} in {@code pluginConfig} are read into a record or bean. Prefer
+   * {@link PluginRegistry#plugin(String, Class, BiFunction)}, which lists the types that its fields may have.
    */
   public <A> Berth plugin(String name, Class<A> argsType, BiFunction<Handle, A, ? extends Plugin> factory) {
-    return register(name, plugins.plugin(name, argsType, factory));
+    return register(name, registry -> registry.plugin(name, argsType, factory));
   }
 
   /**
-   * Replaces a built-in or registered plugin. The new plugin takes over its position and weight, and is enabled by default.
+   * Replaces a built-in or registered plugin. The new plugin takes over its position and weight, and is enabled by default. Prefer
+   * {@link PluginRegistry#with}.
    *
    * @throws IllegalArgumentException if there is no plugin of this name
    */
@@ -85,14 +88,14 @@ public final class Berth {
     return this;
   }
 
-  /** As {@link #replace(String, PluginFactory)}, for a plugin with arguments. */
+  /** As {@link #replace(String, PluginFactory)}, for a plugin with arguments. Prefer {@link PluginRegistry#with}. */
   public <A> Berth replace(String name, Class<A> argsType, BiFunction<Handle, A, ? extends Plugin> factory) {
     plugins = plugins.enabled(name).plugin(name, argsType, factory);
     return this;
   }
 
   /**
-   * Sets the weight of a plugin's scores, for profiles that do not list the plugin themselves.
+   * Sets the weight of a plugin's scores, for profiles that do not list the plugin themselves. Prefer {@link PluginRegistry#withWeight}.
    *
    * @throws IllegalArgumentException if there is no plugin of this name, or the weight is below 1
    */
@@ -102,8 +105,7 @@ public final class Berth {
   }
 
   /**
-   * Runs a plugin only in profiles that enable it. A QueueSort plugin of your own needs this for {@code PrioritySort}, and a Bind plugin
-   * for {@code DefaultBinder}.
+   * Runs a plugin only in profiles that enable it. Prefer {@link PluginRegistry#offByDefault}.
    *
    * @throws IllegalArgumentException if there is no plugin of this name
    */
@@ -133,11 +135,12 @@ public final class Berth {
     return BerthCommand.execute(console, plugins, args);
   }
 
-  private Berth register(String name, PluginRegistry withPlugin) {
-    if (plugins.names().contains(name)) {
+  private Berth register(String name, UnaryOperator<PluginRegistry> addPlugin) {
+    boolean taken = plugins.names().contains(name);
+    plugins = addPlugin.apply(taken ? plugins.enabled(name) : plugins); // a registry does not warn of a name that it was given before
+    if (taken) {
       warnings.add("a plugin named " + name + " already exists and is replaced; choose another name, or call replace if this is intended");
     }
-    plugins = withPlugin;
     return this;
   }
 

@@ -139,7 +139,7 @@ final class OwnPluginsScenarioTest {
     assertThat(files.run(optional, "simulate cluster.yaml").clean()).containsPattern("web +large");
     files.withProfile("plugins: {multiPoint: {enabled: [{name: Avoid}]}}");
     assertThat(files.run(optional, CONFIGURED).clean()).containsPattern("web +small");
-    assertThat(files.run(Berth.command(), CONFIGURED).refused()).contains("\"Avoid\"", "Berth.command().plugin");
+    assertThat(files.run(Berth.command(), CONFIGURED).refused()).contains("\"Avoid\"", "PluginRegistry of Berth.command");
   }
 
   @Test

@@ -5,8 +5,8 @@ import java.util.Set;
 
 /**
  * The parent of all extension points. A plugin implements as many of them as it needs, and is called at each of them in the order of its
- * {@link Profile}. Add it with {@link Profile.Builder#enable(String, PluginFactory)}, or register it with {@code PluginRegistry} or
- * {@code Berth.command()}. Its factory is called once for each profile, with the {@link Handle} that has the scheduler's services.
+ * {@link Profile}. Add it with {@link Profile.Builder#enable(String, PluginFactory)}, or register it with a {@code PluginRegistry}.
+ * Its factory is called once for each profile, with the {@link Handle} that has the scheduler's services.
  *
  * <p>A pod passes the extension points in this order:
  *

@@ -12,7 +12,7 @@ final class Amounts {
   /** Quantities from {@code "cpu", "2", "memory", "1Gi"}. */
   static Map<String, Quantity> of(String... namesAndQuantities) {
     Map<String, Quantity> amounts = new LinkedHashMap<>();
-    pairs(namesAndQuantities).forEach((name, quantity) -> amounts.put(name, new Quantity(quantity)));
+    pairs(namesAndQuantities).forEach((name, quantity) -> amounts.put(FixtureChecks.resource(name), new Quantity(quantity)));
     return amounts;
   }
 

@@ -56,7 +56,7 @@ public final class ContainerFixture {
 
   /** Sets the container's own restart policy; {@code Always} makes a sidecar of an init container. */
   public ContainerFixture restartPolicy(String policy) {
-    container.withRestartPolicy(policy);
+    container.withRestartPolicy(FixtureChecks.oneOf("restart policy", policy, "Always", "OnFailure", "Never"));
     return this;
   }
 

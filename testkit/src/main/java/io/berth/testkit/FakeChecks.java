@@ -53,7 +53,7 @@ final class FakeChecks {
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
   private final Set<String> printed = new HashSet<>();
   private final Set<ResourceKind<?>> requestedByConstructors = ConcurrentHashMap.newKeySet();
-  private final LikelyMistakes mistakes = new LikelyMistakes();
+  private final LikelyMistakes mistakes = printingMistakes("FakeHandle");
   final ThreadConfinement thread = new ThreadConfinement();
   final HandleGuard guard = HandleGuard.failing("a plugin", thread, failure -> failures.add(String.valueOf(failure.getMessage())));
   final BorrowedObjects borrowed = new BorrowedObjects();
@@ -62,7 +62,13 @@ final class FakeChecks {
 
   FakeChecks() {
     thread.claim();
-    mistakes.reportTo(warning -> System.err.println("FakeHandle: " + warning));
+  }
+
+  /** Returns warnings that are printed, since tests often have no logger. */
+  static LikelyMistakes printingMistakes(String source) {
+    var printing = new LikelyMistakes();
+    printing.reportTo(warning -> System.err.println(source + ": " + warning));
+    return printing;
   }
 
   <T> Informer<T> guard(ResourceKind<?> kind, Informer<T> informer) {

@@ -95,7 +95,7 @@ public final class NodeFixture {
 
   /** Sets capacity and allocatable of one resource. */
   public NodeFixture resource(String name, String quantity) {
-    status.getCapacity().put(name, new Quantity(quantity));
+    status.getCapacity().put(FixtureChecks.resource(name), new Quantity(quantity));
     status.getAllocatable().put(name, new Quantity(quantity));
     return this;
   }
@@ -123,7 +123,7 @@ public final class NodeFixture {
 
   /** Adds a taint. */
   public NodeFixture taint(String key, String value, String effect) {
-    spec.getTaints().add(new Taint(effect, key, null, value));
+    spec.getTaints().add(new Taint(FixtureChecks.taintEffect(effect), key, null, value));
     return this;
   }
 

@@ -42,6 +42,7 @@ public final class PdbFixture {
 
   /** {@code IfHealthyBudget} or {@code AlwaysAllow}. */
   public PdbFixture unhealthyPodEvictionPolicy(String policy) {
+    FixtureChecks.oneOf("eviction policy", policy, "IfHealthyBudget", "AlwaysAllow");
     pdb.editOrNewSpec().withUnhealthyPodEvictionPolicy(policy).endSpec();
     return this;
   }

@@ -144,6 +144,7 @@ abstract class PlacementVerbs {
    * @param whenUnsatisfiable {@code DoNotSchedule} or {@code ScheduleAnyway}
    */
   public PodFixture spreadConstraint(int maxSkew, String topologyKey, String whenUnsatisfiable, LabelSelector selector) {
+    FixtureChecks.oneOf("value of whenUnsatisfiable", whenUnsatisfiable, "DoNotSchedule", "ScheduleAnyway");
     return spreadConstraint(
         new TopologySpreadConstraint(selector, List.of(), maxSkew, null, null, null, topologyKey, whenUnsatisfiable));
   }
@@ -161,7 +162,7 @@ abstract class PlacementVerbs {
 
   /** Tolerates the taint with this key, value and effect; an empty effect stands for all. */
   public PodFixture toleration(String key, String value, String effect) {
-    return tolerations(new Toleration(effect.isEmpty() ? null : effect, key, "Equal", null, value));
+    return tolerations(new Toleration(effect.isEmpty() ? null : FixtureChecks.taintEffect(effect), key, "Equal", null, value));
   }
 
   /** Adds tolerations. */

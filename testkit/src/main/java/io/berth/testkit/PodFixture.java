@@ -144,7 +144,7 @@ public final class PodFixture extends PlacementVerbs {
 
   /** Sets the restart policy. */
   public PodFixture restartPolicy(String policy) {
-    spec.setRestartPolicy(policy);
+    spec.setRestartPolicy(FixtureChecks.oneOf("restart policy", policy, "Always", "OnFailure", "Never"));
     return this;
   }
 
@@ -170,7 +170,7 @@ public final class PodFixture extends PlacementVerbs {
     return containers(new ContainerFixture(nextContainer()).resourceRequests(namesAndQuantities).obj());
   }
 
-  /** Adds a container with these limits. */
+  /** Adds a container with these limits and no requests, so a scheduler counts nothing; {@link #res} sets both. */
   public PodFixture lim(String... namesAndQuantities) {
     return containers(new ContainerFixture(nextContainer()).resourceLimits(namesAndQuantities).obj());
   }
@@ -297,7 +297,7 @@ public final class PodFixture extends PlacementVerbs {
 
   /** {@code Never} or {@code PreemptLowerPriority}. */
   public PodFixture preemptionPolicy(String policy) {
-    spec.setPreemptionPolicy(policy);
+    spec.setPreemptionPolicy(FixtureChecks.oneOf("preemption policy", policy, "Never", "PreemptLowerPriority"));
     return this;
   }
 
@@ -326,7 +326,7 @@ public final class PodFixture extends PlacementVerbs {
 
   /** Sets the phase; it is {@code Pending} until then. */
   public PodFixture phase(String phase) {
-    status.setPhase(phase);
+    status.setPhase(FixtureChecks.oneOf("phase", phase, "Pending", "Running", "Succeeded", "Failed", "Unknown"));
     return this;
   }
 

@@ -97,10 +97,10 @@ public final class LiveResizeAdmission {
     Resize resize = current.read(old, proposed);
     synchronized (lock) {
       if (ledger == null) {
-        return current.decide(resize, this::usage);
+        return current.decide(resize, this::usage, podsSynced);
       }
       Function<QueueInfo, QueueUsage> reserved = ledger.reservedBeside(resize);
-      ResizeDecision decision = current.decide(resize, queue -> usage(queue).plus(reserved.apply(queue)));
+      ResizeDecision decision = current.decide(resize, queue -> usage(queue).plus(reserved.apply(queue)), podsSynced);
       if (decision.allowed() && !dryRun && takesRoom(resize)) {
         ledger.reserve(resize);
       }

@@ -8,6 +8,7 @@ import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -54,7 +55,7 @@ public final class ResizeAdmission {
    * @throws IllegalArgumentException if an amount in either pod is not a quantity
    */
   public ResizeDecision review(Pod old, Pod proposed) {
-    return decide(read(old, proposed), queue -> accounting.tree().usage(queue.name()));
+    return decide(read(old, proposed), queue -> accounting.tree().usage(queue.name()), true);
   }
 
   Resize read(Pod old, Pod proposed) {
@@ -65,7 +66,8 @@ public final class ResizeAdmission {
     return policy;
   }
 
-  ResizeDecision decide(Resize resize, Function<QueueInfo, QueueUsage> usage) {
+  /** With {@code live}, the usage is that of the accounting's pods, and otherwise that of the queues' status. */
+  ResizeDecision decide(Resize resize, Function<QueueInfo, QueueUsage> usage, boolean live) {
     if (!policy.validateQuota()) {
       return allow("ValidationOff", resize, List.of());
     }
@@ -86,7 +88,7 @@ public final class ResizeAdmission {
     if (member.queue().isEmpty()) {
       return unchecked("QueueUnknown", resize, "its PodGroup " + member.podGroup() + " names no queue; set spec.queue");
     }
-    return checkPath(resize, job, usage);
+    return checkPath(resize, job, usage, live);
   }
 
   private Optional<String> missingOwner(PodJob job) {
@@ -94,7 +96,7 @@ public final class ResizeAdmission {
         + ", was not given, and may have the label " + accounting.rules().queueLabel() + "; give the owners with the pods");
   }
 
-  private ResizeDecision checkPath(Resize resize, PodJob job, Function<QueueInfo, QueueUsage> usage) {
+  private ResizeDecision checkPath(Resize resize, PodJob job, Function<QueueInfo, QueueUsage> usage, boolean live) {
     Membership member = job.membership();
     QueueAmounts delta = resize.delta().amounts();
     boolean strict = policy.blockUpsizeOnBoundedQueues() && resize.grows();
@@ -127,11 +129,36 @@ public final class ResizeAdmission {
       return allow("NoGrowth", resize, warnings);
     }
     if (breaches.isEmpty()) {
+      uncounted(resize, member, live).ifPresent(warnings::add);
       return allow(defect == null ? "Fits" : "QueueUnknown", resize, warnings);
     }
     String exceeded = breaches.get(0).bound() == Bound.LIMIT ? "OverLimit" : "NonPreemptibleOverQuota";
     String message = Messages.refusal(resize, member, breaches, strict);
     return new ResizeDecision(strict ? "BoundedQueue" : exceeded, message, delta, breaches, warnings);
+  }
+
+  /**
+   * Returns a warning if the queue's usage lacks the pod. Only the growth is added to that usage, so a pod that is not counted could grow
+   * from 3 to 7 CPUs under a limit of 4.
+   */
+  private Optional<String> uncounted(Resize resize, Membership member, boolean live) {
+    QueueInfo queue = accounting.tree().queue(member.queue());
+    if (queue == null || (live ? isInAccounting(resize.pod()) : isInStatus(resize, queue))) {
+      return Optional.empty();
+    }
+    String remedy = live ? "put the running pods into the accounting before a review" : "put the running pods, and call podsSynced()";
+    return Optional.of(
+        "pod " + resize.pod().key() + " is not counted in the usage of queue " + queue + ", so only its growth was checked; " + remedy);
+  }
+
+  private boolean isInAccounting(QueuePod pod) {
+    QueuePod counted = accounting.pod(pod.key());
+    return counted != null && counted.placed() && counted.uid().equals(pod.uid());
+  }
+
+  /** A status names no pods, but one that is smaller than this pod cannot include it. */
+  private static boolean isInStatus(Resize resize, QueueInfo queue) {
+    return resize.held().above(Size.of(queue.reportedUsage().allocated())).isZero();
   }
 
   /** Returns every bound of the queue that applies to the pod, exceeded or not. */

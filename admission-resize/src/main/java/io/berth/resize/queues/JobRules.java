@@ -95,7 +95,7 @@ public final class JobRules {
 
   /** Returns a copy in which these extended resources and DRA drivers count as GPUs too, such as {@code google.com/tpu}. */
   public JobRules withExtraResources(Collection<String> names) {
-    return new JobRules(new Shared(shared.queueLabel, new GpuNames(Set.copyOf(names)), shared.nodePoolLabel), byScheduler, otherSchedulers);
+    return new JobRules(new Shared(shared.queueLabel, GpuNames.checked(names), shared.nodePoolLabel), byScheduler, otherSchedulers);
   }
 
   /**

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.EffectiveRequests;
@@ -46,6 +47,8 @@ public final class QueueAccounting {
   public static final ResourceKind<PriorityClass> PRIORITY_CLASSES =
       new ResourceKind<>("scheduling.k8s.io", "v1", "priorityclasses", "PriorityClass", false, PriorityClass.class);
 
+  private static final QueueListener NO_LISTENER = new QueueListener() {};
+
   private final QueueListener listener;
   private final QueueTree tree;
   private final NodePools pools;
@@ -82,12 +85,12 @@ public final class QueueAccounting {
     static final Inputs NONE = new Inputs(List.of(), List.of(), List.of(), List.of(), List.of());
   }
 
-  /** Creates an empty accounting. */
+  /** Creates an empty accounting that logs a warning for a queue with an unknown resource. {@link #findings} has all problems. */
   public QueueAccounting() {
-    this(new QueueListener() {});
+    this(NO_LISTENER);
   }
 
-  /** Creates an empty accounting that notifies a listener. */
+  /** Creates an empty accounting that notifies a listener. It logs nothing, so the caller reports the {@link #findings}. */
   public QueueAccounting(QueueListener listener) {
     this.listener = listener;
     this.tree = new QueueTree(listener);
@@ -451,6 +454,9 @@ public final class QueueAccounting {
   }
 
   private void setQueue(String name, @Nullable QueueInfo queue) {
+    if (queue != null && listener.equals(NO_LISTENER)) {
+      QueueFindings.unknownResources(queue).forEach(LikelyMistakes.inInput()::warn);
+    }
     boolean existed = tree.queue(name) != null;
     pools.setQueue(name, queue);
     tree.set(name, queue);

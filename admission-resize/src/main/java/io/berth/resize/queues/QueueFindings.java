@@ -102,15 +102,19 @@ final class QueueFindings {
   }
 
   private void resourceKeys() {
-    Map<String, KaiQueue.Share> shares = queue.spec().resources();
-    if (shares == null) {
+    if (!queue.hasResources()) {
       add("MissingResources", "queue " + queue + " has no spec.resources, so its limits are 0 for new pods and it does not bound resizes;"
           + " set quota and limit for cpu, memory and gpu (-1 means unlimited)");
-      return;
     }
-    Set<String> unknown = new TreeSet<>(shares.keySet());
+    unknownResources(queue).forEach(message -> add("IgnoredField", message));
+  }
+
+  /** Returns a message for each key of {@code spec.resources} that bounds nothing. */
+  static List<String> unknownResources(QueueInfo queue) {
+    Map<String, KaiQueue.Share> shares = queue.spec().resources();
+    Set<String> unknown = new TreeSet<>(shares == null ? Set.of() : shares.keySet());
     Stream.of(QueueResource.values()).map(QueueResource::key).forEach(unknown::remove);
-    unknown.forEach(key -> add("IgnoredField", "queue " + queue + " cannot bound " + Finding.quote(key) + "; use cpu, memory or gpu"));
+    return unknown.stream().map(key -> "queue " + queue + " cannot bound " + Finding.quote(key) + "; use cpu, memory or gpu").toList();
   }
 
   private void duration(String field, @Nullable String text) {

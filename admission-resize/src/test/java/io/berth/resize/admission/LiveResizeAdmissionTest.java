@@ -130,6 +130,21 @@ final class LiveResizeAdmissionTest {
     assertThat(admits(a, "4")).isTrue();
   }
 
+  @Test
+  void aPodThatNeitherTheStatusNorTheAccountingCountsGetsAWarning() {
+    admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
+    List.of(QUEUE, KaiPodGroup.of("ns", "g", "q"), a).forEach(admission::put);
+    assertThat(admission.review(a, resized(a, "4"), false).warnings()).singleElement().asString().contains("call podsSynced()");
+
+    Map<String, Quantity> allocated = Map.of("cpu", new Quantity("2"), "memory", new Quantity("1Ti"));
+    admission.put(QUEUE.withStatus(new KaiQueue.Status(allocated, null, null, null, null)));
+    assertThat(admission.review(a, resized(a, "4"), false).warnings()).isEmpty();
+
+    admission.podsSynced();
+    assertThat(admission.review(a, resized(a, "4"), false).warnings()).isEmpty();
+    assertThat(admission.review(b, resized(b, "4"), false).warnings()).singleElement().asString().contains("pod ns/b is not counted");
+  }
+
   private LiveResizeAdmission filled(LiveResizeAdmission empty) {
     List.of(QUEUE, KaiPodGroup.of("ns", "g", "q"), a, b, running("rest", "g", "4")).forEach(empty::put);
     empty.podsSynced();

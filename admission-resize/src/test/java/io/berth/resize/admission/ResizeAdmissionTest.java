@@ -235,6 +235,20 @@ final class ResizeAdmissionTest {
     assertThat(resize(pod, "2").allowed()).isFalse();
   }
 
+  @Test
+  void growthOfAPodThatIsNotCountedPassesWithAWarning() {
+    given(LEAF.withLimit("cpu", 4000));
+    Pod pod = running("a", "train", "3");
+    var admission = new ResizeAdmission(accounting, rule, policy);
+
+    assertAllowedWithWarning(admission.review(pod, resized(pod, "7")), "pod ns/a is not counted in the usage of queue leaf");
+    assertThat(admission.review(pod, resized(pod, "2")).warnings()).isEmpty();
+    given(pod.edit().editSpec().withNodeName(null).endSpec().build());
+    assertAllowedWithWarning(admission.review(pod, resized(pod, "7")), "put the running pods into the accounting");
+    given(pod);
+    assertThat(admission.review(pod, resized(pod, "7")).allowed()).isFalse();
+  }
+
   private static void assertAllowedWithWarning(ResizeDecision decision, String warning) {
     assertThat(decision.allowed()).as(decision.toString()).isTrue();
     assertThat(decision.warnings()).singleElement().asString().contains(warning);

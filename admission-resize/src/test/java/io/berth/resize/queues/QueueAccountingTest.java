@@ -4,6 +4,7 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiPodGroup;
@@ -17,6 +18,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -268,5 +270,29 @@ final class QueueAccountingTest {
     assertThat(hold(member("small").cpu("1"))).isEqualTo("fits");
     accounting.remove(queue);
     assertThat(hold(member("small").cpu("1"))).contains("does not exist");
+  }
+
+  @Test
+  void anUnknownResourceIsLoggedUnlessThereIsAListener() {
+    List<String> warnings = new ArrayList<>();
+    LikelyMistakes.inInput().reportTo(warnings::add);
+    KaiQueue queue = KaiQueue.of("team", "").withLimit("nvidia.com/gpu", 1).withQuota("CPU", 1000);
+    new QueueAccounting(new QueueListener() {}).putQueue(queue);
+    assertThat(warnings).isEmpty();
+
+    new QueueAccounting().putQueue(queue);
+
+    assertThat(warnings).containsExactly("queue team cannot bound \"CPU\"; use cpu, memory or gpu",
+        "queue team cannot bound \"nvidia.com/gpu\"; use cpu, memory or gpu");
+  }
+
+  @Test
+  void anExtraResourceThatNothingCanBeNamedGetsAWarning() {
+    List<String> warnings = new ArrayList<>();
+    LikelyMistakes.inInput().reportTo(warnings::add);
+
+    JobRules.defaults().withExtraResources(List.of("tpu", "google.com/tpu", "tpu.google.com"));
+
+    assertThat(warnings).singleElement().asString().contains("\"tpu\" is not an extended resource");
   }
 }

@@ -14,21 +14,38 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warnings about calls of a plugin that are allowed, but cannot do what their author wants. The call goes on as it would without the
- * warning, also in tests. Each text is reported once. Thread-safe.
+ * Warnings about calls that are allowed, but cannot do what their author wants. The call goes on as it would without the warning, also in
+ * tests. Each text is reported once. Thread-safe.
  */
 public final class LikelyMistakes {
+  private static final LikelyMistakes IN_INPUT = new LikelyMistakes(LikelyMistakes.class);
+
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
-  private volatile Consumer<String> sink = warning -> LoggerFactory.getLogger(Handle.class).warn("{}", warning);
+  private volatile Consumer<String> sink;
+
+  /** Creates an instance for the calls of plugins. */
+  public LikelyMistakes() {
+    this(Handle.class);
+  }
+
+  private LikelyMistakes(Class<?> logger) {
+    sink = warning -> LoggerFactory.getLogger(logger).warn("{}", warning);
+  }
 
   /** Returns the instance of the handle's scheduler. */
   public static LikelyMistakes of(Handle handle) {
     return handle.shared(LikelyMistakes.class, LikelyMistakes::new);
   }
 
-  /** Passes the warnings to a consumer instead of the log, which tests often lack. */
+  /** Returns the instance of the process, for the input of the parts that work without a scheduler. */
+  public static LikelyMistakes inInput() {
+    return IN_INPUT;
+  }
+
+  /** Passes the warnings to a consumer instead of the log, which tests often lack. A new consumer gets each text once more. */
   public void reportTo(Consumer<String> warnings) {
     sink = warnings;
+    reported.clear();
   }
 
   /** Returns a view that checks the namespace of each lookup. The caller is named like {@code plugin Quota}. */
@@ -41,7 +58,8 @@ public final class LikelyMistakes {
     return new CheckedWaitingPod(this, plugin, pod);
   }
 
-  private void warn(String text) {
+  /** Reports a text, which must name the remedy, unless it has been reported. */
+  public void warn(String text) {
     if (reported.add(text)) {
       sink.accept(text);
     }

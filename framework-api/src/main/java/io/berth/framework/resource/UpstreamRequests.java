@@ -39,6 +39,7 @@ final class UpstreamRequests implements EffectiveRequests {
 
   @Override
   public PodResources of(Pod pod) {
+    HandwrittenPods.check(pod);
     PodFigures figures = new PodFigures(pod);
     Map<String, ExactQuantity> incomingList = figures.requests(incomingOptions);
     boolean specAlone = figures.specAlone() && !nodeOptions.useDraNodeAllocatableResourceClaimStatus();

@@ -1,5 +1,6 @@
 package io.berth.framework.selector;
 
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.selector.Requirement.Operator;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
@@ -59,7 +60,7 @@ public final class Selector {
   }
 
   /**
-   * Compiles a selector of the Kubernetes model: none matches nothing, an empty one everything.
+   * Compiles a selector of the Kubernetes model: none matches nothing, an empty one everything. An unknown field gets a warning in the log.
    *
    * @throws SelectorException if it is invalid, with upstream's text
    */
@@ -67,6 +68,7 @@ public final class Selector {
     if (selector == null) {
       return NOTHING;
     }
+    warnOfUnknownFields(selector);
     List<Requirement> requirements = new ArrayList<>();
     if (selector.getMatchLabels() != null) {
       new TreeMap<>(selector.getMatchLabels()).forEach((key, value) -> requirements.add(
@@ -78,6 +80,15 @@ public final class Selector {
       }
     }
     return of(requirements);
+  }
+
+  /** fabric8 keeps a misspelt field as an additional property, and a selector without conditions matches everything. */
+  private static void warnOfUnknownFields(LabelSelector selector) {
+    Map<String, Object> unknown = selector.getAdditionalProperties();
+    if (unknown != null && !unknown.isEmpty()) {
+      LikelyMistakes.inInput().warn("a label selector has the unknown fields " + unknown.keySet()
+          + ", which are ignored, so it matches too much; use matchLabels or matchExpressions");
+    }
   }
 
   private static Requirement compile(LabelSelectorRequirement expression) {

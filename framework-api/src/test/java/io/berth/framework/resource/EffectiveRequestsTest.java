@@ -10,9 +10,12 @@ import static io.berth.framework.resource.TestPods.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.internal.LikelyMistakes;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -142,5 +145,23 @@ class EffectiveRequestsTest {
         .withNewStatus().withContainerStatuses(status("a", list("cpu=2"), list())).endStatus().build();
 
     assertThat(EffectiveRequests.perContainer().of(pod).onNode()).hasToString("{cpu=2250m}");
+  }
+
+  @Test
+  void resourcesThatCountAsNothingGetAWarningUnlessThePodIsStored() {
+    List<String> warnings = new ArrayList<>();
+    LikelyMistakes.inInput().reportTo(warnings::add);
+    Quantity one = new Quantity("1");
+    var pod = new PodBuilder().withNewMetadata().withUid("stored").endMetadata().withNewSpec().addNewContainer().withNewResources()
+        .addToRequests("gpu", one).addToRequests("cpu", one).addToLimits("cpu", one).addToLimits("memory", one)
+        .endResources().endContainer().endSpec();
+    EffectiveRequests.upstream().of(pod.build());
+    assertThat(warnings).isEmpty();
+
+    EffectiveRequests.upstream().of(pod.editMetadata().withUid(null).endMetadata().build());
+
+    assertThat(warnings).satisfiesExactly(
+        warning -> assertThat(warning).contains("unknown resource \"gpu\"", "nvidia.com/gpu"),
+        warning -> assertThat(warning).contains("a limit for memory and no request", "set the request"));
   }
 }

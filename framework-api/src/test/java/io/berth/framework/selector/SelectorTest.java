@@ -3,10 +3,12 @@ package io.berth.framework.selector;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.selector.Requirement.Operator;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -110,5 +112,19 @@ class SelectorTest {
     assertThatThrownBy(() -> expression("", "In"))
         .hasMessageStartingWith("[key: Invalid value: \"\": name part must be non-empty")
         .hasMessageEndingWith(", values: Invalid value: null: for 'in', 'notin' operators, values set can't be empty]");
+  }
+
+  @Test
+  void aMisspeltFieldOfASelectorGetsAWarning() {
+    List<String> warnings = new ArrayList<>();
+    LikelyMistakes.inInput().reportTo(warnings::add);
+    var selector = new LabelSelector();
+    Selector.of(selector);
+    assertThat(warnings).isEmpty();
+
+    selector.setAdditionalProperty("matchLabel", Map.of("tier", "gold"));
+
+    assertThat(Selector.of(selector).isEverything()).isTrue();
+    assertThat(warnings).singleElement().asString().contains("[matchLabel]", "use matchLabels");
   }
 }

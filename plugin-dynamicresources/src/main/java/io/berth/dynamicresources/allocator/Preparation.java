@@ -62,8 +62,7 @@ final class Preparation {
     WishState state = claim.start(wish, deviceClass, candidates.size());
     if (wish.mode == Wish.Mode.UNKNOWN) {
       throw new SearchAborted(
-          "claim " + claim.claim().key() + ", request " + wish.name + ": unsupported count mode " + wish.modeText
-              + (wish.modeText.isEmpty() ? "(none); set allocationMode and count, as an API server does by default" : ""));
+          "claim " + claim.claim().key() + ", request " + wish.name + ": unsupported count mode " + wish.modeText);
     }
     if (wish.mode == Wish.Mode.ALL) {
       collectAll(claim, state, candidates);

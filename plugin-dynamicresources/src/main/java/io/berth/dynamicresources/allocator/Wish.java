@@ -6,6 +6,7 @@ import io.berth.dynamicresources.cel.DerivedAttribute;
 import io.berth.dynamicresources.slices.Device;
 import io.berth.dynamicresources.slices.Features;
 import io.berth.dynamicresources.slices.Taint;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.resource.ExactQuantity;
 import io.fabric8.kubernetes.api.model.resource.v1.CapacityRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceDerivedAttribute;
@@ -58,8 +59,8 @@ final class Wish {
     this.fullName = parent.isEmpty() ? name : parent + "/" + name;
     this.className = orEmpty(from.getDeviceClassName());
     this.modeText = orEmpty(from.getAllocationMode());
-    this.mode = modeText.equals("ExactCount") ? Mode.EXACT_COUNT : modeText.equals("All") ? Mode.ALL : Mode.UNKNOWN;
-    this.count = from.getCount() == null ? 0 : from.getCount();
+    this.mode = mode(modeText);
+    this.count = count(mode, from.getCount());
     this.adminAccess = Boolean.TRUE.equals(admin);
     this.setsAdminAccess = admin != null;
     this.tolerations = from.getTolerations() == null ? List.of() : from.getTolerations();
@@ -89,6 +90,27 @@ final class Wish {
 
   static Wish alternative(int number, DeviceRequest request, DeviceSubRequest alternative, Parsing parsing) {
     return new Wish(number, orEmpty(request.getName()), alternative, null, parsing);
+  }
+
+  /** Applies the API server's default, for a claim that was built by hand. Source: pkg/apis/resource/v1/defaults.go. */
+  private static Mode mode(String text) {
+    return switch (text) {
+      case "", "ExactCount" -> Mode.EXACT_COUNT;
+      case "All" -> Mode.ALL;
+      default -> Mode.UNKNOWN;
+    };
+  }
+
+  /** Applies the API server's default too. A count that is set to 0 means no device, as in upstream's allocator. */
+  private static long count(Mode mode, @Nullable Long given) {
+    if (given == null) {
+      return mode == Mode.EXACT_COUNT ? 1 : 0;
+    }
+    if (mode == Mode.EXACT_COUNT && given == 0) {
+      LikelyMistakes.inInput()
+          .warn("a request has the count 0 and gets no device, whereas an API server would make it 1; leave the request out, or set 1");
+    }
+    return given;
   }
 
   private static Map<String, ExactQuantity> amounts(@Nullable CapacityRequirements capacity) {
@@ -126,6 +148,9 @@ final class Wish {
     }
     if (className.isEmpty()) {
       return where + ": missing device class name (unsupported request type?)";
+    }
+    if (mode == Mode.EXACT_COUNT && count < 0) {
+      return where + ": the count " + count + " is negative; ask for at least one device";
     }
     return null;
   }

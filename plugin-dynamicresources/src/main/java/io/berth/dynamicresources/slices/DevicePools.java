@@ -1,6 +1,7 @@
 package io.berth.dynamicresources.slices;
 
 import io.berth.dynamicresources.internal.PersistentMap;
+import io.berth.framework.internal.LikelyMistakes;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.util.Collection;
 import java.util.Map;
@@ -52,6 +53,10 @@ public final class DevicePools {
   public static DevicePools of(Features features, Collection<ResourceSlice> slices) {
     DevicePools all = empty(features);
     for (ResourceSlice slice : slices) {
+      if (all.poolOfSlice.get(slice.getMetadata().getName()) != null) {
+        LikelyMistakes.inInput().warn("two slices are named " + slice.getMetadata().getName()
+            + ", so the later one replaces the earlier one and its devices; give each slice its own name");
+      }
       all = all.with(slice);
     }
     return all;

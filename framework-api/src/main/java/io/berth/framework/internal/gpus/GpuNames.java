@@ -2,10 +2,12 @@ package io.berth.framework.internal.gpus;
 
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.devices.DeviceClassResolver;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.LabelSyntax;
 import java.math.BigDecimal;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,11 +46,21 @@ public record GpuNames(Set<String> extra) {
     List<String> named = reader.strings("extraResources");
     for (int i = 0; i < named.size(); i++) {
       if (!isResourceOrDriver(named.get(i))) {
-        reader.problems().add("extraResources[" + i + "]", "\"" + named.get(i)
-            + "\" is not an extended resource, such as google.com/tpu, or a DRA driver, such as tpu.google.com");
+        reader.problems().add("extraResources[" + i + "]", invalid(named.get(i)));
       }
     }
     return new GpuNames(Set.copyOf(named));
+  }
+
+  /** Returns the names with these extra ones, and logs a warning for each that no resource or driver can have. */
+  public static GpuNames checked(Collection<String> extra) {
+    extra.stream().filter(name -> !isResourceOrDriver(name))
+        .forEach(name -> LikelyMistakes.inInput().warn("the extra resource " + invalid(name) + ", so it counts nothing"));
+    return new GpuNames(Set.copyOf(extra));
+  }
+
+  private static String invalid(String name) {
+    return "\"" + name + "\" is not an extended resource, such as google.com/tpu, or a DRA driver, such as tpu.google.com";
   }
 
   private static boolean isResourceOrDriver(String name) {

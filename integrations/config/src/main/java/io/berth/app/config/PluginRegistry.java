@@ -8,6 +8,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.internal.FactoryWithRules;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.profile.DefaultProfile;
@@ -18,10 +19,12 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -49,13 +52,17 @@ public final class PluginRegistry {
 
   private final Map<String, Registration> plugins;
 
-  private PluginRegistry(Map<String, Registration> plugins) {
+  /** The built-in plugins that the program has not named in any call, and so may not know of. */
+  private final Set<String> untouched;
+
+  private PluginRegistry(Map<String, Registration> plugins, Set<String> untouched) {
     this.plugins = plugins;
+    this.untouched = untouched;
   }
 
   /** Returns the plugins that come with Berth. */
   public static PluginRegistry builtIn() {
-    PluginRegistry registry = new PluginRegistry(Map.of());
+    PluginRegistry registry = new PluginRegistry(Map.of(), Set.of());
     for (String name : DefaultProfile.names()) {
       registry = registry.with(name, args -> DefaultProfile.factory(name, args)).withWeight(name, DefaultProfile.weight(name));
     }
@@ -67,12 +74,13 @@ public final class PluginRegistry {
         .with(StaleGangEviction.NAME, StaleGangEviction::factory).offByDefault(StaleGangEviction.NAME);
     registry = registry.with(Backfill.NAME, Backfill::factory).offByDefault(Backfill.NAME);
     registry = registry.with(GpuPacking.NAME, GpuPacking::factory).offByDefault(GpuPacking.NAME);
-    return registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
+    registry = registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
+    return new PluginRegistry(registry.plugins, registry.plugins.keySet());
   }
 
   /**
    * Returns a copy with a plugin that is enabled by default: last and with weight 1, or with the position and weight of the plugin that
-   * had the name.
+   * had the name. Use it to replace a built-in plugin on purpose, and {@link #plugin(String, PluginFactory) plugin} to add your own.
    *
    * @param factory reads the plugin's arguments, which are empty if none are given; throws {@link InvalidArgsException} for invalid ones
    */
@@ -84,33 +92,47 @@ public final class PluginRegistry {
   }
 
   /**
-   * Returns a copy with a plugin that has no arguments; a file that gives it any is refused. Otherwise as {@link #with}.
+   * Returns a copy with a plugin that has no arguments; a file that gives it any is refused. Otherwise as {@link #with}, except that
+   * taking the name of a built-in plugin logs a warning once a profile is made.
    *
    * @param name the name that the plugin's {@code name()} returns
    * @param factory called once for each profile
    */
   public PluginRegistry plugin(String name, PluginFactory factory) {
     Objects.requireNonNull(factory, () -> "factory of plugin " + name);
-    return with(name, args -> {
+    return withNew(name, args -> {
       ArgsReader.of(name + "Args", args).finish();
       return new NamedFactory(name, factory);
     });
   }
 
   /**
-   * Returns a copy with a plugin whose {@code args} in {@code pluginConfig} are read into a record or bean. Otherwise as {@link #with}.
+   * Returns a copy with a plugin whose {@code args} in {@code pluginConfig} are read into a record or bean. Otherwise as
+   * {@link #plugin(String, PluginFactory)}.
    *
    * <p>Fields may be text, numbers, booleans, enums, {@code URI}, {@code Duration} ({@code 1m30s}), {@code Quantity} ({@code 500m}),
-   * {@code Optional}, lists, maps and nested classes; Jackson's annotations apply. Absent record components are {@code null}, zero, false
-   * or an empty {@code Optional}. The constructor can set defaults, and reject values by throwing. Unknown fields, wrong types and the
-   * constructor's message are reported with their path when the configuration is read.
+   * {@code Optional}, lists, maps, nested classes and Kubernetes types such as {@code LabelSelector}; Jackson's annotations apply. Absent
+   * record components are {@code null}, zero, false or an empty {@code Optional}. The constructor can set defaults, and reject values by
+   * throwing. Unknown fields, wrong types and the constructor's message are reported with their path when the configuration is read.
    */
   public <A> PluginRegistry plugin(String name, Class<A> argsType, BiFunction<Handle, A, ? extends Plugin> factory) {
     Objects.requireNonNull(argsType, () -> "argument class of plugin " + name);
     Objects.requireNonNull(factory, () -> "factory of plugin " + name);
-    return with(name, tree -> {
+    return withNew(name, tree -> {
       A args = TypedArgs.read(name + "Args", tree, argsType);
       return new NamedFactory(name, handle -> factory.apply(handle, args));
+    });
+  }
+
+  /** The warning waits until the plugin is used, because a logger that is created before the command starts ignores its log options. */
+  private PluginRegistry withNew(String name, Function<Map<String, ?>, PluginFactory> factory) {
+    if (!untouched.contains(name)) {
+      return with(name, factory);
+    }
+    return with(name, args -> {
+      LikelyMistakes.inInput().warn("PluginRegistry.plugin replaces the built-in plugin " + name
+          + "; choose another name, or register it by with(name, args -> factory) if this is intended");
+      return factory.apply(args);
     });
   }
 
@@ -122,7 +144,10 @@ public final class PluginRegistry {
     return put(name, new Registration(get(name).factory(), weight, get(name).byDefault()));
   }
 
-  /** Returns a copy in which a registered plugin runs only where a configuration file enables it. */
+  /**
+   * Returns a copy in which a registered plugin runs only where a configuration file enables it. A QueueSort plugin of your own needs this
+   * for {@code PrioritySort}, and a Bind plugin for {@code DefaultBinder}.
+   */
   public PluginRegistry offByDefault(String name) {
     return put(name, new Registration(get(name).factory(), weight(name), false));
   }
@@ -196,6 +221,8 @@ public final class PluginRegistry {
   private PluginRegistry put(String name, Registration registration) {
     var changed = new LinkedHashMap<>(plugins);
     changed.put(name, registration);
-    return new PluginRegistry(changed);
+    var others = new HashSet<>(untouched);
+    others.remove(name);
+    return new PluginRegistry(changed, others);
   }
 }

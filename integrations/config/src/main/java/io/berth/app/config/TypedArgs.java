@@ -6,6 +6,9 @@ import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.config.Problems;
 import io.berth.framework.internal.ModelJson;
+import io.fabric8.kubernetes.api.model.FieldsV1;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +32,7 @@ final class TypedArgs {
   private static final TreeBinder BINDER =
       new TreeBinder(
           ModelJson.builder()
+              .annotationIntrospector(TreeBinder.withoutAdditionalProperties(TypedArgs::isKubernetesTypeWithFixedFields))
               .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
               .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
               .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
@@ -55,6 +59,12 @@ final class TypedArgs {
     A args = BINDER.bind(fields, type, issue -> problems.add(issue.path(), issue.text()));
     problems.throwIfAny(kind);
     return Objects.requireNonNull(args);
+  }
+
+  /** The additional properties of the two exceptions are their content. An author's own class may collect fields too. */
+  private static boolean isKubernetesTypeWithFixedFields(Class<?> type) {
+    return type.getPackageName().startsWith(ObjectMeta.class.getPackageName())
+        && type != GenericKubernetesResource.class && type != FieldsV1.class;
   }
 
   private static final class DurationReader extends ValueDeserializer<Duration> {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The extenders and unknown plugins of one configuration file, which are either errors or skipped. */
 final class UnknownParts {
   static final Advice FOR_COMMANDS =
-      new Advice("add your own with Berth.command().plugin(...)", "or simulate without it by --skip-unknown-plugins");
+      new Advice("add your own to the PluginRegistry of Berth.command(...)", "or simulate without it by --skip-unknown-plugins");
   static final Advice FOR_PROGRAMS =
       new Advice("add your own to the PluginRegistry", "or leave it out by SchedulerConfiguration.readSkippingUnknown()");
 

@@ -10,34 +10,20 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.cfg.MapperConfig;
-import tools.jackson.databind.introspect.Annotated;
-import tools.jackson.databind.introspect.AnnotatedMember;
-import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 
 /**
  * The fields of one object of a kind that only plugins read, except its metadata. Jackson binds them as it does on a real cluster, so the
  * class may be any that fabric8's client accepts.
  */
 final class CustomFields {
-  private static final TreeBinder BINDER =
-      new TreeBinder(KaiFields.strictSpecs(ModelJson.builder()).annotationIntrospector(new StrictPodGroups()));
+  /** Also notices unknown fields in the PodGroups of Kubernetes, because a misspelt minimum means no gang. */
+  private static final TreeBinder BINDER = new TreeBinder(KaiFields.strictSpecs(ModelJson.builder()).annotationIntrospector(
+      TreeBinder.withoutAdditionalProperties(type -> type.getName().startsWith("io.fabric8.kubernetes.api.model.scheduling."))));
 
   private final ResourceKind<?> kind;
   private final Binder.Issues issues;
   private final Map<String, Object> fields = new LinkedHashMap<>();
   private final Map<String, Integer> lines = new HashMap<>();
-
-  /** Notices unknown fields in the PodGroups of Kubernetes, where fabric8 collects them silently. A misspelt minimum means no gang. */
-  @SuppressWarnings("serial") // never serialised
-  private static final class StrictPodGroups extends JacksonAnnotationIntrospector {
-    @Override
-    public Boolean hasAnySetter(MapperConfig<?> config, Annotated part) {
-      boolean strict = part instanceof AnnotatedMember member
-          && member.getDeclaringClass().getName().startsWith("io.fabric8.kubernetes.api.model.scheduling.");
-      return strict ? Boolean.FALSE : super.hasAnySetter(config, part);
-    }
-  }
 
   CustomFields(ResourceKind<?> kind, Binder.Issues issues) {
     this.kind = kind;

@@ -3,6 +3,7 @@ package io.berth.app.manifest.internal;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.QuantityFormatException;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.Collection;
@@ -10,22 +11,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.core.exc.InputCoercionException;
+import tools.jackson.databind.AnnotationIntrospector;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.cfg.MapperConfig;
 import tools.jackson.databind.exc.InvalidDefinitionException;
 import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.exc.ValueInstantiationException;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -54,6 +62,20 @@ public final class TreeBinder {
     mapper = settings.disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES).addMixIn(Quantity.class, CheckedQuantity.class).build();
   }
 
+  /**
+   * Returns annotation settings under which the chosen classes have unknown fields. fabric8's model classes otherwise collect every such
+   * field silently, as an additional property.
+   */
+  public static AnnotationIntrospector withoutAdditionalProperties(Predicate<Class<?>> classes) {
+    return new JacksonAnnotationIntrospector() {
+      @Override
+      public Boolean hasAnySetter(MapperConfig<?> config, Annotated part) {
+        boolean strict = part instanceof AnnotatedMember member && classes.test(member.getDeclaringClass());
+        return strict ? Boolean.FALSE : super.hasAnySetter(config, part);
+      }
+    };
+  }
+
   /** Returns the object, or {@code null} if there was an issue other than an unknown field. */
   public <T> @Nullable T bind(Map<String, ?> fields, Class<T> type, Consumer<Issue> issues) {
     JsonNode tree = mapper.valueToTree(fields);
@@ -73,7 +95,7 @@ public final class TreeBinder {
           return null;
         }
         boolean unknown = e instanceof UnrecognizedPropertyException;
-        issues.accept(new Issue(path(e), describe(e, tree.at(at)), unknown));
+        issues.accept(new Issue(path(e), describe(e, tree.at(at), type), unknown));
         valid &= unknown;
         if (!remove(tree, at) && !unknown) {
           return null;
@@ -140,16 +162,21 @@ public final class TreeBinder {
     return path.toString();
   }
 
-  private static String describe(JacksonException e, JsonNode value) {
+  private static String describe(JacksonException e, JsonNode value, Class<?> root) {
     if (e instanceof UnrecognizedPropertyException unknown) {
       return unknownField(Objects.requireNonNullElse(unknown.getKnownPropertyIds(), List.of()));
+    }
+    if (isAccessDenied(e)) {
+      Class<?> closed = e instanceof ValueInstantiationException refusal ? refusal.getType().getRawClass() : root;
+      return "the fault is in the module of " + closed.getName() + ", not in this file: Jackson may not access it; add \"opens "
+          + closed.getPackageName() + ";\" to its module-info.java";
     }
     if (e instanceof InvalidDefinitionException invalid && invalid.getType() != null) {
       return "the fault is in the class " + invalid.getType().getRawClass().getName() + ", not in this file: Jackson cannot create it ("
           + e.getOriginalMessage() + "); make it a record, in Kotlin a data class with @JvmRecord";
     }
     if (e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
-      return value.isMissingNode() ? "is missing" : show(value) + " should be " + expected(mismatch.getTargetType());
+      return describeMismatch(value, mismatch.getTargetType(), e.getPath().isEmpty() ? root : null);
     }
     if (e instanceof InputCoercionException) {
       return show(value) + " is out of range";
@@ -159,6 +186,26 @@ public final class TreeBinder {
       return "a required value is missing" + (cause.getMessage() == null ? "" : ": " + cause.getMessage());
     }
     return cause == null ? e.getOriginalMessage() : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+  }
+
+  /**
+   * Jackson takes the only parameter of a constructor for the whole value, so such a class refuses an object. The exception then names the
+   * class or the parameter's type.
+   */
+  private static String describeMismatch(JsonNode value, Class<?> target, @Nullable Class<?> root) {
+    if (value.isMissingNode()) {
+      return "is missing";
+    }
+    if (root != null || (value.isObject() && expected(target).equals("an object"))) {
+      return "Jackson cannot create the class " + (root == null ? target : root).getName()
+          + " from an object; if its constructor has one parameter, make it a record";
+    }
+    return show(value) + " should be " + expected(target);
+  }
+
+  private static boolean isAccessDenied(JacksonException e) {
+    return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+        .anyMatch(cause -> cause instanceof IllegalAccessException || cause instanceof InaccessibleObjectException);
   }
 
   private static String show(JsonNode value) {

@@ -17,6 +17,7 @@ import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.simulator.Admission;
@@ -113,7 +114,7 @@ public final class CheckInput {
 
   /** Counts the objects, and warns of whatever makes the count doubtful. */
   public QueueAccounting accounting(EffectiveRequests rule, JobRules jobRules, Problems problems) {
-    var accounting = new QueueAccounting();
+    var accounting = new QueueAccounting(new QueueListener() {}); // logs nothing: the report has the findings
     accounting.setRules(jobRules);
     objects.forEach(object -> accounting.put(object, rule));
     if (accounting.tree().queues().isEmpty()) {

@@ -11,7 +11,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.WeightedAffinityTerm;
-import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.PodResources;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -118,7 +118,7 @@ public final class InputGaps {
 
   private static Map<AffinityTerm, List<Pod>> termsOnNamespaceLabels(List<Pod> pods) {
     Map<AffinityTerm, List<Pod>> owners = new LinkedHashMap<>();
-    pods.stream().filter(pod -> pod.getSpec().getAffinity() != null).forEach(pod -> terms(PodInfo.of(pod, EffectiveRequests.upstream()))
+    pods.stream().filter(pod -> pod.getSpec().getAffinity() != null).forEach(pod -> terms(PodInfo.of(pod, any -> PodResources.NONE))
         .filter(term -> !term.namespaceSelector().isNothing())
         .filter(term -> term.namespaceSelector().requirements().stream().anyMatch(on -> !on.key().equals(ImpliedObjects.NAME_LABEL)))
         .forEach(term -> owners.computeIfAbsent(term, unused -> new ArrayList<>()).add(pod)));

@@ -19,6 +19,7 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.whatif.internal.engine.World;
@@ -52,7 +53,7 @@ final class GpuFleet {
   private static final List<String> OUT_OF_SERVICE =
       List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupt");
 
-  private final QueueAccounting accounting = new QueueAccounting();
+  private final QueueAccounting accounting = new QueueAccounting(new QueueListener() {}); // logs nothing: the report has the findings
   private final CelSelectors selectors = new CelSelectors();
   private final EffectiveRequests requests;
   private final Map<String, Node> nodes = new TreeMap<>();
