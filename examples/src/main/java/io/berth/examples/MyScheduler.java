@@ -1,6 +1,7 @@
 package io.berth.examples;
 
 import io.berth.app.Berth;
+import io.berth.app.config.PluginRegistry;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.NodeOnly;
@@ -17,6 +18,6 @@ public final class MyScheduler implements FilterPlugin, NodeOnly { // NodeOnly l
   }
 
   public static void main(String[] args) {
-    Berth.command().plugin("Maintenance", handle -> new MyScheduler()).main(args);
+    Berth.command(PluginRegistry.builtIn().plugin("Maintenance", handle -> new MyScheduler())).main(args);
   }
 }

@@ -59,7 +59,7 @@ final class JavadocSamplesTest {
 
   @Test
   void aFileEnablesYourPlugin() {
-    PluginRegistry plugins = PluginRegistry.builtIn().with("Licences", Licences::factory);
+    PluginRegistry plugins = PluginRegistry.builtIn().plugin("Licences", Licences.Args.class, Licences::new);
     SchedulerConfiguration configuration = SchedulerConfiguration.load(Path.of("custom-scheduler/licences.yaml"), plugins);
 
     assertThat(configuration.profiles().get(0).toBuilder().isEnabled("Licences")).isTrue();

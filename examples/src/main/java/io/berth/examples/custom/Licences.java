@@ -6,7 +6,6 @@ import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationExtensions;
 import io.berth.framework.NominationLoss;
-import io.berth.framework.PluginFactory;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterExtensions;
 import io.berth.framework.PreFilterPlugin;
@@ -14,7 +13,6 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.StateData;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
-import io.berth.framework.config.ArgsReader;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -25,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,18 +47,13 @@ public final class Licences implements PreFilterPlugin, PreFilterExtensions, Fil
     }
   }
 
-  private Licences(Handle handle, int count) {
-    this.count = count;
+  /** The arguments in the configuration file. */
+  public record Args(Optional<Integer> count) {}
+
+  public Licences(Handle handle, Args args) {
+    this.count = args.count().orElse(1);
     this.usage = handle.usage(pod -> needsLicence(pod) && !pod.nodeName().isEmpty() ? LABEL : null);
     this.nominated = handle.shared(Nominated.class, () -> new Nominated(new HashMap<>())).pods();
-  }
-
-  /** Reads the argument {@code count}, which is 1 by default. */
-  public static PluginFactory factory(Map<String, ?> args) {
-    ArgsReader reader = ArgsReader.of("LicencesArgs", args);
-    int count = reader.int32("count", 1);
-    reader.finish();
-    return handle -> new Licences(handle, count);
   }
 
   private static boolean needsLicence(PodInfo pod) {

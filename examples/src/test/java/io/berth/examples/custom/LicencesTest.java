@@ -16,10 +16,11 @@ import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.contract.PreFilterContract;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,11 @@ final class LicencesTest {
   private static final Duration A_WHILE = Duration.ofMinutes(1);
 
   private static Scenario cluster(NodeFixture... nodes) {
-    return Scenario.withNodes(nodes).strict().withConfiguration(FILE, Map.of("Licences", Licences::factory));
+    return Scenario.withNodes(nodes).strict().withConfiguration(configuration());
+  }
+
+  private static SchedulerConfiguration configuration() {
+    return SchedulerConfiguration.load(FILE, PluginRegistry.builtIn().plugin("Licences", Licences.Args.class, Licences::new));
   }
 
   private static PodFixture licensed(String name) {
@@ -72,8 +77,8 @@ final class LicencesTest {
 
   @Test
   void aFitCheckCountsTheLicencesOfItsQuestionAndKeepsNone() throws InterruptedException {
-    var configuration = SchedulerConfiguration.load(FILE, PluginRegistry.builtIn().with("Licences", Licences::factory));
-    try (FitCheck check = configuration.fitCheckBuilder().load(List.of(node("n1").cpu("8").pods(9).obj(), licensed("a").on("n1").obj()))) {
+    List<HasMetadata> objects = List.of(node("n1").cpu("8").pods(9).obj(), licensed("a").on("n1").obj());
+    try (FitCheck check = configuration().fitCheckBuilder().load(objects)) {
       assertThat(check.ask(FitQuestion.ofPods(List.of(licensed("b").obj(), licensed("c").obj()))).reason().orElseThrow())
           .contains("no free licence");
       assertThat(check.ask(FitQuestion.ofPods(List.of(licensed("d").obj()))).reason()).isEmpty();
@@ -89,7 +94,7 @@ final class LicencesTest {
 
     @Override
     protected Licences create(Handle handle) {
-      return (Licences) Licences.factory(Map.of("count", 3)).create(handle);
+      return new Licences(handle, new Licences.Args(Optional.of(3)));
     }
 
     @Override

@@ -4,6 +4,8 @@ import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.examples.FrozenNamespaces;
 import io.berth.framework.PluginFactory;
 import io.berth.resize.kai.KaiQueue;
@@ -18,7 +20,6 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Each sample in a file with two profiles, on pods whose queue is a label of their owner. */
 final class TwoProfilesTest {
 
+  private static final Path FILE = Path.of("src/test/resources/two-profiles.yaml");
   private static final Duration A_WHILE = Duration.ofMinutes(5);
 
   private static Scenario with(String plugin, PluginFactory factory) {
@@ -34,7 +36,7 @@ final class TwoProfilesTest {
         .addToLabels("example.com/queue", "lab").endMetadata().build();
     return Scenario.withNodes(node("n1").cpu("8").label("pool", "gpu").label("switch", "a"), node("n2").cpu("8").label("switch", "b"))
         .strict().with(owner, KaiQueue.of("lab", ""))
-        .withConfiguration(Path.of("src/test/resources/two-profiles.yaml"), Map.of(plugin, args -> factory));
+        .withConfiguration(SchedulerConfiguration.load(FILE, PluginRegistry.builtIn().plugin(plugin, factory)));
   }
 
   private static PodFixture in(String profile, String name) {
@@ -47,7 +49,8 @@ final class TwoProfilesTest {
 
   @Test
   void aFreedLicenceIsKeptFromAnotherProfileWhileASecondVictimEnds() {
-    with("Licences", Licences.factory(Map.of())).kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(30)))
+    with("Licences", handle -> new Licences(handle, new Licences.Args(Optional.empty())))
+        .kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(30)))
         .running(in("batch", "holder").label("licence", "cad").terminationGracePeriodSeconds(5).on("n1"), in("berth", "slow").on("n1"))
         .arrives(in("batch", "waiting").label("licence", "cad")).after(A_WHILE)
         .arrives(in("berth", "urgent").label("licence", "cad").cpu("8").priority(9).nodeSelector("pool", "gpu")).after(A_WHILE)
