@@ -71,7 +71,10 @@ final class ClaimFilter {
         return avoided;
       }
       List<ClaimToAllocate> wanting = wanting(state, special);
-      DeviceSearch.Result result = preemption.allocate(cycle, state.demand(), pod, node, wanting);
+      Allocated together = JointDevices.keptFor(cycle, wanting);
+      DeviceSearch.Result result = together == null
+          ? preemption.allocate(cycle, state.demand(), pod, node, wanting)
+          : state.search().again(node, preemption.allocated(cycle, state.demand()), together);
       if (result.timedOut() && unavailable == null) {
         return timedOut(node);
       }

@@ -1,5 +1,7 @@
 package io.berth.dynamicresources;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.allocator.TakenDevices;
@@ -84,6 +86,11 @@ final class ClaimPreFilter {
   }
 
   Outcome look(PodInfo pod) {
+    return look(pod, List.of());
+  }
+
+  /** Looks at a pod that allocates these claims of other members anew, together with its own. */
+  Outcome look(PodInfo pod, List<ClaimInfo> joined) {
     PodClaims.Lookup lookup = podClaims.of(pod.pod());
     if (lookup instanceof PodClaims.Lookup.Missing missing) {
       return Outcome.rejected(Status.unresolvable(missing.reason()));
@@ -104,7 +111,14 @@ final class ClaimPreFilter {
       }
     }
     BitSet blocked = new BitSet();
-    List<ClaimToAllocate> wanting = new ArrayList<>(claims.size());
+    List<ClaimToAllocate> wanting = new ArrayList<>(joined.size() + claims.size());
+    AllocatedState allocated = trial.allocated();
+    PersistentMap<String, ClaimAllocation> booked = trial.booked();
+    for (ClaimInfo claim : joined) {
+      wanting.add(trial.asSearched(claim));
+      allocated = allocated.without(requireNonNull(claim.allocation()).taken());
+      booked = booked.without(claim.uid());
+    }
     for (int i = 0; i < claims.size(); i++) {
       ClaimInfo claim = claims.get(i);
       Status rejection = claim.isAllocated() ? unusable(claim) : unallocatable(claim);
@@ -124,8 +138,8 @@ final class ClaimPreFilter {
     DeviceSearch search = wanting.isEmpty() && !specialWants ? null : searchFor(pod);
     KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds, heldForOtherClaims(wide, claims));
     var demand = new PodDemand(claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, search,
-        kept.addTo(trial.allocated()), trial.booked());
-    return new Outcome(new ClaimsState(demand, blocked, kept), null);
+        kept.addTo(allocated), booked);
+    return new Outcome(new ClaimsState(demand, blocked, kept, joined), null);
   }
 
   private static List<TakenDevices> heldForOtherClaims(List<WideHold> holds, List<ClaimInfo> own) {

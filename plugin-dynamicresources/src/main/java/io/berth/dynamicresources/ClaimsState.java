@@ -28,13 +28,14 @@ final class ClaimsState implements StateData<ClaimsState> {
   static final StateKey<ClaimsState> KEY = StateKey.of("DynamicResources");
 
   /** Of a pod without claims. */
-  static final ClaimsState EMPTY = new ClaimsState(PodDemand.NONE, new BitSet(), KeptDevices.NONE);
+  static final ClaimsState EMPTY = new ClaimsState(PodDemand.NONE, new BitSet(), KeptDevices.NONE, List.of());
 
   private final PodDemand demand;
   private final ClaimInfo[] claims;
   private final @Nullable ClaimAllocation[] chosen;
   private final BitSet blocked;
   private final KeptDevices kept;
+  private final List<ClaimInfo> joined;
   /** Shared with copies, and guarded by itself. */
   private final BitSet unavailable;
   private final Map<String, NodeAllocation> onNodes;
@@ -46,7 +47,7 @@ final class ClaimsState implements StateData<ClaimsState> {
    *
    * @param blocked the allocated claims that are available on no node, since their devices failed or took too long
    */
-  ClaimsState(PodDemand demand, BitSet blocked, KeptDevices kept) {
+  ClaimsState(PodDemand demand, BitSet blocked, KeptDevices kept, List<ClaimInfo> joined) {
     List<ClaimInfo> all = new ArrayList<>(demand.claims());
     if (demand.extendedResourceClaim() != null) {
       all.add(demand.extendedResourceClaim());
@@ -56,6 +57,7 @@ final class ClaimsState implements StateData<ClaimsState> {
     this.chosen = new ClaimAllocation[claims.length];
     this.blocked = blocked;
     this.kept = kept;
+    this.joined = joined;
     this.unavailable = new BitSet();
     this.onNodes = new ConcurrentHashMap<>(MANY_NODES);
   }
@@ -67,6 +69,7 @@ final class ClaimsState implements StateData<ClaimsState> {
     this.chosen = other.chosen;
     this.blocked = other.blocked;
     this.kept = other.kept;
+    this.joined = other.joined;
     this.unavailable = other.unavailable;
     this.onNodes = new HashMap<>(2);
   }
@@ -74,6 +77,11 @@ final class ClaimsState implements StateData<ClaimsState> {
   /** Returns the devices that the demand counts as allocated only because they are kept for other jobs. */
   KeptDevices kept() {
     return kept;
+  }
+
+  /** Returns the claims of other members that are allocated anew because the pod joins their node. Their results come before its own. */
+  List<ClaimInfo> joined() {
+    return joined;
   }
 
   PodDemand demand() {
@@ -159,7 +167,7 @@ final class ClaimsState implements StateData<ClaimsState> {
     return demand.search();
   }
 
-  /** The claims of the pod's own entries that have no allocation. */
+  /** The {@link #joined} claims, and those of the pod's own entries that have no allocation. */
   List<ClaimToAllocate> wanting() {
     return demand.wanting();
   }

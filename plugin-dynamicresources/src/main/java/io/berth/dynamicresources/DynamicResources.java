@@ -1,5 +1,6 @@
 package io.berth.dynamicresources;
 
+import io.berth.dynamicresources.allocator.ClaimDevices;
 import io.berth.dynamicresources.claims.ClaimTracker;
 import io.berth.dynamicresources.claims.ClaimUsers;
 import io.berth.dynamicresources.internal.ClaimRelease;
@@ -44,6 +45,7 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
@@ -55,10 +57,12 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +106,7 @@ public final class DynamicResources
         NominationExtensions,
         VictimExtensions,
         TrialExtensions,
+        JointAllocator,
         FailureSigner,
         RejectionSource {
   /** The plugin's name. */
@@ -250,7 +255,8 @@ public final class DynamicResources
 
   @Override
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
-    ClaimPreFilter.Outcome outcome = preFilter.look(pod);
+    String joinedNode = JointDevices.nodeToJoin(state);
+    ClaimPreFilter.Outcome outcome = preFilter.look(pod, joinedNode == null ? List.of() : trial.claimsToJoin(pod, joinedNode));
     state.write(ClaimsState.KEY, outcome.state());
     if (outcome.state().specialIndex() >= 0) {
       state.write(DeviceTotals.KEY, manager.totals());
@@ -410,6 +416,22 @@ public final class DynamicResources
     if (claims != null) {
       trial.placed(claims, pod);
     }
+  }
+
+  @Override
+  public boolean canJoin(PodInfo pod, String node) {
+    return !trial.claimsToJoin(pod, node).isEmpty();
+  }
+
+  @Override
+  public CycleState stateToJoin(String node) {
+    return JointDevices.stateToJoin(node);
+  }
+
+  @Override
+  public Consumer<CycleState> keepDevices() {
+    Map<String, ClaimDevices> found = trial.found();
+    return state -> JointDevices.keep(state, found);
   }
 
   @Override

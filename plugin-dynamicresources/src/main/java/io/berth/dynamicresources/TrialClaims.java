@@ -3,8 +3,11 @@ package io.berth.dynamicresources;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.allocator.ClaimDevices;
+import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.dynamicresources.internal.GangMembers;
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
@@ -12,6 +15,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroups;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;
@@ -20,6 +24,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,16 +41,22 @@ final class TrialClaims {
   private final DeviceManager manager;
   private final ExtendedResources extendedResources;
   private final HeldRoom held;
+  private final PodGroups groups;
   private final AllocatedState none;
   private final Set<String> removedPods = new HashSet<>();
   private final Map<String, ClaimInfo> changedClaims = new HashMap<>();
   private final Map<String, List<ClaimInfo>> claimsOfPlacedPods = new HashMap<>();
   private final Map<String, Integer> placedConsumers = new HashMap<>();
+  /** The placed pods that have claims. */
+  private final Map<String, List<PodInfo>> placedByNode = new HashMap<>();
+  /** The devices that the trial itself has allocated, by the UID of their claim. */
+  private final Map<String, ClaimDevices> found = new HashMap<>();
   private @Nullable AllocatedState allocated;
   private @Nullable PersistentMap<String, ClaimAllocation> booked;
 
   TrialClaims(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
     held = HeldRoom.of(handle);
+    groups = handle.podGroups();
     none = AllocatedState.empty(handle.featureGates().enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     this.manager = manager;
     this.extendedResources = extendedResources;
@@ -93,16 +104,48 @@ final class TrialClaims {
       claims = heldInCluster(pod);
     } else {
       claims.forEach(claim -> placedConsumers.merge(claim.uid(), -1, Integer::sum));
+      placedByNode.getOrDefault(pod.nodeName(), new ArrayList<>()).removeIf(other -> other.uid().equals(pod.uid()));
     }
     for (ClaimInfo claim : current(claims)) {
       ClaimAllocation allocation = booked().get(claim.uid());
       boolean unused = placedConsumers.getOrDefault(claim.uid(), 0) == 0;
       if (allocation != null && unused && manager.release().isLeftByAll(claim, pod.nodeName(), removedPods)) {
-        allocated = allocated().without(allocation.taken());
-        booked = booked().without(claim.uid());
-        change(claim, null);
+        deallocate(claim);
       }
     }
+  }
+
+  private void deallocate(ClaimInfo claim) {
+    allocated = allocated().without(Objects.requireNonNull(booked().get(claim.uid())).taken());
+    booked = booked().without(claim.uid());
+    found.remove(claim.uid());
+    change(claim, null);
+  }
+
+  /**
+   * Returns the claims that the trial has allocated for the pending members of the pod's gang on a node, in the order of their pods. A
+   * claim that any other pod of the trial uses is left out, since other devices might be beyond the reach of that pod's node.
+   */
+  List<ClaimInfo> claimsToJoin(PodInfo pod, String node) {
+    Map<String, Integer> consumers = new LinkedHashMap<>();
+    for (PodInfo other : placedByNode.getOrDefault(node, List.of())) {
+      if (GangMembers.startTogether(groups, pod, other)) {
+        Objects.requireNonNull(claimsOfPlacedPods.get(other.uid())).forEach(claim -> consumers.merge(claim.uid(), 1, Integer::sum));
+      }
+    }
+    consumers.entrySet()
+        .removeIf(claim -> !found.containsKey(claim.getKey()) || !claim.getValue().equals(placedConsumers.get(claim.getKey())));
+    return consumers.keySet().stream().map(changedClaims::get).toList();
+  }
+
+  /** Returns a claim that the trial has allocated, with the requests that it has on its node. */
+  ClaimToAllocate asSearched(ClaimInfo claim) {
+    return Objects.requireNonNull(found.get(claim.uid())).claim();
+  }
+
+  /** Returns a copy of the devices that the trial has allocated, by the UID of their claim. */
+  Map<String, ClaimDevices> found() {
+    return Map.copyOf(found);
   }
 
   /** Returns the allocations of a pod that the trial or the cluster has placed. */
@@ -122,19 +165,31 @@ final class TrialClaims {
   }
 
   void placed(ClaimsState state, PodInfo pod) {
-    NodeAllocation found = state.chooseOn(pod.nodeName());
-    Iterator<AllocationResult> results = found == null ? Collections.emptyIterator() : found.results().iterator();
+    NodeAllocation chosen = state.chooseOn(pod.nodeName());
+    Iterator<ClaimDevices> results = chosen == null ? Collections.emptyIterator() : ClaimDevices.of(chosen.allocated()).iterator();
+    for (ClaimInfo claim : results.hasNext() ? state.joined() : List.<ClaimInfo>of()) {
+      deallocate(claim);
+      allocate(claim, results.next());
+    }
     List<ClaimInfo> claims = IntStream.range(0, state.size()).mapToObj(state::claim).toList();
     claimsOfPlacedPods.put(pod.uid(), claims);
+    if (!claims.isEmpty()) {
+      placedByNode.computeIfAbsent(pod.nodeName(), node -> new ArrayList<>()).add(pod);
+    }
     for (ClaimInfo claim : claims) {
       placedConsumers.merge(claim.uid(), 1, Integer::sum);
       // The claim for extended resources is the last one, and has no result on a node that needs none.
       if (!claim.isAllocated() && results.hasNext()) {
-        ClaimAllocation allocation = Objects.requireNonNull(change(claim, results.next()).allocation());
-        allocated = allocated().with(allocation.taken());
-        booked = booked().with(claim.uid(), allocation);
+        allocate(claim, results.next());
       }
     }
+  }
+
+  private void allocate(ClaimInfo claim, ClaimDevices devices) {
+    ClaimAllocation allocation = Objects.requireNonNull(change(claim, devices.found().results().get(devices.index())).allocation());
+    allocated = allocated().with(allocation.taken());
+    booked = booked().with(claim.uid(), allocation);
+    found.put(claim.uid(), devices);
   }
 
   private ClaimInfo change(ClaimInfo claim, @Nullable AllocationResult allocation) {
@@ -158,6 +213,8 @@ final class TrialClaims {
     changedClaims.clear();
     claimsOfPlacedPods.clear();
     placedConsumers.clear();
+    placedByNode.clear();
+    found.clear();
     allocated = null;
     booked = null;
   }

@@ -364,7 +364,7 @@ class ClaimAllocationTest {
     var demand = new PodDemand(List.of(bench.claim("c")), null, node -> null, wanting, search, bench.manager().allocated(), bench.tracker().booked());
     var filter = new ClaimFilter(bench.manager().allocator(), ExtendedResources.NONE, DevicePreemption.DISABLED, new UndecidedNodes());
 
-    assertThat(filter.filter(bench.state, new ClaimsState(demand, new BitSet(), KeptDevices.NONE), pod, bench.node1()))
+    assertThat(filter.filter(bench.state, new ClaimsState(demand, new BitSet(), KeptDevices.NONE, List.of()), pod, bench.node1()))
         .isError()
         .hasReasons("node n1: timed out trying to allocate devices")
         .isFrom("DynamicResources");

@@ -11,7 +11,7 @@ import java.util.Objects;
 /**
  * An editable copy of the cluster, valid during one call of {@link Planning#trial}. Plugins see it through the snapshot, their
  * {@linkplain io.berth.framework.SnapshotListener indexes}, their usage books and {@link TrialExtensions}. To move a pod, remove it and
- * place it.
+ * place it. A pending member of a gang that lacks devices on a node may get them together with the members that the trial has put there.
  */
 public interface Trial {
   /** Returns the cluster with the changes so far. */

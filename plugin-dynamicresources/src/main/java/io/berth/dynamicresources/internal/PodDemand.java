@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param claims the claims that the pod's spec names
  * @param extendedResourceClaim the claim for extended resources, if the pod needs one
  * @param extendedResourcesOn returns that claim with its requests on a node, or {@code null} if the pod needs no devices for it there
- * @param wanting the unallocated ones of {@code claims}, parsed
+ * @param wanting the unallocated ones of {@code claims}, parsed; after those of the other members if the pod joins a node
  * @param search finds devices; {@code null} if all claims are allocated
  * @param allocated the devices that are allocated or in flight
  * @param booked the same allocations by claim UID

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.allocator.Allocated;
 import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.allocator.ClaimDevices;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.claims.ClaimAllocation;
@@ -13,7 +14,9 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.DeviceState;
+import io.berth.dynamicresources.internal.GangMembers;
 import io.berth.dynamicresources.internal.PodDemand;
+import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationLoss;
@@ -33,6 +36,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -177,8 +181,16 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     return List.of();
   }
 
-  /** A hold, and the UIDs of the victims' claims whose devices it counts as free. */
-  private record Prepared(@Nullable ClaimNomination hold, Set<String> released) {
+  /**
+   * A hold, and the UIDs of the victims' claims whose devices it counts as free.
+   *
+   * @param joined the new holds of the other members on the node, if the pod has found its devices together with theirs
+   */
+  private record Prepared(@Nullable ClaimNomination hold, Set<String> released, List<ClaimNomination> joined) {
+    Prepared(@Nullable ClaimNomination hold, Set<String> released) {
+      this(hold, released, List.of());
+    }
+
     boolean lacksDevices() {
       return hold != null && !hold.claims().isEmpty() && hold.allocated() == null;
     }
@@ -213,7 +225,49 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     if (found == null && simulator.releaseNonLocalClaims(freed, victims, node.name())) {
       found = simulator.allocateBeside(nominated, freed, pod, node, wanting);
     }
-    return new Prepared(new ClaimNomination(pod, node.name(), claims, found), found == null ? Set.of() : freed.releasedClaims());
+    var hold = new ClaimNomination(pod, node.name(), claims, found);
+    return found == null ? joinMembers(hold, nominated, freed, node) : new Prepared(hold, freed.releasedClaims());
+  }
+
+  /**
+   * Searches the devices of a member together with those that are held for the other members of its gang on the node, as the trial did that
+   * has chosen the victims. Returns the hold as it is if that finds none.
+   */
+  private Prepared joinMembers(ClaimNomination lacking, List<PodInfo> nominated, Simulation freed, NodeInfo node) {
+    PodInfo pod = lacking.pod();
+    List<ClaimNomination> members = nominated.stream()
+        .filter(other -> wide.areSiblings(other, pod) && GangMembers.startTogether(handle.podGroups(), pod, other))
+        .map(other -> holds.find(other.uid(), node.name())).filter(Holds::hasDevices).toList();
+    if (members.isEmpty()) {
+      return new Prepared(lacking, Set.of());
+    }
+    members.forEach(member -> giveBack(member, freed));
+    List<ClaimNomination> all = Stream.concat(members.stream(), Stream.of(lacking)).toList();
+    List<PodInfo> others =
+        nominated.stream().filter(other -> members.stream().noneMatch(it -> it.pod().uid().equals(other.uid()))).toList();
+    Allocated found = simulator.allocateBeside(others, freed, pod, node,
+        all.stream().flatMap(member -> member.claims().stream()).map(claim -> claim.toAllocate(devices.allocator())).toList());
+    if (found == null) {
+      return new Prepared(lacking, Set.of());
+    }
+    Iterator<ClaimDevices> byClaim = ClaimDevices.of(found).iterator();
+    List<ClaimNomination> renewed = new ArrayList<>();
+    for (ClaimNomination member : all) {
+      Allocated own = ClaimDevices.combine(member.claims().stream().map(claim -> byClaim.next()).toList());
+      renewed.add(new ClaimNomination(member.pod(), member.node(), member.claims(), own));
+    }
+    return new Prepared(renewed.get(members.size()), freed.releasedClaims(), renewed.subList(0, members.size()));
+  }
+
+  /** Frees the devices of several nodes that are held for a member, and those that its claims have until they lapse. */
+  private void giveBack(ClaimNomination member, Simulation freed) {
+    member.taken().stream().filter(taken -> WideHold.isWide(taken, devices.pools())).forEach(freed::giveBack);
+    for (ClaimInfo claim : member.claims()) {
+      ClaimAllocation lapsing = freed.demand().booked().get(claim.uid());
+      if (claim.isAllocated() && lapsing != null) {
+        freed.setReleased(claim.uid(), lapsing.taken(), true);
+      }
+    }
   }
 
   private List<PodInfo> leavingFor(PodInfo pod, List<PodInfo> onItsNode) {
@@ -324,14 +378,18 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public void addNomination(PodInfo pod, String nodeName, @Nullable Object data) {
     if (data instanceof Prepared prepared && prepared.hold != null) {
-      ClaimNomination hold = prepared.hold;
-      ClaimNomination replaced = holds.put(hold);
-      wide.add(hold, prepared.released);
-      if (replaced != null) {
-        wakeUps.holdEnded(replaced, hold.taken());
-      }
+      prepared.joined.forEach(member -> put(member, prepared.released));
+      put(prepared.hold, prepared.released);
     } else {
       removeNomination(pod, nodeName, NominationLoss.REPLACED);
+    }
+  }
+
+  private void put(ClaimNomination hold, Set<String> released) {
+    ClaimNomination replaced = holds.put(hold);
+    wide.add(hold, released);
+    if (replaced != null) {
+      wakeUps.holdEnded(replaced, hold.taken());
     }
   }
 

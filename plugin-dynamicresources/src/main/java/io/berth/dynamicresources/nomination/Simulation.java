@@ -139,6 +139,11 @@ final class Simulation implements StateData<Simulation> {
     allocated = allocated.with(devices);
   }
 
+  /** Undoes {@link #take}. */
+  void giveBack(TakenDevices devices) {
+    allocated = allocated.without(devices);
+  }
+
   /** Keeps all devices of the node from the pod. */
   void close() {
     closed = true;

@@ -2,6 +2,8 @@ package io.berth.fit;
 
 import static io.berth.fit.Samples.QUEUE;
 import static io.berth.fit.Samples.about;
+import static io.berth.fit.Samples.gpuClass;
+import static io.berth.fit.Samples.gpus;
 import static io.berth.fit.Samples.headroom;
 import static io.berth.fit.Samples.loadWithQueues;
 import static io.berth.fit.Samples.newPod;
@@ -20,7 +22,9 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -90,6 +94,19 @@ final class QueuesAndGangsTest {
   void aGangOfUnequalMembersIsSearchedTogether() throws InterruptedException {
     try (var check = loadWithQueues(node("n1", "4"), node("n2", "2"), queue("a"))) {
       assertThat(nodes(check.ask(about(member("a-small", "2"), member("b-large", "4")).with(gang(2))))).containsExactly("n2", "n1");
+    }
+  }
+
+  @Test
+  void theMembersOfANodeGetTheirDevicesTogether() throws InterruptedException {
+    var twoOrOne = parse(ResourceClaimTemplate.class, """
+        {'metadata': {'name': 'two-or-one'}, 'spec': {'spec': {'devices': {'requests': [{'name': 'gpu', 'firstAvailable': [
+          {'name': 'two', 'deviceClassName': 'gpu', 'count': 2}, {'name': 'one', 'deviceClassName': 'gpu'}]}]}}}}""");
+    PodFixture worker = member("worker", "1")
+        .podResourceClaims(new PodResourceClaimBuilder().withName("gpu").withResourceClaimTemplateName("two-or-one").build());
+    try (var check = loadWithQueues(node("n1", "8"), queue("a"), gpuClass(), gpus("n1", 4), twoOrOne)) {
+      assertThat(check.ask(replicas(worker, 4).with(gang(4))).fitting()).isEqualTo(4);
+      assertThat(check.ask(replicas(worker, 5).with(gang(5))).reason().orElseThrow()).contains("needs 5 pods, but only 4 fit");
     }
   }
 

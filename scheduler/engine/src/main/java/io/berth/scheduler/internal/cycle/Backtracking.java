@@ -41,6 +41,8 @@ import java.util.stream.Stream;
 final class Backtracking {
   /** The steps in one layout, beside two for each member. */
   private static final int STEPS_PER_LAYOUT = 2000;
+  /** The same for a pass with joins, if the pass without them has had too many choices already. Each of its steps costs more. */
+  private static final int STEPS_AFTER_GIVING_UP = 100;
   private static final int LAYOUTS_AT_THE_LIMIT = 5;
   /** Layouts are made by recursion. */
   private static final int MAX_LAYOUT_DEPTH = 600;
@@ -50,9 +52,10 @@ final class Backtracking {
   private final SearchTrial trial;
   private final Seating seating;
   private final PlacementRunner placements;
-  private final int stepsPerLayout;
+  private final int members;
   private final Map<PodGroupInfo, List<Kind>> kindsByLeaf = new HashMap<>();
   private final Map<PodGroupInfo, Domain> layout = new LinkedHashMap<>();
+  private int stepsPerLayout;
   private int depth;
   private int stepsHere;
   private int stepsInAll;
@@ -118,6 +121,7 @@ final class Backtracking {
     this.trial = trial;
     this.seating = seating;
     this.placements = placements;
+    this.members = members;
     this.stepsPerLayout = STEPS_PER_LAYOUT + 2 * members;
     this.stepsInAll = LAYOUTS_AT_THE_LIMIT * stepsPerLayout;
   }
@@ -125,6 +129,11 @@ final class Backtracking {
   /** Returns whether a limit of steps has cut off some choices. */
   boolean gaveUp() {
     return gaveUp;
+  }
+
+  /** Prepares a second pass, in which members may join nodes. Both passes share the limit of all steps. */
+  void startOver() {
+    stepsPerLayout = gaveUp ? STEPS_AFTER_GIVING_UP + 2 * members : stepsPerLayout;
   }
 
   /** Seats members until a node of the tree has its minimum within the domain. Returns false, and seats none, if it finds no way. */

@@ -187,6 +187,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     CycleFailure failure = result.failure();
     if (failure == null) {
       List<Seating.Seat> seats = seatsToTake(group, result.seats());
+      attempts.values().forEach(attempt -> result.keepDevices().accept(attempt.state()));
       parts.cycle.pinningSnapshot(() -> commit(group, seats, attempts, seats.size() < result.seats().size()));
     } else {
       group.failed(failure.asStatus(), result.asFit().placed());
@@ -311,7 +312,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     }
     SearchTrial own = own(trial);
     PodGroupFit fit = new PodGroupSearch(own, group, pending, settings(own, new NodeFinder(100, null), new Random(0), nodes, null))
-        .onPreferredNodesOnly().run().asFit();
+        .onPreferredNodesOnly().joiningAtOnce().run().asFit();
     if (!fit.status().isSuccess() || fit.placed().size() == members.size()) {
       return fit;
     }

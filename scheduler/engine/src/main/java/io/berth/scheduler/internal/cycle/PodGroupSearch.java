@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.cycle;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.PluginFailedException;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.TrialBudget;
@@ -20,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -37,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>If a bound of a queue has rejected a node, the last two passes again, with each member where it is charged least. The best nodes
  *       of the first members may have used up the limit that the last one needs.
  *   <li>{@link Backtracking}, if another choice could matter.
+ *   <li>If members have lacked devices, the passes from the second on again. A member may now {@linkplain SearchTrial#join join} a node:
+ *       the first members may have taken devices that a later one needs, although others would serve them.
  * </ol>
  *
  * <p>Source of the first pass: pkg/scheduler/algorithm_podgroup.go, v1.38.0-rc.0.
@@ -54,6 +58,8 @@ final class PodGroupSearch {
   private final Backtracking backtracking;
   private final Set<String> placementPlugins = new TreeSet<>();
   private Pass pass = Pass.CORES_FIRST;
+  /** True once the passes run again with joins, which upstream does not have. */
+  private boolean isRepeated;
   private String rootPlacement = "";
 
   /** The number of domains among which the present one is tried. */
@@ -87,8 +93,13 @@ final class PodGroupSearch {
    *
    * @param seats the placed members; after a failure, the most that fit together
    * @param failure why the search failed, or {@code null}
+   * @param keepDevices prepares the state in which a member is reserved, so that it gets the devices that were found together
    */
-  record Result(List<Seating.Seat> seats, String placement, @Nullable CycleFailure failure) {
+  record Result(List<Seating.Seat> seats, String placement, @Nullable CycleFailure failure, Consumer<CycleState> keepDevices) {
+    Result(List<Seating.Seat> seats, String placement, @Nullable CycleFailure failure) {
+      this(seats, placement, failure, state -> {});
+    }
+
     PodGroupFit asFit() {
       return new PodGroupFit(failure == null ? Status.SUCCESS : failure.asStatus(), pods(seats), placement);
     }
@@ -116,6 +127,12 @@ final class PodGroupSearch {
     return this;
   }
 
+  /** Lets members join nodes from the first pass on. Otherwise a minimum that fits without that would leave the other members out. */
+  PodGroupSearch joiningAtOnce() {
+    seating.joins = true;
+    return this;
+  }
+
   /** Searches, and leaves the trial as it was. */
   Result run() {
     int mark = trial.mark();
@@ -135,20 +152,17 @@ final class PodGroupSearch {
 
   private Result search() {
     members.forEach(trial::remove); // the members must not keep each other out of the room that is held for them
-    Set<PodInfo> replaced = group.otherRevisions(members.get(0));
-    seating.countOnly(group.placed().stream().filter(pod -> !replaced.contains(pod)).toList());
-    boolean found = runPasses();
-    if (!found && !replaced.isEmpty() && !group.hasMinimumWithout(replaced::contains)) {
-      seating.countOnly(group.placed());
-      found = runPasses();
-    }
-    if (found) {
-      return new Result(seating.since(0), rootPlacement, null);
+    if (runForRevisions() || runWithJoins()) {
+      List<Seating.Seat> seats = seating.since(0);
+      return seats.stream().anyMatch(Seating.Seat::joined)
+          ? new Result(seats, rootPlacement, null, trial.keepDevices())
+          : new Result(seats, rootPlacement, null);
     }
     if (seating.undecided != null) { // the group may fit with that node, so it must not preempt
       return new Result(List.of(), "", CycleFailure.error(seating.undecided));
     }
-    if (!backtracking.gaveUp() && members.size() <= MOST_CHECKED_MEMBERS && trial.budget().equals(TrialBudget.UNLIMITED)) {
+    boolean gaveUp = backtracking.gaveUp() || seating.gaveUp;
+    if (!gaveUp && members.size() <= MOST_CHECKED_MEMBERS && trial.budget().equals(TrialBudget.UNLIMITED)) {
       trial.shortcutCheck().run(this::checkWithoutBounds);
     }
     Result best = requireNonNull(bestFailure);
@@ -158,7 +172,7 @@ final class PodGroupSearch {
       placementPlugins.addAll(seating.rejectors());
       rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins);
     }
-    String message = !backtracking.gaveUp()
+    String message = !gaveUp
         ? failure.message()
         : failure.message().replaceFirst("\\.$", "") + "; the search has reached its limit of steps, so a placement may exist";
     return new Result(best.seats, best.placement, new CycleFailure(true, message, rejection, null));
@@ -175,8 +189,30 @@ final class PodGroupSearch {
     }
   }
 
+  /** A Deployment's new revision first looks for a domain of its own, and then for room beside the other revisions. */
+  private boolean runForRevisions() {
+    Set<PodInfo> replaced = group.otherRevisions(members.get(0));
+    seating.countOnly(group.placed().stream().filter(pod -> !replaced.contains(pod)).toList());
+    boolean found = runPasses();
+    if (!found && !replaced.isEmpty() && !group.hasMinimumWithout(replaced::contains)) {
+      seating.countOnly(group.placed());
+      found = runPasses();
+    }
+    return found;
+  }
+
+  private boolean runWithJoins() {
+    if (seating.joins || !seating.mayGainByJoining()) {
+      return false;
+    }
+    seating.joins = true;
+    isRepeated = true;
+    backtracking.startOver();
+    return runForRevisions();
+  }
+
   private boolean runPasses() {
-    seating.asUpstream = !root.putsCoreFirst();
+    seating.asUpstream = !root.putsCoreFirst() && !isRepeated;
     if (seating.asUpstream && !root.children().isEmpty() && settings.nodeCost == null) {
       if (runPass(Pass.CHILD_BY_CHILD)) {
         return true;

@@ -196,7 +196,8 @@ public final class Rehearsal {
     int mark = trial.mark();
     int placementsBefore = placements;
     for (PodInfo member : fit.placed()) {
-      if (place(member.withNodeName(""), member.nodeName()) instanceof Outcome.Unfit unfit) {
+      PodInfo pending = member.withNodeName("");
+      if (place(pending, member.nodeName()) instanceof Outcome.Unfit unfit && !join(pending, member.nodeName())) {
         trial.rollBackTo(mark);
         placements = placementsBefore;
         return unfit;
@@ -205,6 +206,17 @@ public final class Rehearsal {
     List<PodInfo> evicted = confirm(victims);
     fit.placed().forEach(member -> outcomes.put(member.uid(), new Outcome.Placed(member.nodeName(), evicted)));
     return null;
+  }
+
+  /** Places a member whose search has found its devices together with those of the earlier members on the node. */
+  private boolean join(PodInfo member, String node) {
+    if (!trial.canJoin(member, node)) {
+      return false;
+    }
+    Status status = trial.join(member, node);
+    throwOnError(status);
+    placements += status.isSuccess() ? 1 : 0;
+    return status.isSuccess();
   }
 
   private @Nullable Outcome preEnqueue(PodInfo pod) {

@@ -5,10 +5,12 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialBudget;
+import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.util.function.Consumer;
 
 /** A trial as the search for a pod group needs it: with a free choice of nodes, and with marks to roll back to. */
 public interface SearchTrial extends StartCheck.EngineTrial {
@@ -23,6 +25,15 @@ public interface SearchTrial extends StartCheck.EngineTrial {
 
   /** Puts the pod on the node that it names, which has passed Filter with this state. Changes nothing if Reserve fails. */
   Status reserve(CycleState state, PodInfo placed);
+
+  /** Returns whether the pod could {@linkplain JointAllocator join} other members of its gang on the node. */
+  boolean canJoin(PodInfo pod, String node);
+
+  /** Puts a pod that {@link #canJoin} a node there and reserves it, if it fits with all their devices allocated together. */
+  Status join(PodInfo pod, String node);
+
+  /** As {@link JointAllocator#keepDevices}. Only for a trial in which a pod has joined a node. */
+  Consumer<CycleState> keepDevices();
 
   /** Returns the budget of the trial's view. The trial charges its own steps, and a search charges the filters that it runs itself. */
   TrialBudget budget();

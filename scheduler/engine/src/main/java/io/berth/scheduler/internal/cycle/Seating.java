@@ -28,6 +28,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,8 +40,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The members that a search has put on nodes of its trial, as a stack. It places one member at a time, and notes what stops one. */
+/**
+ * The members that a search has put on nodes of its trial, as a stack. It places one member at a time, and notes what stops one.
+ *
+ * <p>While {@link #joins} is set, a member that lacks devices may also {@linkplain SearchTrial#join join} the members on a node. Members
+ * first take all the room that they have by themselves, so that few of them lose an alternative which they prefer.
+ */
 final class Seating {
+  /** Equal members fail to join each node once. Members that all differ could each fail on all nodes, which this limits. */
+  private static final int FAILED_JOINS_PER_NODE = 8;
 
   private final SearchTrial trial;
   private final IndexedGroup group;
@@ -56,12 +64,19 @@ final class Seating {
   private final Set<String> seated = new HashSet<>();
   private final Map<PodGroupInfo, Integer> seatedByLeaf = new HashMap<>();
   private final Set<String> rejectors = new TreeSet<>();
+  /** By the name of a domain and the UID of a member, the node that it had in the first attempt that has failed there. */
+  private final Map<List<String>, String> earlierNodes = new HashMap<>();
   private Map<PodGroupInfo, List<PodInfo>> running;
+  private boolean hasAllocatedDevices;
 
   /** True while plugins must judge each member as upstream does. */
   boolean asUpstream;
   /** True if each member may have its preferred node only. */
   boolean pinned;
+  /** True if a member may get its devices together with the members on a node. */
+  boolean joins;
+  /** True if the limit of failed joins has cut off some choices. */
+  boolean gaveUp;
   /** Returns the order of nodes that comes before their scores, given the nodes in use; or is {@code null}. */
   @Nullable Function<Set<String>, Comparator<String>> ranking;
   /** The latest member that found no node, or {@code null}. */
@@ -74,8 +89,9 @@ final class Seating {
    *
    * @param core whether the minimum of the group or of a subgroup needs it
    * @param mark the trial's mark before it
+   * @param joined whether it has got its devices together with the earlier members on its node
    */
-  record Seat(PodInfo pod, PodGroupInfo leaf, boolean core, int mark) {}
+  record Seat(PodInfo pod, PodGroupInfo leaf, boolean core, int mark, boolean joined) {}
 
   /** A member that fits on none of a number of nodes. */
   record Obstacle(PodInfo pod, Diagnosis diagnosis, int nodes) {}
@@ -145,6 +161,11 @@ final class Seating {
     return hasUnequalMembers() || pending.size() > 1 || pending.values().stream().filter(pods -> pods.size() > 1).map(pods -> pods.get(0))
         .anyMatch(pod -> met.contains(RejectionKind.VOLUMES) || (met.contains(RejectionKind.DEVICES) && namesAClaim(pod))
             || requiredSelectors(pod).count() > 1);
+  }
+
+  /** Returns whether members have got devices and others have lacked some, so that it may help to allocate them together. */
+  boolean mayGainByJoining() {
+    return hasAllocatedDevices && rejectors.stream().map(trial.kinds()::kindOf).anyMatch(RejectionKind.DEVICES::equals);
   }
 
   /** The first member that is placed allocates a claim which all of them name, and so chooses the node for the others. */
@@ -231,12 +252,66 @@ final class Seating {
 
   /** Places members again where they were before a rollback, and returns whether all fit. */
   boolean replay(List<Seat> earlier) {
-    return earlier.stream().allMatch(seat -> place(seat.pod.withNodeName(""), seat.leaf, seat.core,
-        new NodeFinder.Scope(new int[] {trial.snapshot().indexOf(seat.pod.nodeName())}, "", 1)));
+    return earlier.stream().allMatch(seat -> seat.joined
+        ? join(seat.pod.withNodeName(""), seat.leaf, seat.core, seat.pod.nodeName())
+        : place(seat.pod.withNodeName(""), seat.leaf, seat.core, only(seat.pod.nodeName())));
+  }
+
+  private NodeFinder.Scope only(String node) {
+    return new NodeFinder.Scope(new int[] {trial.snapshot().indexOf(node)}, "", 1);
   }
 
   /** Places a leaf's members in their order, each on its best node, until the goal is reached or none is left that fits. */
   void placeGreedily(PodGroupInfo leaf, Domain domain, boolean core, BooleanSupplier done) {
+    int mark = seats.size();
+    if (joins) {
+      placeAsEarlier(leaf, domain, core, done);
+    }
+    placeAlone(leaf, domain, core, done);
+    if (!joins && hasAllocatedDevices && !done.getAsBoolean()) {
+      since(mark).forEach(seat -> earlierNodes.putIfAbsent(List.of(domain.name, seat.pod.uid()), seat.pod.nodeName()));
+    }
+    boolean mayOpenNodes = joins && mayGainByJoining();
+    while (mayOpenNodes && joinNodesInUse(leaf, domain, core, done)) {
+      placeAlone(leaf, domain, core, done);
+      mayOpenNodes = waiting(leaf).stream().anyMatch(pod -> !awaitedBy(pod).isEmpty()); // as a member does that lowers a skew
+    }
+  }
+
+  /** Repeats the choices of the attempt without joins, once. That spares each member a pass over all nodes. */
+  private void placeAsEarlier(PodGroupInfo leaf, Domain domain, boolean core, BooleanSupplier done) {
+    for (PodInfo pod : waiting(leaf)) {
+      String node = earlierNodes.remove(List.of(domain.name, pod.uid()));
+      if (node != null && domain.contains(node) && !done.getAsBoolean()) {
+        place(pod, leaf, core, only(node));
+      }
+    }
+  }
+
+  /** Lets each waiting member of the leaf join the first node that can take it, and returns whether any has. */
+  private boolean joinNodesInUse(PodGroupInfo leaf, Domain domain, boolean core, BooleanSupplier done) {
+    int before = seats.size();
+    List<String> nodes = seats.stream().map(seat -> seat.pod.nodeName()).distinct().filter(domain::contains).toList();
+    Set<List<Object>> failed = new HashSet<>();
+    for (PodInfo pod : waiting(leaf)) {
+      Iterator<String> own = nodes.stream().filter(node -> !pinned || node.equals(preferredNodes.get(pod.uid()))).iterator();
+      while (own.hasNext() && !seated.contains(pod.uid()) && !done.getAsBoolean()) {
+        if (failed.size() >= FAILED_JOINS_PER_NODE * nodes.size()) {
+          gaveUp = true;
+          return seats.size() > before;
+        }
+        String node = own.next();
+        List<Object> attempt = List.of(shapeOf(pod), node);
+        if (!failed.contains(attempt) && !join(pod, leaf, core, node)) {
+          failed.add(attempt);
+        }
+      }
+    }
+    return seats.size() > before;
+  }
+
+  /** Places members with devices of their own. */
+  private void placeAlone(PodGroupInfo leaf, Domain domain, boolean core, BooleanSupplier done) {
     Obstacle first;
     int before;
     do {
@@ -292,9 +367,23 @@ final class Seating {
 
   /** Puts a member of the core on the first of these nodes that fits, and returns that node or -1. */
   int placeOnFirst(PodInfo pod, PodGroupInfo leaf, int[] nodes) {
-    return place(pod, leaf, true, new NodeFinder.Scope(nodes, "", 1))
+    CycleState state = newState();
+    NodeSearch search = find(pod, state, new NodeFinder.Scope(nodes, "", 1));
+    return (joins && joinEarlierNode(pod, leaf, nodes, search)) || seat(pod, leaf, true, state, search, nodes.length)
         ? trial.snapshot().indexOf(seats.get(seats.size() - 1).pod.nodeName())
         : -1;
+  }
+
+  /** Tries the nodes on which the search has found too few devices, before it came to one that fits. */
+  private boolean joinEarlierNode(PodInfo pod, PodGroupInfo leaf, int[] nodes, NodeSearch search) {
+    List<NodeInfo> all = trial.snapshot().nodes();
+    for (int index : nodes) {
+      Status status = search.diagnosis().nodes().table()[index];
+      if (status != null && trial.kinds().kindOf(status) == RejectionKind.DEVICES && join(pod, leaf, true, all.get(index).name())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private CycleState newState() {
@@ -348,14 +437,18 @@ final class Seating {
 
   private boolean place(PodInfo pod, PodGroupInfo leaf, boolean core, NodeFinder.Scope scope) {
     CycleState state = newState();
-    NodeSearch search = find(pod, state, scope);
+    return seat(pod, leaf, core, state, find(pod, state, scope), scope.nodes().length);
+  }
+
+  /** Puts the member on the best node that a search among a number of nodes has found with this state. */
+  private boolean seat(PodInfo pod, PodGroupInfo leaf, boolean core, CycleState state, NodeSearch search, int nodes) {
     if (search.feasible().isEmpty()) {
-      obstacle = new Obstacle(pod, search.diagnosis(), scope.nodes().length);
+      obstacle = new Obstacle(pod, search.diagnosis(), nodes);
       return false;
     }
     NodePicker.Choice choice = picker.pick(trial.runnerOf(pod), state, pod, search.feasible());
     throwOnError(choice.status());
-    var seat = new Seat(pod.withNodeName(requireNonNull(choice.node()).name()), leaf, core, trial.mark());
+    var seat = new Seat(pod.withNodeName(requireNonNull(choice.node()).name()), leaf, core, trial.mark(), false);
     // The node may have passed by a cached result, but plugins are promised Filter's state in a trial.
     throwOnError(trial.runnerOf(pod).runFilterPluginsWithNominatedPods(state, pod, requireNonNull(choice.node())));
     Status reserved = trial.reserve(state, seat.pod);
@@ -367,10 +460,34 @@ final class Seating {
       return false;
     }
     throwOnError(reserved);
-    seats.add(seat);
-    seated.add(pod.uid());
-    seatedByLeaf.merge(leaf, 1, Integer::sum);
+    add(seat);
+    hasAllocatedDevices = hasAllocatedDevices || trial.canJoin(pod, seat.pod.nodeName());
     return true;
+  }
+
+  private boolean join(PodInfo pod, PodGroupInfo leaf, boolean core, String node) {
+    if (!trial.canJoin(pod, node)) {
+      return false;
+    }
+    var seat = new Seat(pod.withNodeName(node), leaf, core, trial.mark(), true);
+    Status status = trial.join(pod, node);
+    if (UndecidedNodes.isUndecided(status)) {
+      undecided = undecided == null ? status : undecided;
+      return false;
+    }
+    if (status.isRejected()) {
+      Stream.ofNullable(status.plugin()).forEach(rejectors::add);
+      return false;
+    }
+    throwOnError(status);
+    add(seat);
+    return true;
+  }
+
+  private void add(Seat seat) {
+    seats.add(seat);
+    seated.add(seat.pod.uid());
+    seatedByLeaf.merge(seat.leaf, 1, Integer::sum);
   }
 
   private NodeSearch find(PodInfo pod, CycleState state, NodeFinder.Scope scope) {

@@ -10,7 +10,9 @@ import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialBudget;
 import io.berth.framework.internal.BuiltInPlugins;
+import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -41,6 +43,8 @@ final class CacheTrial implements SearchTrial {
   private final PlanningService.Parts parts;
   private final SchedulerCache.Draft draft;
   private final List<TrialExtensions> extensions;
+  /** That of any profile, since each follows all steps. */
+  private final @Nullable JointAllocator devices;
   private final TrialRunners runners;
   /** The pods that the trial has touched, by UID; a removed pod has no node name. */
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
@@ -62,6 +66,7 @@ final class CacheTrial implements SearchTrial {
     this.parts = parts;
     this.draft = parts.cache().draft();
     this.extensions = parts.profiles().values().stream().flatMap(profile -> profile.plugins().trialExtensions().stream()).toList();
+    this.devices = extensions.stream().filter(JointAllocator.class::isInstance).map(JointAllocator.class::cast).findFirst().orElse(null);
     this.runners = runners;
     runners.ignore(changed.keySet());
   }
@@ -166,14 +171,43 @@ final class CacheTrial implements SearchTrial {
     budget().spend(nodeNames.size());
     Map<String, Status> statuses = new LinkedHashMap<>();
     nodeNames.forEach(name -> statuses.put(name, filter.apply(name)));
+    statuses.replaceAll((name, alone) -> mustJoin(pod, name, alone) ? prepare(stateToJoin(name), pending(pod)).apply(name) : alone);
     return statuses;
   }
 
   @Override
   public Status place(PodInfo pod, String nodeName) {
-    CycleState state = new CycleState();
+    Status alone = place(new CycleState(), pod, nodeName, false);
+    return mustJoin(pod, nodeName, alone) ? place(stateToJoin(nodeName), pod, nodeName, false) : alone;
+  }
+
+  private Status place(CycleState state, PodInfo pod, String nodeName, boolean reserves) {
     Status status = prepare(state, pending(pod)).apply(nodeName);
-    return status.isSuccess() ? put(state, pod.withNodeName(nodeName), false, plugin -> true) : status;
+    return status.isSuccess() ? put(state, pod.withNodeName(nodeName), reserves, plugin -> true) : status;
+  }
+
+  /** Searches for victims, turns and the empty cluster place a gang pod by pod, and must find the room that its cycle would find. */
+  private boolean mustJoin(PodInfo pod, String node, Status alone) {
+    return !steps.isEmpty() && alone.isRejected() && kinds().kindOf(alone) == RejectionKind.DEVICES && canJoin(pod, node);
+  }
+
+  @Override
+  public boolean canJoin(PodInfo pod, String node) {
+    return devices != null && devices.canJoin(pod, node);
+  }
+
+  @Override
+  public Status join(PodInfo pod, String node) {
+    return place(stateToJoin(node), pod, node, true);
+  }
+
+  private CycleState stateToJoin(String node) {
+    return Objects.requireNonNull(devices).stateToJoin(node);
+  }
+
+  @Override
+  public Consumer<CycleState> keepDevices() {
+    return Objects.requireNonNull(devices).keepDevices();
   }
 
   @Override
