@@ -15,7 +15,7 @@
 - for: [PodTopologySpread]
   rules:
     - {apiGroups: [""], resources: [services], verbs: [list, watch]}
-- for: [PodTopologySpread, QueueCapacity, OPSche]
+- for: [PodTopologySpread, QueueCapacity, OPSche, PreemptionWaitsForTerminatingPods]
   rules:
     - {apiGroups: [""], resources: [replicationcontrollers], verbs: [list, watch]}
     - {apiGroups: [apps], resources: [replicasets, statefulsets], verbs: [list, watch]}

@@ -105,6 +105,8 @@ public final class FeatureGates {
   public static final Feature VOLUME_LIMIT_SCALING = Feature.beta("VolumeLimitScaling", true);
   /** In a long queue, an event retries only the first of equal pods, and pods keep their places. Has no counterpart upstream. */
   public static final Feature RETRY_FIRST_OF_EQUAL_PODS = Feature.alpha("RetryFirstOfEqualPods");
+  /** A pod that would preempt waits for terminating pods if it then starts at most a minute later. Has no counterpart upstream. */
+  public static final Feature PREEMPTION_WAITS_FOR_TERMINATING_PODS = Feature.alpha("PreemptionWaitsForTerminatingPods");
   /** Claims of devices. Kubernetes 1.38 has removed the gate, and the feature is always on. */
   public static final Feature DYNAMIC_RESOURCE_ALLOCATION = Feature.locked("DynamicResourceAllocation");
 
@@ -142,6 +144,7 @@ public final class FeatureGates {
           STORAGE_CAPACITY_SCORING,
           VOLUME_LIMIT_SCALING,
           RETRY_FIRST_OF_EQUAL_PODS,
+          PREEMPTION_WAITS_FOR_TERMINATING_PODS,
           DYNAMIC_RESOURCE_ALLOCATION);
 
   private static final FeatureGates DEFAULTS = new FeatureGates(Map.of());

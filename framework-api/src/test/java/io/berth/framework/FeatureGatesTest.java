@@ -47,7 +47,7 @@ final class FeatureGatesTest {
   void whatIsAlphaIsOffByDefault() {
     assertThat(FeatureGates.known())
         .filteredOn(feature -> feature.maturity() == Feature.Maturity.ALPHA)
-        .hasSize(5)
+        .hasSize(6)
         .noneMatch(Feature::enabledByDefault);
   }
 

@@ -18,6 +18,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -34,6 +35,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,10 +154,11 @@ public final class DefaultPreemption
     return Set.of(ResourceKind.POD_DISRUPTION_BUDGETS);
   }
 
-  /** Budgets only rank victims, so preemption works without them. */
+  /** Budgets only rank victims, and controllers only tell which pods come back, so preemption works without them. */
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
-    return reads();
+    Set<ResourceKind<?>> controllers = TerminationWait.isEnabled(handle) ? ComingRoom.OPTIONAL_KINDS : Set.of();
+    return Stream.concat(reads().stream(), controllers.stream()).collect(Collectors.toUnmodifiableSet());
   }
 
   @Override

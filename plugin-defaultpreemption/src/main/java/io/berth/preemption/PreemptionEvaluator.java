@@ -49,6 +49,7 @@ public final class PreemptionEvaluator {
   private final PreemptorCheck preemptors;
   private final DryRun dryRun;
   private final ComingRelease comingRelease;
+  private final TerminationWait terminationWait;
   private final LowestRanks lowestRanks;
   private final PreemptionExecutor executor;
 
@@ -77,6 +78,7 @@ public final class PreemptionEvaluator {
     preemptors = new PreemptorCheck(handle);
     dryRun = new DryRun(handle, builder.args, budgets);
     comingRelease = new ComingRelease(handle);
+    terminationWait = new TerminationWait(handle, plugin);
     lowestRanks = new LowestRanks(handle);
     executor = new PreemptionExecutor(handle, plugin);
   }
@@ -155,7 +157,7 @@ public final class PreemptionEvaluator {
       PluginExceptions.run("", "a PreemptionObserver", () -> observer.considered(latest, candidates, found.rejected(), best));
     }
     if (best != null) {
-      return actuate(state, latest, best);
+      return terminationWait.insteadOf(best, latest).orElseGet(() -> actuate(state, latest, best));
     }
     if (found.error().isError()) {
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);

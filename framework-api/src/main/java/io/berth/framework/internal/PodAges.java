@@ -48,9 +48,11 @@ public final class PodAges {
   /** Returns the time from which the pod's age counts; the present for a pod without a creation timestamp. */
   public Instant since(PodInfo pod) {
     Instant earlier = inherited == null ? null : inherited.apply(pod);
-    if (earlier != null) {
-      return earlier;
-    }
+    return earlier != null ? earlier : createdAt(pod);
+  }
+
+  /** Returns the pod's creation timestamp; the present if it has none. */
+  public Instant createdAt(PodInfo pod) {
     String created = pod.pod().getMetadata().getCreationTimestamp();
     try {
       return created == null ? handle.timers().now() : Instant.parse(created);

@@ -49,6 +49,24 @@ class DevicePreemptionScenarioTest {
         .run();
   }
 
+  @Test
+  void withTheGateForWaitingItGetsTheDeviceOfATerminatingPodInstead() {
+    withNodes(node("n").cpu("4")).gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .with(slice("n", "d1", "d2")).with(claims("a", "b", "c", "d"))
+        .withClaimController()
+        .arrives(user("old", 100, "a"))
+        .arrives(user("low", 0, "b"))
+        .arrives(user("waiting", 0, "d"))
+        .after(SETTLED)
+        .when("old is deleted", stage -> stage.delete("old"))
+        .arrives(user("high", 100, "c"))
+        .then(stage -> assertThat(stage.pod("high")).isNominatedTo("n"))
+        .after(VICTIMS_ARE_GONE)
+        .then(stage -> assertThat(stage.pod("high")).isOn("n").evictsNobody())
+        .then(stage -> assertThat(stage.devicesAllocatedTo("c")).containsExactly("n/d1"))
+        .run();
+  }
+
   private static void lowIsToldWhyItGoes(Stage stage) {
     assertThat(podOf(stage, "low").getStatus().getConditions())
         .filteredOn(condition -> condition.getType().equals("DisruptionTarget"))

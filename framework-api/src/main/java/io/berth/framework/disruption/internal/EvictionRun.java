@@ -46,6 +46,7 @@ final class EvictionRun {
     final List<Entry> unit;
     @Nullable Eviction outcome;
     int attempts;
+    boolean isCalledOff;
 
     Entry(RoomRequest.Victim victim, List<Entry> unit) {
       this.victim = victim;
@@ -82,6 +83,11 @@ final class EvictionRun {
   /** Sets the task that runs when no eviction is under way any more. */
   void whenOver(Runnable task) {
     whenOver = task;
+  }
+
+  /** Lets a victim stay that has not been evicted yet. The other evictions go on. */
+  void callOff(PodInfo pod) {
+    entries.stream().filter(entry -> entry.victim.pod().uid().equals(pod.uid())).forEach(entry -> entry.isCalledOff = true);
   }
 
   boolean isOver() {
@@ -125,10 +131,10 @@ final class EvictionRun {
     if (entry.completesGroup()) {
       return true;
     }
-    if (reservation.isOpen()) {
+    if (reservation.isOpen() && !entry.isCalledOff) {
       reservation.notify(listener -> listener.evicting(reservation, entry.victim));
     }
-    return owner == Owner.POD || reservation.needsRoom();
+    return owner == Owner.POD || (reservation.needsRoom() && !entry.isCalledOff);
   }
 
   private void answered(Entry entry, Eviction answer) {
@@ -145,7 +151,7 @@ final class EvictionRun {
   }
 
   private void waveAnswered(List<Entry> wave) {
-    List<Entry> open = wave.stream().filter(entry -> !entry.isDone()).toList();
+    List<Entry> open = wave.stream().filter(entry -> !entry.isDone() && !entry.isCalledOff).toList();
     List<Entry> again = open.stream().filter(this::mayRepeat).toList();
     if (!again.isEmpty()) {
       handle.timers().schedule(again.stream().map(this::pause).max(Comparator.naturalOrder()).orElseThrow(),

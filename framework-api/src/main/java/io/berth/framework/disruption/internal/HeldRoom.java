@@ -76,6 +76,7 @@ public final class HeldRoom {
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable TurnGiver turns;
+  private Predicate<List<PodInfo>> planOpensTo = job -> false;
   private TrialView view = TrialView.REAL;
   private final ShortcutCheck shortcutCheck = new ShortcutCheck();
 
@@ -371,6 +372,18 @@ public final class HeldRoom {
     }
     boolean preempts = own.reservation.request().cause() == EvictionCause.PREEMPTION;
     return own.reservation.expires() || (preempts && closedToOthers.test(own.placement.node())) ? own.placement.node() : null;
+  }
+
+  /** Sets the function that opens the nodes of the active plan to a job which fits there, wakes the job, and returns whether it has. */
+  public void openPlansWith(Predicate<List<PodInfo>> function) {
+    planOpensTo = function;
+  }
+
+  /** Returns whether the winners of a new request need no victims, because a plan lets them use the unreserved room of its nodes. */
+  boolean opensPlanInsteadOf(RoomRequest request) {
+    List<PodInfo> job = request.placements().stream().map(RoomRequest.Placement::pod).toList();
+    return !request.cause().isPlan() && request.victims().stream().anyMatch(victim -> !victim.pod().terminating())
+        && job.stream().allMatch(pod -> pod.nodeName().isEmpty()) && planOpensTo.test(job);
   }
 
   /**

@@ -140,6 +140,12 @@ public final class LeavingPods {
     return entry != null && !entry.reservations.isEmpty();
   }
 
+  /** Returns whether a request that is still open waits for the pod. */
+  boolean isAwaited(PodInfo pod) {
+    Entry entry = byUid.get(pod.uid());
+    return entry != null && entry.reservations.stream().anyMatch(OpenReservation::isOpen);
+  }
+
   /** Returns whether the victim's eviction has been accepted, or it is terminating or gone. */
   boolean hasLeft(PodInfo pod) {
     Entry entry = byUid.get(pod.uid());

@@ -58,7 +58,8 @@ public final class OwnerEvents implements RoomListener {
       case RECLAIM -> victim.message();
       case PREEMPTION -> "Preempted for " + winner(request, victim.pod()) + ", which has a higher priority";
       case RESIZE -> "Preempted for the resize of " + winner(request, victim.pod()) + ", which has a higher priority";
-      case PLAN_MOVE -> "Moved to another node by a plan that makes room for " + winner(request, victim.pod());
+      case PLAN_MOVE -> "Moved to another node by a plan" + (request.placements().stream().allMatch(RoomRequest.Placement::standIn) ? ""
+          : " that makes room for " + winner(request, victim.pod()));
       case PLAN_EVICTION -> "Evicted by a plan that makes room for " + winner(request, victim.pod());
     };
   }

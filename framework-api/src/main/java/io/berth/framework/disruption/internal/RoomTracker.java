@@ -56,6 +56,7 @@ import org.slf4j.event.Level;
 public final class RoomTracker implements RoomService {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
   private static final Status ONLY_REHEARSED = Status.unschedulable("the request was only rehearsed");
+  private static final Status FITS_BESIDE_PLAN = Status.unschedulable("no victims are needed, since a placement plan leaves enough room");
   static final RoomListener NO_LISTENER = new RoomListener() {};
 
   private final Function<String, Handle> profiles;
@@ -275,6 +276,9 @@ public final class RoomTracker implements RoomService {
       rehearsed.add(request);
       return new Opening.Refused(ONLY_REHEARSED, null);
     }
+    if (held.opensPlanInsteadOf(request)) {
+      return new Opening.Refused(FITS_BESIDE_PLAN, null);
+    }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
     var reservation = new OpenReservation(this, request, listener, handle, owner, nextNumber++);
     Snapshot snapshot = handle.planning().currentSnapshot();
@@ -318,6 +322,9 @@ public final class RoomTracker implements RoomService {
     if (isRehearsing()) {
       rehearsed.add(request);
       return ONLY_REHEARSED;
+    }
+    if (held.opensPlanInsteadOf(request)) {
+      return FITS_BESIDE_PLAN;
     }
     OpenReservation.Slot earlier = slotOf(pod);
     if (earlier != null && !pods.isEmpty()) {
@@ -584,7 +591,9 @@ public final class RoomTracker implements RoomService {
   /** Reports that the watch has shown a change or the deletion of a pod. */
   public void podChanged(PodInfo pod) {
     if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
-      unreleased.add(pod, profileOf(pod.schedulerName()), isVictim(pod));
+      // The room of a victim whose winner has started elsewhere is coming free for all. Upstream's preemption does not count on it.
+      boolean isSpokenFor = Refusals.of(handle()).isEnabledFor(pod) ? victims.isAwaited(pod) : isVictim(pod);
+      unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
     }
     if (!awaitedEvents.isEmpty() && (latest(handle(), pod) == null || (!pod.nodeName().isEmpty() && !pod.resizeDeferred()))) {
       awaitedEvents.remove(pod.uid());
@@ -653,6 +662,11 @@ public final class RoomTracker implements RoomService {
   public void endFor(PodInfo higher, Reservation reservation) {
     ((OpenReservation) reservation).excuse();
     reservation.abandon("pod " + higher.key() + " has a higher priority, and needs the room in the queue");
+  }
+
+  /** Lets a victim of a plan stay, unless it has been evicted already. */
+  public void callOff(Reservation reservation, PodInfo victim) {
+    ((OpenReservation) reservation).run.callOff(victim);
   }
 
   /** Reports that the scheduler has bound a pod. */

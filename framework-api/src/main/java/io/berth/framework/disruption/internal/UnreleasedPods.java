@@ -78,6 +78,11 @@ public final class UnreleasedPods {
     return comingFree.keySet().stream().findFirst().map(byUid::get).map(Entry::until).orElse(Instant.MAX);
   }
 
+  /** Returns when this pod ceases to count as coming free, or {@link Instant#MIN} if it does not count. */
+  Instant deadlineOf(PodInfo pod) {
+    return comingFree.containsKey(pod.uid()) ? requireNonNull(byUid.get(pod.uid())).until : Instant.MIN;
+  }
+
   /** Adds a callback for the moment at which pods have released everything, or cease to count as coming free. */
   public void onRelease(Runnable callback) {
     listeners.add(callback);

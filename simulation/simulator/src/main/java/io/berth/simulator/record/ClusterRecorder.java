@@ -36,6 +36,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterRecorder {
 
+  /** Annotations that anonymising keeps, or that only a simulation sets. */
+  private static final Set<String> NOT_THE_USERS =
+      Set.of(AnnotationKeys.INFERRED, AnnotationKeys.DESIRED_REPLICAS, AnnotationKeys.REVISION);
+
   private final InstantSource clock;
   private final Executor executor;
   private final RecordingWriter writer;
@@ -298,7 +302,7 @@ public final class ClusterRecorder {
     private void changed(T object) throws IOException {
       Map<String, String> annotations = object.getMetadata().getAnnotations();
       if (names.hidden() && annotations != null) {
-        annotations.keySet().stream().filter(key -> AnnotationKeys.isRead(key) && !key.equals(AnnotationKeys.INFERRED)) // not the user's
+        annotations.keySet().stream().filter(key -> AnnotationKeys.isRead(key) && !NOT_THE_USERS.contains(key))
             .forEach(withheldAnnotations::add);
       }
       String key = key(object);

@@ -26,14 +26,18 @@ final class WorkloadFields {
       "metadata", object("labels", labels(), "annotations", Field.unlessEmpty(object(AnnotationKeys.INFERRED, Field.text()))),
       "spec", RecordedFields.POD_SPEC);
 
-  private static final Field REPLICA_FAILURE = Field.unlessEmpty(object("conditions",
-      Field.unlessEmpty(Field.list(object("type", oneOf("ReplicaFailure"), "status", oneOf("True", "False", "Unknown"))))));
+  private static final Field NUMBER = word((names, text) -> text.replaceAll("[^0-9]", ""));
+  private static final Field FAILURE_CONDITIONS =
+      Field.unlessEmpty(Field.list(object("type", oneOf("ReplicaFailure"), "status", oneOf("True", "False", "Unknown"))));
+  private static final Field REPLICA_FAILURE = Field.unlessEmpty(object("conditions", FAILURE_CONDITIONS));
   static final Field REPLICATION_CONTROLLER =
       object("metadata", metadata("replicationcontroller"), "spec",
           object("replicas", amount(), "selector", labels(), "template", TEMPLATE), "status", REPLICA_FAILURE);
-  static final Field REPLICA_SET =
-      object("metadata", metadata("replicaset"), "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE),
-          "status", REPLICA_FAILURE);
+  static final Field REPLICA_SET = object(
+      "metadata", metadata("replicaset",
+          "annotations", Field.unlessEmpty(object(AnnotationKeys.DESIRED_REPLICAS, NUMBER, AnnotationKeys.REVISION, NUMBER))),
+      "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE),
+      "status", Field.unlessEmpty(object("replicas", amount(), "conditions", FAILURE_CONDITIONS)));
   static final Field STATEFUL_SET = object(
       "metadata", metadata("statefulset"),
       "spec", object(

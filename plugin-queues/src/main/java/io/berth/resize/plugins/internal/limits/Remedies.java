@@ -10,9 +10,9 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.Alarm;
@@ -204,8 +204,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Returns the leaving pods that are worth a wait. Otherwise one team's long grace periods would delay the urgent jobs of all. */
   static List<PodInfo> leavingSoon(Handle handle) {
-    Instant now = handle.timers().now();
-    return RoomTracker.of(handle).leavingPods().stream().filter(pod -> LeavingPods.dueAt(pod, now).isBefore(now.plus(SOON))).toList();
+    return ComingRoom.leavingBy(handle, handle.timers().now().plus(SOON).minus(LeavingPods.OVERRUN));
   }
 
   /** A guess that saves most checks. A gang's preemption counts on all leaving pods anyway. */

@@ -1,0 +1,125 @@
+package io.berth.framework.disruption.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.JobState;
+import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Predicts what the controllers of pods are about to do, from the objects that a scheduler may read. */
+final class PodControllers {
+  static final Set<ResourceKind<?>> KINDS = Set.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
+
+  private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
+  /** A rollback gives an old ReplicaSet the highest revision. One that is written by hand has none. */
+  private static final Comparator<ReplicaSet> OLDEST_FIRST =
+      Comparator.comparingLong((ReplicaSet set) -> numberIn(set, AnnotationKeys.REVISION))
+          .thenComparing(set -> requireNonNullElse(set.getMetadata().getCreationTimestamp(), ""));
+
+  private final Lister<ReplicaSet> replicaSets;
+  private final Lister<StatefulSet> statefulSets;
+  private final WatchedJobs jobs;
+
+  PodControllers(Handle handle) {
+    replicaSets = handle.lister(ResourceKind.REPLICA_SETS);
+    statefulSets = handle.lister(ResourceKind.STATEFUL_SETS);
+    jobs = WatchedJobs.of(handle);
+  }
+
+  /**
+   * Returns those of the terminating pods that will be replaced only after they have gone. Any other controller creates the replacement at
+   * once, so that it is among the waiting pods already. A pod whose controller is unknown does not come back, unless that is a StatefulSet.
+   */
+  List<PodInfo> comingBackAmong(List<PodInfo> terminating) {
+    Map<String, Boolean> recreatedBySet = new HashMap<>();
+    return terminating.stream().filter(pod -> {
+      OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+      return owner != null && switch (String.valueOf(owner.getKind())) {
+        case "StatefulSet" -> isWantedByStatefulSet(pod, owner);
+        case "ReplicaSet" -> recreatedBySet.computeIfAbsent(RoomService.workloadOf(pod), set -> isBeingRecreated(pod));
+        case "Job" -> isAwaitedByJob(pod);
+        default -> false;
+      };
+    }).toList();
+  }
+
+  private boolean isWantedByStatefulSet(PodInfo pod, OwnerReference owner) {
+    StatefulSet set = statefulSets.get(pod.namespace(), owner.getName());
+    if (set == null || set.getSpec() == null) {
+      return !statefulSets.isAvailable();
+    }
+    Matcher name = ORDINAL.matcher(pod.name());
+    int first = set.getSpec().getOrdinals() == null ? 0 : requireNonNullElse(set.getSpec().getOrdinals().getStart(), 0);
+    int position = name.matches() ? Integer.parseInt(name.group(1)) - first : -1;
+    return !set.isMarkedForDeletion() && position >= 0 && position < requireNonNullElse(set.getSpec().getReplicas(), 1);
+  }
+
+  /**
+   * The strategy {@code Recreate} scales all ReplicaSets of a Deployment to zero, and waits for their pods. A scheduler may not read
+   * Deployments, but their controller notes on each ReplicaSet that it scales how many replicas the Deployment wants.
+   */
+  private boolean isBeingRecreated(PodInfo pod) {
+    ReplicaSet set = replicaSetOf(pod);
+    return set != null && !set.isMarkedForDeletion() && isScaledToZero(set) && numberIn(set, AnnotationKeys.DESIRED_REPLICAS) > 0
+        && otherRevisionsOf(set).allMatch(PodControllers::isScaledToZero);
+  }
+
+  /** Returns whether the pod's Deployment still has pods of another revision, which it may be about to delete. */
+  boolean isInRollout(PodInfo pod) {
+    ReplicaSet set = replicaSetOf(pod);
+    return set != null && otherRevisionsOf(set).anyMatch(
+        other -> !isScaledToZero(other) || (other.getStatus() != null && requireNonNullElse(other.getStatus().getReplicas(), 0) > 0));
+  }
+
+  /** Returns whether a later revision of the pod's Deployment has replicas, so that the rollout will delete the pod. */
+  boolean isOutdated(PodInfo pod) {
+    ReplicaSet set = replicaSetOf(pod);
+    return set != null && otherRevisionsOf(set).anyMatch(other -> !isScaledToZero(other) && OLDEST_FIRST.compare(set, other) < 0);
+  }
+
+  private static long numberIn(ReplicaSet set, String annotation) {
+    String text = requireNonNullElse(set.getMetadata().getAnnotations(), Map.<String, String>of()).getOrDefault(annotation, "");
+    return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+  }
+
+  private @Nullable ReplicaSet replicaSetOf(PodInfo pod) {
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    return owner == null || !"ReplicaSet".equals(owner.getKind()) ? null : replicaSets.get(pod.namespace(), owner.getName());
+  }
+
+  private Stream<ReplicaSet> otherRevisionsOf(ReplicaSet set) {
+    OwnerReference deployment = OwnerReferences.controllerOf(set);
+    return deployment == null ? Stream.empty() : replicaSets.list(set.getMetadata().getNamespace()).stream()
+        .filter(other -> !other.getMetadata().getName().equals(set.getMetadata().getName()))
+        .filter(other -> Stream.ofNullable(OwnerReferences.controllerOf(other))
+            .anyMatch(owner -> Objects.equals(owner.getUid(), deployment.getUid())));
+  }
+
+  private static boolean isScaledToZero(ReplicaSet set) {
+    return set.getSpec() != null && Objects.equals(set.getSpec().getReplicas(), 0);
+  }
+
+  private boolean isAwaitedByJob(PodInfo pod) {
+    JobState job = jobs.state(WatchedJobs.jobOf(pod));
+    return job != null && job.goesOn() && job.awaitsTermination();
+  }
+}

@@ -1,0 +1,102 @@
+package io.berth.preemption.scenarios;
+
+import static io.berth.scenario.ScenarioAssertions.assertThat;
+import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
+
+import io.berth.framework.FeatureGates;
+import io.berth.scenario.Scenario;
+import io.berth.testkit.PodFixture;
+import java.time.Duration;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The gate {@code PreemptionWaitsForTerminatingPods}. The preemptor could evict {@code low} from n2, while its equal is leaving n1. */
+class TerminationWaitScenarioTest {
+  private static final Duration MOMENT = Duration.ofSeconds(2);
+
+  private static Scenario leaving(boolean gate, PodFixture... fromFirstNode) {
+    Scenario scenario = Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("4")).strict()
+        .gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, gate)
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .running(pod("low").cpu("4").terminationGracePeriodSeconds(30).on("n2"));
+    for (PodFixture pod : fromFirstNode) {
+      scenario = scenario.running(pod.priority(9).on("n1"));
+    }
+    return scenario.after(MOMENT)
+        .when("the old pods are deleted", stage -> Stream.of(fromFirstNode).forEach(pod -> stage.delete(pod.info().name())));
+  }
+
+  private static PodFixture old(String name, String cpus, int grace) {
+    return pod(name).cpu(cpus).terminationGracePeriodSeconds(grace);
+  }
+
+  private static PodFixture preemptor(String name) {
+    return pod(name).cpu("4").priority(9);
+  }
+
+  @Test
+  void aPreemptorWaitsForThePodThatIsLeaving() {
+    leaving(true, old("old", "4", 90)).arrives(preemptor("new")).after(MOMENT)
+        .then(stage -> assertThat(stage.pod("new")).isNominatedTo("n1").isPendingBecause("waiting for a terminating pod to leave node n1"))
+        .after(Duration.ofSeconds(90))
+        .then(stage -> assertThat(stage.pod("new")).isOn("n1").evictsNobody())
+        .run();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 30", "true, 95"})
+  void itEvictsWithoutTheGateOrIfTheWaitIsOverAMinuteLonger(boolean gate, int grace) {
+    leaving(gate, old("old", "4", grace)).arrives(preemptor("new")).after(MOMENT)
+        .then(stage -> assertThat(stage.pod("new")).isNominatedTo("n2").evictsExactly("low"))
+        .run();
+  }
+
+  @Test
+  void theSecondPreemptorDoesNotCountOnTheSameRoom() {
+    leaving(true, old("old", "4", 30)).arrives(preemptor("first"), preemptor("second")).after(MOMENT)
+        .then(stage -> assertThat(stage.pod("first")).isNominatedTo("n1"))
+        .then(stage -> assertThat(stage.pod("second")).isNominatedTo("n2").evictsExactly("low"))
+        .run();
+  }
+
+  @Test
+  void aLowerPriorityDoesNotGetTheRoomThatComesFreeFirst() {
+    leaving(true, old("quick", "2", 10), old("slow", "2", 60)).arrives(pod("small").cpu("2"), preemptor("new"))
+        .after(Duration.ofSeconds(65))
+        .then(stage -> assertThat(stage.pod("new")).isOn("n1").evictsNobody())
+        .then(stage -> assertThat(stage.pod("small")).isPending())
+        .run();
+  }
+
+  @Test
+  void itEvictsAfterAllIfThePodHangs() {
+    leaving(true, old("old", "4", 30)).when("the kubelets stop", stage -> stage.world().kubelets().stop()).arrives(preemptor("new"))
+        .after(Duration.ofSeconds(55))
+        .then(stage -> assertThat(stage.pod("new")).evictsNobody())
+        .after(Duration.ofSeconds(40))
+        .then(stage -> assertThat(stage.pod("new")).isNominatedTo("n2").evictsExactly("low"))
+        .run();
+  }
+
+  @Test
+  void itDoesNotWaitForASlowNeighbourOnceAHigherPriorityHasTakenItsRoom() {
+    leaving(true, old("quick", "2", 30), old("slow", "2", 3600)).arrives(pod("new").cpu("2").priority(9)).after(MOMENT)
+        .arrives(pod("urgent").cpu("2").priority(99).preemptionPolicy("Never"))
+        .after(Duration.ofSeconds(65))
+        .then(stage -> assertThat(stage.pod("urgent")).isOn("n1"))
+        .then(stage -> assertThat(stage.pod("new")).isNominatedTo("n2").evictsExactly("low"))
+        .run();
+  }
+
+  @Test
+  void aRestartedSchedulerEvictsNothingEither() {
+    leaving(true, old("old", "4", 60)).arrives(preemptor("new")).after(MOMENT)
+        .when("the scheduler restarts", stage -> stage.crashScheduler().startScheduler())
+        .after(Duration.ofSeconds(65))
+        .then(stage -> assertThat(stage.pod("new")).isOn("n1").evictsNobody())
+        .run();
+  }
+}
