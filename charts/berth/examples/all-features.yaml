@@ -10,7 +10,7 @@ config:
         - name: QueueCapacity
           args: {writeQueueStatus: true}
         - name: OPSche
-          args: {mode: periodic}
+          args: {mode: periodic, minPendingTime: 1m, maxMoves: 2, protectServices: true, shareNodes: true} # as examples/config/opsche.yaml
 featureGates: {DRAPreemption: true}
 log: {format: json}
 queues: {policy: true, requireScheduler: {namespaces: [research]}}

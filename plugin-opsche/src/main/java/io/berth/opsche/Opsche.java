@@ -26,6 +26,7 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -34,15 +35,18 @@ import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.Enforcer.Restriction;
+import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.snapshot.Pods;
@@ -51,6 +55,7 @@ import io.berth.opsche.solver.ProcessSolver;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.Solvers;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,8 +81,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>{@link OpscheArgs} sets when plans are sought and which pods may move. Implement {@link Solver} for a search of your own, and
- * {@link PlanObserver} to follow the runs. {@code WhatIf.plan} finds a plan without carrying it out. Instance methods are for the
- * scheduler's thread.
+ * {@link PlanObserver} to follow the runs. {@code WhatIf.plan} finds a plan without carrying it out. Instance methods other
+ * than {@link #submit} are for the scheduler's thread.
  */
 public final class Opsche
     implements
@@ -105,6 +110,8 @@ public final class Opsche
   private final Handle handle;
   private final SharedParts parts;
   private final Enforcer enforcer;
+  /** The UID of this cycle's pod, if it gets no plan because room is coming free. No later PostFilter plugin may evict for it. */
+  private String awaitingRoom = "";
 
   private Opsche(Handle handle, SharedParts parts) {
     this.handle = handle;
@@ -112,6 +119,7 @@ public final class Opsche
     this.enforcer = parts.enforcer();
     Refusals.of(handle).enableFor(handle.profileName());
     StoredState.of(handle).enable();
+    RemedyOrder.of(handle).beforeEachCycle(() -> awaitingRoom = "");
   }
 
   /** Returns a factory of the plugin, with the solver that the arguments name. */
@@ -145,6 +153,25 @@ public final class Opsche
     parts.observers().add(Objects.requireNonNull(observer, "observer"));
   }
 
+  /**
+   * Hands a plan to the scheduler, such as one from your own optimiser. No pod needs to be pending. The plan waits for the end of an
+   * active one, is validated like a solver's, and passes the same {@linkplain PlanState states}. Disruption budgets apply to it, and so do
+   * the arguments {@code maxMoves}, {@code movable} and {@code protectServices}. Pods may leave a cordoned node, and get only the nodes
+   * that the plan names.
+   *
+   * <p>This method may be called on any thread. To get the plugin, keep what its {@linkplain #factory(OpscheArgs) factory} creates.
+   *
+   * @param nodesByPod the target node of each pod, by {@code namespace/name}. A running pod is moved, and a pending pod is placed. An empty
+   *     node name evicts a running pod, for a pending pod of higher priority
+   * @return a stage that completes normally with the run's last event: {@link PlanState#DONE}, {@link PlanState#DISCARDED} for a plan that
+   *     was refused, {@link PlanState#NO_PLAN} if there was nothing to do, or another end with its reason. If the scheduler is not
+   *     running, it is {@link PlanState#CANCELLED} with the run number 0. Dependent actions run on the scheduler's thread, and must not
+   *     block
+   */
+  public CompletionStage<PlanEvent> submit(Map<String, String> nodesByPod) {
+    return parts.submissions().add(nodesByPod);
+  }
+
   /** Returns the state of the scheduler's run, or {@link PlanState#IDLE}. */
   public PlanState state() {
     return enforcer.state();
@@ -155,7 +182,7 @@ public final class Opsche
    * not count, so that a simulation ends. May take a snapshot: call it between cycles.
    */
   public boolean isPlanDue() {
-    return state() != PlanState.IDLE || parts.trigger().isDue();
+    return state() != PlanState.IDLE || !parts.submissions().isEmpty() || parts.trigger().isDue();
   }
 
   @Override
@@ -218,7 +245,15 @@ public final class Opsche
     if (state() == PlanState.IDLE) {
       withdrawStaleNomination(pod);
     }
-    return parts.trigger().podFailed(pod, cancellation).thenApply(result -> withPluginFailure(result, pod));
+    return parts.trigger().podFailed(pod, cancellation).thenApply(result -> {
+      awaitingRoom = parts.args().mode() == Mode.SCHEDULING_FAILURE && awaitsRoom(pod) ? pod.uid() : "";
+      return withPluginFailure(result, pod);
+    });
+  }
+
+  private boolean awaitsRoom(PodInfo pod) {
+    ComingRoom coming = ComingRoom.of(handle);
+    return !state().isActive() && (coming.waitOf(pod).isPresent() || coming.endOfRolloutStep(pod).isPresent());
   }
 
   /** A plan leaves out a pod for which a plugin has failed, and the pod's condition says so. */
@@ -250,6 +285,11 @@ public final class Opsche
   @Override
   public void start() {
     handle.schedulingExecutor().execute(this::withdrawNominationsOfGatedPods); // after the room service has resumed its requests
+  }
+
+  @Override
+  public void close() {
+    parts.submissions().close();
   }
 
   /** A pod that is held in PreEnqueue has no cycle that could use or clear the nomination of an interrupted plan. */
@@ -299,7 +339,7 @@ public final class Opsche
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
     Restriction restriction = enforcer.restrictionOf(preemptor);
-    return restriction instanceof Restriction.Held || restriction instanceof Restriction.OneNode
+    return restriction instanceof Restriction.Held || restriction instanceof Restriction.OneNode || preemptor.uid().equals(awaitingRoom)
         ? NO_PREEMPTOR
         : PreemptionEligibility.ELIGIBLE;
   }

@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /** The parts that the plugins of all profiles share, so that a scheduler has at most one run and one active plan. */
 record SharedParts(
-    OpscheArgs args, Set<String> profiles, SnapshotReader reader, Enforcer enforcer, Trigger trigger, List<PlanObserver> observers) {
+    OpscheArgs args, Set<String> profiles, SnapshotReader reader, Enforcer enforcer, Trigger trigger, List<PlanObserver> observers,
+    Submissions submissions) {
   private static final Logger LOG = LoggerFactory.getLogger(SharedParts.class);
 
   /** Adds the handle's profile. The first profile's solver and observer serve all of them. */
@@ -40,9 +41,15 @@ record SharedParts(
     }
     Set<String> profiles = new LinkedHashSet<>();
     SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable());
+    if (args.protectServices()) {
+      reader.protectServices();
+    }
     List<PlanObserver> observers = new CopyOnWriteArrayList<>(List.of(observer));
     PlanObserver all = event -> observers.forEach(each -> PluginExceptions.run(Opsche.NAME, "its observer", () -> each.changed(event)));
     Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), all);
-    return new SharedParts(args, profiles, reader, enforcer, Trigger.create(handle, args, reader, enforcer), observers);
+    Trigger trigger = Trigger.create(handle, args, reader, enforcer);
+    var submissions = new Submissions(handle, reader, enforcer, trigger);
+    observers.add(submissions);
+    return new SharedParts(args, profiles, reader, enforcer, trigger, observers, submissions);
   }
 }

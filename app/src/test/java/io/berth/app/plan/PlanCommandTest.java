@@ -65,6 +65,23 @@ class PlanCommandTest {
     assertThat(plan.get("order").findValuesAsString("action")).containsExactly("evict", "bind", "bind");
   }
 
+  /** A pod is deleted on n1, and has 30 s to end. The pending pod would also fit if {@code web} moved from n2 to n3. */
+  @ParameterizedTest
+  @CsvSource({"2031-05-01T08:00:10Z, 0", "2031-05-01T09:00:00Z, 1"})
+  void noPodIsMovedForTheRoomOfATerminatingPodUnlessThatHangs(String creationOfPendingPod, int moves) throws IOException {
+    String node = "{apiVersion: v1, kind: Node, metadata: {name: %s}, status: {allocatable: {cpu: '%d', pods: '9'}}}";
+    String pod = "{apiVersion: v1, kind: Pod, metadata: {%s}, spec: {nodeName: '%s', containers: [{name: c, image: i, resources: "
+        + "{requests: {cpu: '%d'}}}]}}";
+    String input = file(String.join("\n---\n", node.formatted("n1", 5), node.formatted("n2", 5), node.formatted("n3", 1),
+        pod.formatted("name: old, deletionTimestamp: '2031-05-01T08:00:30Z', deletionGracePeriodSeconds: 30", "n1", 5),
+        pod.formatted("name: web", "n2", 1), pod.formatted("name: new, creationTimestamp: '" + creationOfPendingPod + "'", "", 5)));
+
+    assertThat(plan(input, "--also-move", "standalone", "-o", "json").json().get("moves")).hasSize(moves);
+    assertThat(
+        plan(input, "--also-move", "standalone").out().contains("it needs no move, and waits for a terminating pod to leave node n1"))
+        .isEqualTo(moves == 0);
+  }
+
   @Test
   void cpsatWithoutItsModuleSaysHowToGetIt() {
     Run run = plan(EXAMPLE, "--solver", "cpsat");

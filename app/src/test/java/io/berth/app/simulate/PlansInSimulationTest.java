@@ -25,8 +25,8 @@ class PlansInSimulationTest {
     "--opsche=scheduling-failure, 0s",
     "--opsche=periodic, 8s",
     "--opsche=stable-queue, 8",
-    "--config=../examples/config/opsche.yaml, 8s",
-    "--config=../examples/config/opsche.yaml --opsche=scheduling-failure, 0s"
+    "--config=../examples/config/opsche.yaml, 1m4s",
+    "--config=../examples/config/opsche.yaml --opsche=scheduling-failure, 1m to"
   })
   void runGoesOnUntilThePlanIsDone(String options, String start) {
     Ran ran = Ran.berth(("simulate " + FRAGMENTED + " " + options).split(" ", -1));

@@ -20,14 +20,30 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class PlanChecks {
   private static final Duration SOON = Duration.ofSeconds(90);
 
+  private static final String CONFIG = """
+      apiVersion: kubescheduler.config.k8s.io/v1
+      kind: KubeSchedulerConfiguration
+      profiles:
+        - schedulerName: default-scheduler
+          plugins:
+            multiPoint:
+              enabled:
+                - name: OPSche
+          pluginConfig:
+            - name: OPSche
+              args:
+                mode: periodic
+                maxMoves: 10
+      """;
+
   private final World world;
   private final BerthProcess.Command berth;
   private final Path config;
 
-  private PlanChecks(World world, BerthProcess.Command berth) {
+  private PlanChecks(World world, BerthProcess.Command berth) throws IOException {
     this.world = world;
     this.berth = berth;
-    this.config = berth.script().resolveSibling("examples/config/opsche.yaml");
+    this.config = Files.writeString(berth.folder().resolve("opsche.yaml"), CONFIG);
   }
 
   /** Runs the checks and ends the process; the arguments are those of {@link Main}. */
@@ -41,7 +57,7 @@ public final class PlanChecks {
   }
 
   private void run(Checks checks) throws IOException, InterruptedException {
-    world.client().resourceList(Files.readString(config.resolveSibling("opsche-rbac.yaml"))).create();
+    world.client().resourceList(Files.readString(berth.script().resolveSibling("examples/config/opsche-rbac.yaml"))).create();
     ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     RealTime time = new RealTime(thread);
     List<Controller> controllers = List.of(
@@ -107,7 +123,7 @@ public final class PlanChecks {
   /** The local search respects budgets, so a solver program proposes this plan. */
   private void forbidden() throws IOException, InterruptedException {
     Path answer = Files.writeString(berth.folder().resolve("answer.json"), "{\"plan\": null}");
-    String text = Files.readString(config).replace("maxMoves: 10", "solverCommand: [cat, '" + answer + "']");
+    String text = CONFIG.replace("maxMoves: 10", "solverCommand: [cat, '" + answer + "']");
     try (BerthProcess process = start("forbidden.log", Files.writeString(berth.folder().resolve("forbidden.yaml"), text))) {
       NodePool pool = fragmented("forbidden", 0);
       var moves = pool.pods().stream()

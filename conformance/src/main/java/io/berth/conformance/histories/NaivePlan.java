@@ -4,6 +4,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Hold;
+import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
@@ -34,6 +35,10 @@ final class NaivePlan {
   private final KnownCluster known;
   private final Plan plan;
   private final Hold hold;
+  private final boolean sharesNodes;
+  private final Set<String> evicted = new HashSet<>();
+  /** The UIDs of the planned pods and replacements that were placed on other nodes than the plan's. */
+  private final Set<String> strays = new HashSet<>();
   private final Set<String> seenPods = new HashSet<>();
   private final List<String> newIdentities = new ArrayList<>();
   private final Set<String> replacements = new HashSet<>();
@@ -42,11 +47,12 @@ final class NaivePlan {
   /** One unit of quota. */
   private record Unit(String identity, String node) {}
 
-  NaivePlan(World world, KnownCluster known, Plan plan, Hold hold) {
+  NaivePlan(World world, KnownCluster known, Plan plan, OpscheArgs args) {
     this.world = world;
     this.known = known;
     this.plan = plan;
-    this.hold = hold;
+    this.hold = args.hold();
+    this.sharesNodes = args.shareNodes();
     known.pods().forEach(pod -> seenPods.add(pod.getMetadata().getUid()));
   }
 
@@ -116,13 +122,24 @@ final class NaivePlan {
     long quota = plan.arrivals().stream().filter(step -> unit.equals(new Unit(identity(step), step.to()))).count();
     taken.put(pod.uid(), unit);
     String placement = "pod " + pod.key() + " is placed on node " + node;
-    if (destination(pod.pod()).map(to -> !to.equals(node)).orElse(quota == 0 && replacements.contains(pod.uid()))) {
+    boolean isStray = destination(pod.pod()).map(to -> !to.equals(node)).orElse(quota == 0 && replacements.contains(pod.uid()));
+    boolean isBeyondQuota = Collections.frequency(taken.values(), unit) > quota;
+    boolean isPlanned = destination(pod.pod()).isPresent() || replacements.contains(pod.uid());
+    if (hold == Hold.PLAN_NODES && (isStray || isBeyondQuota) && (isPlanned || sharesNodes || couldEvict(pod))) {
+      strays.addAll(isPlanned ? Set.of(pod.uid()) : Set.of());
+    } else if (isStray) {
       world.violated("I5", "planned " + placement + " against " + plan);
     } else if (quota == 0 && isClosed(node)) {
       world.violated("I4", "unplanned " + placement + " during " + plan);
-    } else if (quota > 0 && Collections.frequency(taken.values(), unit) > quota) {
+    } else if (quota > 0 && isBeyondQuota) {
       world.violated("I3", placement + " beyond the quota of " + plan);
     }
+  }
+
+  /** A pod with a queue could reclaim from any priority. */
+  private boolean couldEvict(PodInfo pod) {
+    return !pod.neverPreempts() && (pod.labels().containsKey("kai.scheduler/queue")
+        || known.pods().stream().anyMatch(other -> NaivePod.of(other).priority() < pod.priority()));
   }
 
   /** Checks, at the end of realisation, that no planned pod sleeps although it fits wherever the plan may want it. */
@@ -161,7 +178,7 @@ final class NaivePlan {
 
   boolean allowsPreemption(Pod pod, String node) {
     boolean planned = destination(pod).isPresent() || replacements.contains(pod.getMetadata().getUid());
-    return Workloads.isProtected(pod) ? !touches(node) : !planned && !isClosed(node);
+    return Workloads.isProtected(pod) ? !touches(node) : !planned && hold != Hold.ALL && !touches(node);
   }
 
   boolean touches(String node) {
@@ -172,8 +189,22 @@ final class NaivePlan {
     return plan.victims().stream().anyMatch(step -> step.pod().uid().equals(uid));
   }
 
-  boolean victimsAreGone() {
-    return plan.victims().stream().allMatch(step -> current(step) == null);
+  void noteEviction(String uid) {
+    evicted.add(uid);
+  }
+
+  /** A victim may stay once a planned pod has another node, and nobody waits for the victims once all planned pods are placed. */
+  boolean awaitsNoVictim() {
+    boolean isAmended = hold == Hold.PLAN_NODES && (!strays.isEmpty() || plan.placements().stream().anyMatch(this::isBoundElsewhere));
+    boolean allPlaced = hold == Hold.PLAN_NODES && placementsAreSettled()
+        && known.pods().stream().noneMatch(pod -> replacements.contains(pod.getMetadata().getUid()) && PodStates.waits(world, pod));
+    return allPlaced
+        || plan.victims().stream().allMatch(step -> current(step) == null || (isAmended && !evicted.contains(step.pod().uid())));
+  }
+
+  private boolean isBoundElsewhere(Step placement) {
+    Pod pod = current(placement);
+    return pod != null && pod.getSpec().getNodeName() != null && !pod.getSpec().getNodeName().equals(placement.to());
   }
 
   boolean placementsAreSettled() {
@@ -191,7 +222,7 @@ final class NaivePlan {
   }
 
   private boolean isClosed(String node) {
-    return hold == Hold.ALL || touches(node);
+    return hold == Hold.ALL || (touches(node) && !sharesNodes);
   }
 
   private Optional<String> destination(Pod pod) {

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -90,7 +91,7 @@ final class PlanChecks implements WorldObserver {
       end(event);
     } else {
       check(next.isActive() == (plan != null), "I2", "the next state is " + next);
-      check(plan == null || next != PlanState.ACTIVATING || plan.victimsAreGone(), "activation", "pods are activated beside victims");
+      check(plan == null || next != PlanState.ACTIVATING || plan.awaitsNoVictim(), "activation", "pods are activated beside victims");
     }
     run = event.run();
     state = next.isEnd() ? PlanState.IDLE : next;
@@ -106,7 +107,7 @@ final class PlanChecks implements WorldObserver {
   private void install(Plan announced, KnownCluster known) {
     check(state == PlanState.VALIDATING, "I1", "a plan is installed");
     count.accept("plans: " + args.mode() + (args.blocking() ? ", blocking" : ", non-blocking") + ", hold " + args.hold());
-    plan = new NaivePlan(world, known, announced, args.hold());
+    plan = new NaivePlan(world, known, announced, args);
     plan.checkValid(fit);
     lastEviction = null;
     refused = false;
@@ -185,6 +186,7 @@ final class PlanChecks implements WorldObserver {
       check(state == PlanState.EVICTING && plan != null && plan.evicts(pod.uid()), "I8", "pod " + pod.key() + " is evicted for no plan");
       check(!refused, "refusal", "pod " + pod.key() + " is evicted after a budget's refusal");
       lastEviction = pod;
+      Optional.ofNullable(plan).ifPresent(active -> active.noteEviction(pod.uid()));
     }
   }
 

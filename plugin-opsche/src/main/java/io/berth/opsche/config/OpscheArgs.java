@@ -25,6 +25,8 @@ public final class OpscheArgs {
   private final Mode mode;
   private final boolean blocking;
   private final Hold hold;
+  private final boolean shareNodes;
+  private final boolean protectServices;
   private final int maxMoves;
   private final EvictionLimits limits;
   private final Set<Pin> movable;
@@ -36,6 +38,8 @@ public final class OpscheArgs {
     mode = builder.mode;
     blocking = builder.blocking;
     hold = builder.hold;
+    shareNodes = builder.shareNodes;
+    protectServices = builder.protectServices;
     maxMoves = builder.maxMoves;
     limits = builder.limits;
     movable = builder.movable;
@@ -62,7 +66,7 @@ public final class OpscheArgs {
   public Builder toBuilder() {
     Builder builder = builder().mode(mode).blocking(blocking).hold(hold).maxMoves(maxMoves).movable(movable).solverCommand(solverCommand);
     timings.forEach(builder::set);
-    return builder.limits(limits).solver(solver);
+    return builder.limits(limits).solver(solver).shareNodes(shareNodes).protectServices(protectServices);
   }
 
   /** Returns the trigger. */
@@ -78,6 +82,24 @@ public final class OpscheArgs {
   /** Returns the restriction on pods outside of an active plan. */
   public Hold hold() {
     return hold;
+  }
+
+  /** Returns whether other pods may use the unreserved room on an active plan's nodes. Needs {@link Hold#PLAN_NODES}. */
+  public boolean shareNodes() {
+    return shareNodes;
+  }
+
+  /**
+   * Returns whether plans leave each workload of several replicas a ready pod, and leave a replica alone for an hour after they have
+   * evicted it.
+   */
+  public boolean protectServices() {
+    return protectServices;
+  }
+
+  /** Returns how long after its creation a pod waits before a plan is sought for it. */
+  public Duration minPendingTime() {
+    return get(Timing.MIN_PENDING_TIME);
   }
 
   /** Returns the largest number of pods that one plan may move or evict. */
@@ -160,7 +182,7 @@ public final class OpscheArgs {
   }
 
   private List<Object> values() {
-    return List.of(mode, blocking, hold, maxMoves, limits, movable, solver, solverCommand,
+    return List.of(mode, blocking, hold, shareNodes, protectServices, maxMoves, limits, movable, solver, solverCommand,
         Arrays.stream(Timing.values()).map(this::get).toList());
   }
 
@@ -180,6 +202,8 @@ public final class OpscheArgs {
     private Mode mode = Mode.SCHEDULING_FAILURE;
     private boolean blocking;
     private Hold hold = Hold.PLAN_NODES;
+    private boolean shareNodes;
+    private boolean protectServices;
     private int maxMoves = Integer.MAX_VALUE;
     private EvictionLimits limits = EvictionLimits.NONE;
     private Set<Pin> movable = Set.of();
@@ -204,6 +228,23 @@ public final class OpscheArgs {
     public Builder hold(Hold value) {
       hold = Objects.requireNonNull(value, "hold");
       return this;
+    }
+
+    /** Sets {@link OpscheArgs#shareNodes()}. */
+    public Builder shareNodes(boolean value) {
+      shareNodes = value;
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#protectServices()}. */
+    public Builder protectServices(boolean value) {
+      protectServices = value;
+      return this;
+    }
+
+    /** Sets {@link OpscheArgs#minPendingTime()}. */
+    public Builder minPendingTime(Duration value) {
+      return set(Timing.MIN_PENDING_TIME, value);
     }
 
     /** Sets {@link OpscheArgs#maxMoves()}. */
@@ -297,6 +338,9 @@ public final class OpscheArgs {
           problems.add(timing.field, "must be between 1ms and 8760h");
         }
       });
+      if (shareNodes && hold == Hold.ALL) {
+        problems.add("shareNodes", "cannot be combined with hold: all, which keeps other pods off all nodes; give one of them");
+      }
       if (maxMoves < 0) {
         problems.add("maxMoves", "must not be negative, but is " + maxMoves);
       }

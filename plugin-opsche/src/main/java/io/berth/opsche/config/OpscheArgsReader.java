@@ -23,6 +23,8 @@ final class OpscheArgsReader {
   OpscheArgs read() {
     OpscheArgs.Builder builder = OpscheArgs.builder()
         .blocking(reader.bool("blocking", OpscheArgs.DEFAULT.blocking()))
+        .shareNodes(reader.bool("shareNodes", OpscheArgs.DEFAULT.shareNodes()))
+        .protectServices(reader.bool("protectServices", OpscheArgs.DEFAULT.protectServices()))
         .maxMoves(reader.int32("maxMoves", OpscheArgs.DEFAULT.maxMoves()))
         .limits(EvictionLimits.read(reader))
         .solverCommand(reader.strings("solverCommand"))

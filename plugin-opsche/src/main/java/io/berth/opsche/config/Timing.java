@@ -5,6 +5,7 @@ import java.time.Duration;
 /** The durations of {@link OpscheArgs}, each with its field in a configuration file and its default. */
 enum Timing {
   SOLVER_TIMEOUT("solverTimeout", Duration.ofSeconds(2)),
+  MIN_PENDING_TIME("minPendingTime", Duration.ZERO),
   PERIODIC_INTERVAL("periodicInterval", Duration.ofSeconds(8)),
   STABLE_IDLE_WINDOW("stableIdleWindow", Duration.ofSeconds(8)),
   STABLE_POLL_INTERVAL("stablePollInterval", Duration.ofMillis(250)),

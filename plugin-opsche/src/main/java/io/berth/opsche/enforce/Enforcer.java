@@ -10,6 +10,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.solver.Planner;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The state machine that takes one run at a time from a snapshot to its end. For the plugin and its triggers; not for embedders.
@@ -36,6 +38,16 @@ public interface Enforcer {
    * @throws IllegalStateException unless the state is {@link PlanState#IDLE}
    */
   void start(PlanSnapshot snapshot, PlanObserver progress);
+
+  /**
+   * Starts a run for a program's plan.
+   *
+   * @param progress also observes this run
+   * @throws IllegalStateException unless the state is {@link PlanState#IDLE}
+   */
+  default void startSubmitted(Supplier<PlanSnapshot> snapshot, Map<String, String> nodesByPod, PlanObserver progress) {
+    throw new UnsupportedOperationException("this enforcer takes no submitted plans");
+  }
 
   /** Cancels the run if it is solving. An installed plan is not affected. */
   void cancelSolving(String reason);

@@ -12,12 +12,14 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
-import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Watches over the evictions of one plan, which the room service carries out. The phase is over when the plan's room is free. */
 final class EvictionPhase implements RoomListener {
@@ -25,19 +27,24 @@ final class EvictionPhase implements RoomListener {
 
   private final Handle handle;
   private final OpscheArgs args;
-  private final Plan plan;
+  private final Slots slots;
+  private final boolean isAmendable;
+  private final Set<String> evicted = new HashSet<>();
   private final RunControl run;
   private final long start;
   private Duration limit;
+  private long boundElsewhere;
 
-  EvictionPhase(Handle handle, OpscheArgs args, Plan plan, RunControl run) {
+  /** Takes whether the plan spares the victims that no pod needs any more, and ends as soon as its pods are bound. */
+  EvictionPhase(Handle handle, OpscheArgs args, Slots slots, boolean isAmendable, RunControl run) {
     this.handle = handle;
     this.args = args;
-    this.plan = plan;
+    this.slots = slots;
+    this.isAmendable = isAmendable;
     this.run = run;
     this.start = handle.timers().nanoTime();
     this.limit = args.evictionTimeout();
-    plan.victims().forEach(step -> allowTimeFor(step.pod().info()));
+    slots.remainingVictims().forEach(this::allowTimeFor);
   }
 
   private Duration elapsed() {
@@ -53,17 +60,22 @@ final class EvictionPhase implements RoomListener {
     }
   }
 
-  /** Either calls {@code finished} or ends the run. */
-  void poll(Reservation reservation, Runnable finished) {
+  /** Either calls {@code finished} or ends the run. Until then, it calls {@code meanwhile} after each pause. */
+  void poll(Reservation reservation, Runnable meanwhile, Runnable finished) {
     List<String> awaited = reservation.awaited();
     Duration left = limit.minus(elapsed());
-    if (awaited.isEmpty()) {
+    if (awaited.isEmpty() || (isAmendable && reservation.state() == Reservation.State.BOUND)) {
       finished.run();
     } else if (left.isNegative() || left.isZero()) {
       new Takeover(RoomTracker.of(handle)).keepWaiting(reservation,
           () -> run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited)));
     } else {
-      run.after(Collections.min(List.of(args.evictionPollInterval(), left)), () -> poll(reservation, finished));
+      run.after(Collections.min(List.of(args.evictionPollInterval(), left)), () -> {
+        if (!reservation.awaited().isEmpty()) {
+          meanwhile.run();
+        }
+        poll(reservation, meanwhile, finished);
+      });
     }
   }
 
@@ -75,8 +87,12 @@ final class EvictionPhase implements RoomListener {
       return;
     }
     Snapshot cluster = handle.planning().currentSnapshot();
-    for (Step step : plan.arrivals()) {
+    spareNeedlessVictims();
+    for (Step step : slots.amendedPlan().arrivals()) {
       NodeInfo node = cluster.node(step.to());
+      if (step.isPlacement() && args.hold() == Hold.PLAN_NODES && LivePods.isBound(handle, step.pod().info())) {
+        continue;
+      }
       if (step.isPlacement() && !LivePods.isPending(handle, step.pod().info())) {
         run.end(PlanState.CANCELLED, "pod " + step.pod() + " is no longer pending");
       } else if (node == null || node.unschedulable()) {
@@ -85,8 +101,17 @@ final class EvictionPhase implements RoomListener {
     }
   }
 
+  private void spareNeedlessVictims() {
+    long before = boundElsewhere;
+    boundElsewhere = slots.boundElsewhere();
+    if (isAmendable && boundElsewhere != before) {
+      new RemainingSteps(handle, slots).needlessAmong(slots.victimsThatCanStay(evicted)).forEach(slots::spare);
+    }
+  }
+
   @Override
   public void evicted(Reservation reservation, RoomRequest.Victim victim) {
+    evicted.add(victim.pod().uid());
     allowTimeFor(victim.pod());
   }
 

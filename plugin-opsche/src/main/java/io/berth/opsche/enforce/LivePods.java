@@ -14,6 +14,11 @@ final class LivePods {
     return pod != null && known != null && known.uid().equals(pod.uid()) ? known : null;
   }
 
+  static boolean isBound(Handle handle, PodInfo pod) {
+    PodInfo known = latest(handle, pod);
+    return known != null && !known.nodeName().isEmpty();
+  }
+
   /** Returns whether this very pod exists and still needs a node. */
   static boolean isPending(Handle handle, @Nullable PodInfo pod) {
     PodInfo known = latest(handle, pod);

@@ -6,13 +6,18 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
@@ -24,8 +29,11 @@ import io.berth.opsche.solver.StopSignal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,6 +62,7 @@ final class PlanMachine implements Enforcer {
     this.planner = planner;
     this.reporter = reporter;
     this.plannedFirst = new PlannedFirst(handle, this::slots);
+    HeldRoom.of(handle).openPlansWith(job -> current != null && current.openTo(job));
   }
 
   private static Restriction held(String reason) {
@@ -67,12 +76,24 @@ final class PlanMachine implements Enforcer {
 
   @Override
   public void start(PlanSnapshot snapshot, PlanObserver progress) {
+    begin(progress, false).solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(maxMoves()));
+  }
+
+  @Override
+  public void startSubmitted(Supplier<PlanSnapshot> snapshot, Map<String, String> nodesByPod, PlanObserver progress) {
+    begin(progress, true).adopt(snapshot, nodesByPod);
+  }
+
+  private Run begin(PlanObserver progress, boolean isSubmitted) {
     if (current != null) {
       throw new IllegalStateException("run " + runs + " is still " + state);
     }
-    current = new Run(++runs, progress);
-    int maxMoves = args.limits().maxPerMinute() == 0 ? args.maxMoves() : Math.min(args.maxMoves(), args.limits().maxPerMinute());
-    current.solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(maxMoves));
+    current = new Run(++runs, progress, isSubmitted);
+    return current;
+  }
+
+  private int maxMoves() {
+    return args.limits().maxPerMinute() == 0 ? args.maxMoves() : Math.min(args.maxMoves(), args.limits().maxPerMinute());
   }
 
   @Override
@@ -105,7 +126,7 @@ final class PlanMachine implements Enforcer {
     if (slots == null) {
       return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !looksAhead() ? BLOCKED : NONE;
     }
-    if (slots.isNominating() || Pods.isProtected(pod)) {
+    if (slots.isUnrestricted() || Pods.isProtected(pod)) {
       return NONE;
     }
     Step step = slots.assign(pod);
@@ -113,9 +134,19 @@ final class PlanMachine implements Enforcer {
       return OUTSIDE;
     }
     if (step == null) { // a member beside a core is held during the evictions, or its gang could make room a second time
-      return state == PlanState.EVICTING && slots.isBesideCore(pod) ? NOT_YET : OTHER_NODES;
+      return state == PlanState.EVICTING && slots.isBesideCore(pod) ? NOT_YET : sharesNodesWith(pod) ? NONE : OTHER_NODES;
+    }
+    String earlyNode = slots.earlyNodeOf(pod);
+    if (earlyNode != null) {
+      return new Restriction.OneNode(earlyNode);
     }
     return slots.mustWait(step) ? NOT_YET : new Restriction.OneNode(step.to());
+  }
+
+  private boolean sharesNodesWith(PodInfo pod) {
+    Slots slots = slots();
+    boolean mayShare = args.shareNodes() || (current != null && current.guests.contains(pod.uid()));
+    return mayShare && slots != null && !slots.couldLoseDevicesTo(pod);
   }
 
   @Override
@@ -162,14 +193,48 @@ final class PlanMachine implements Enforcer {
   private final class Run implements RunControl {
     private final long number;
     private final PlanObserver progress;
+    private final boolean isSubmitted;
+    /** The UIDs of the pods that may use the plan's nodes, because they would evict otherwise. */
+    private final Set<String> guests = new HashSet<>();
     private final StopSignal ended = new StopSignal();
     private final Map<Object, Timers.Timer> timers = new HashMap<>();
-    private Plan plan = Plan.EMPTY;
     private @Nullable Slots slots;
+    private @Nullable EarlyStarts earlyStarts;
 
-    Run(long number, PlanObserver progress) {
+    Run(long number, PlanObserver progress, boolean isSubmitted) {
       this.number = number;
       this.progress = progress;
+      this.isSubmitted = isSubmitted;
+    }
+
+    void adopt(Supplier<PlanSnapshot> snapshot, Map<String, String> nodesByPod) {
+      enter(PlanState.SOLVING, "");
+      step(() -> {
+        Planner.Result given = SubmittedPlan.of(nodesByPod, snapshot.get());
+        if (given.kind() == Planner.Kind.VALID) {
+          enter(PlanState.VALIDATING, "");
+          solved(planner.validate(given.plan(), Goal.SUBMITTED, maxMoves(), ended));
+        } else {
+          solved(given);
+        }
+      });
+    }
+
+    /** Lets a job that is about to evict use the unreserved room of the plan's nodes, if it fits there. A job gets one such attempt. */
+    boolean openTo(List<PodInfo> job) {
+      if (!job.stream().allMatch(pod -> byPlan(pod).equals(OTHER_NODES)) || !EnginePlanning.canBeginTrial(handle)) {
+        return false;
+      }
+      PodGroupState gang = handle.podGroups().canBePlacedAlone(job.get(0)) ? null : handle.podGroups().of(job.get(0));
+      List<String> members = (gang == null ? job : gang.pending()).stream().map(PodInfo::uid).toList();
+      guests.addAll(members);
+      boolean fits = StartCheck.withoutVictims(handle, job, gang, TrialView.REAL.assuming(Assumption.ONLY_A_CHECK)).isSuccess();
+      if (fits) {
+        handle.activator().activate(job);
+      } else {
+        members.forEach(guests::remove);
+      }
+      return fits;
     }
 
     void solve(Problem problem) {
@@ -197,20 +262,27 @@ final class PlanMachine implements Enforcer {
 
     private void install(Plan valid) {
       Slots installed = new Slots(handle, valid, this);
-      EvictionPhase evictions = new EvictionPhase(handle, args, valid, this);
+      boolean isAmendable = args.hold() == Hold.PLAN_NODES && !isSubmitted; // a program wants the very steps that it has submitted
+      EvictionPhase evictions = new EvictionPhase(handle, args, installed, isAmendable, this);
       RoomService.Opening opening = handle.room().open(installed.request().limits(args.limits()).build(), evictions);
       if (opening instanceof RoomService.Opening.Opened opened) {
         installed.opened(opened.reservation());
-        plan = valid;
         slots = installed;
+        earlyStarts = args.hold() == Hold.PLAN_NODES ? new EarlyStarts(handle, installed, isAmendable) : null;
         PlanEvent event = enter(PlanState.EVICTING, "");
         if (args.blocking()) {
           wakeHeldPods(event);
         }
-        evictions.poll(opened.reservation(), () -> activate(installed));
+        evictions.poll(opened.reservation(), this::startEarly, () -> activate(installed));
       } else if (opening instanceof RoomService.Opening.Refused refused) {
         // A discarded state is not solved again, and a failed one is after a backoff.
         end(args.limits().reportOnly() ? PlanState.DISCARDED : PlanState.FAILED, refused.status().message());
+      }
+    }
+
+    private void startEarly() {
+      if (earlyStarts != null) {
+        earlyStarts.review();
       }
     }
 
@@ -245,6 +317,7 @@ final class PlanMachine implements Enforcer {
         if (installed.unfinished(handle.timers().now().isBefore(replacementDeadline)).isEmpty()) {
           finish(installed);
         } else {
+          startEarly();
           monitor(installed, start);
         }
       });
@@ -292,7 +365,7 @@ final class PlanMachine implements Enforcer {
         throw new IllegalStateException("run " + number + " cannot go from " + state + " to " + next);
       }
       state = next;
-      PlanEvent event = new PlanEvent(number, next, plan, reason);
+      PlanEvent event = new PlanEvent(number, next, slots == null ? Plan.EMPTY : slots.amendedPlan(), reason);
       reporter.changed(event);
       progress.changed(event);
       return event;

@@ -2,15 +2,18 @@ package io.berth.opsche.enforce;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
@@ -26,8 +29,10 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,27 +54,15 @@ final class Slots {
   private final Set<String> sources = new HashSet<>();
   private final Set<String> gangs = new HashSet<>();
   private final Set<String> olderPods = new HashSet<>();
+  private final Map<Step, Slot> byStep = new HashMap<>();
+  private final Set<Step> spared = new HashSet<>();
   private final Set<Slot> unfinished = new LinkedHashSet<>();
   private final Map<String, Slot> byHolder = new LinkedHashMap<>();
   private final Map<String, List<Slot>> vacantByWorkload = new HashMap<>();
   private final List<Slot> toNominate = new ArrayList<>();
   private @Nullable Reservation reservation;
-  private boolean nominating;
+  private boolean unrestricted;
   private boolean activated;
-
-  private static final class Slot {
-    final Step step;
-    @Nullable PodInfo holder;
-    boolean reserved;
-
-    Slot(Step step) {
-      this.step = step;
-    }
-
-    PodInfo planned() {
-      return step.pod().info();
-    }
-  }
 
   Slots(Handle handle, Plan plan, RunControl run) {
     this.handle = handle;
@@ -85,6 +78,7 @@ final class Slots {
     handle.podWaits().forEach(wait -> olderPods.add(wait.pod().uid()));
     for (Step step : plan.arrivals()) {
       Slot slot = new Slot(step);
+      byStep.put(step, slot);
       unfinished.add(slot);
       Stream.ofNullable(step.pod().gang()).forEach(gangs::add);
       if (step.isPlacement()) {
@@ -102,8 +96,9 @@ final class Slots {
     RoomRequest.Builder request = RoomRequest.builder(SnapshotReader.PLUGIN, cause);
     unfinished.stream().filter(slot -> slot.step.isPlacement()).forEach(slot -> request.place(slot.planned(), slot.step.to()));
     unfinished.stream().filter(slot -> slot.step.isMove()).forEach(slot -> request.placeStandIn(standIn(slot), slot.step.to()));
-    plan.victims().forEach(step -> request.evict(step.pod().info(), step.isMove() ? EvictionCause.PLAN_MOVE : EvictionCause.PLAN_EVICTION,
-        "Evicted to make room for pending pods: " + step));
+    String purpose = plan.placements().isEmpty() ? "Evicted by a submitted plan: " : "Evicted to make room for pending pods: ";
+    plan.victims().forEach(
+        step -> request.evict(step.pod().info(), step.isMove() ? EvictionCause.PLAN_MOVE : EvictionCause.PLAN_EVICTION, purpose + step));
     return request;
   }
 
@@ -142,17 +137,96 @@ final class Slots {
         .filter(slot -> !slot.reserved && selected.test(slot.planned()) && slot.planned().priority() >= pod.priority())
         .filter(slot -> own == null || (own.step.isPlacement() && slot.step.isMove()))
         .filter(slot -> slot.holder == null || LivePods.isPending(handle, slot.holder))
-        .map(slot -> (slot.holder == null ? standIn(slot) : slot.holder).withNodeName(slot.step.to()))
+        .map(slot -> roomHolder(slot).withNodeName(slot.step.to()))
         .toList();
   }
 
   /** Returns the victims that still exist. */
   List<PodInfo> remainingVictims() {
-    return plan.victims().stream().flatMap(step -> Stream.ofNullable(LivePods.latest(handle, step.pod().info()))).toList();
+    return plan.victims().stream().filter(step -> !spared.contains(step))
+        .flatMap(step -> Stream.ofNullable(LivePods.latest(handle, step.pod().info()))).toList();
+  }
+
+  /** Returns the plan without the victims that were spared, and with the nodes on which pods have started early. */
+  Plan amendedPlan() {
+    List<Step> steps = plan.steps().stream().filter(step -> !spared.contains(step)).map(step -> {
+      Slot slot = byStep.get(step);
+      String node = slot != null && slot.reserved ? slot.earlyNode : null;
+      return node == null || node.equals(step.from()) ? step : new Step(step.pod(), node);
+    }).toList();
+    return steps.equals(plan.steps()) ? plan : Plan.of(steps).endedBy(plan.searchEnd());
+  }
+
+  /** Returns the slots whose pods are neither reserved nor bound, the vacant ones included. A deleted pending pod needs no room. */
+  List<Slot> withoutNode() {
+    return unfinished.stream().filter(slot -> !slot.reserved && (slot.holder == null || LivePods.isPending(handle, slot.holder))).toList();
+  }
+
+  /** Returns the pod or stand-in for which the room service holds the slot's room. */
+  PodInfo roomHolder(Slot slot) {
+    return slot.holder == null ? standIn(slot) : slot.holder;
+  }
+
+  /** Returns the node on which the pod may start early, or {@code null}. */
+  @Nullable String earlyNodeOf(PodInfo pod) {
+    Slot slot = byHolder.get(pod.uid());
+    return slot == null ? null : slot.earlyNode;
+  }
+
+  /** Withdraws a pod's nomination until {@link #renewNominations}. Its room stays held against the pods outside of the plan. */
+  void suspendNomination(Slot slot) {
+    withdraw(slot);
+    toNominate.add(slot);
+  }
+
+  /** Returns the number of pods that are bound to another node than the plan's. */
+  long boundElsewhere() {
+    return byHolder.values().stream().filter(slot -> {
+      PodInfo pod = LivePods.latest(handle, slot.holder);
+      return pod != null && !pod.nodeName().isEmpty() && !pod.nodeName().equals(slot.step.to());
+    }).count();
+  }
+
+  /** Returns the victims that have not been evicted, and whose slots no pod has taken. */
+  List<Step> victimsThatCanStay(Set<String> evictedUids) {
+    return plan.victims().stream().filter(step -> !spared.contains(step) && !evictedUids.contains(step.pod().uid()) && !hasLeft(step))
+        .filter(step -> Optional.ofNullable(byStep.get(step)).map(slot -> slot.holder).isEmpty()).toList();
+  }
+
+  private boolean hasLeft(Step victim) {
+    PodInfo pod = LivePods.latest(handle, victim.pod().info());
+    return pod == null || pod.terminating();
+  }
+
+  /** Calls off an eviction, and gives up the room of the replacement. */
+  void spare(Step victim) {
+    spared.add(victim);
+    RoomTracker.of(handle).callOff(reservation(), victim.pod().info());
+    Slot slot = byStep.get(victim);
+    if (slot != null) {
+      vacantByWorkload.values().forEach(vacant -> vacant.remove(slot));
+      finish(slot);
+      reservation().release(standIn(slot), "");
+    }
   }
 
   boolean touches(String node) {
     return nodes.contains(node);
+  }
+
+  boolean decidesDevicesOn(String node) {
+    return order.decidesDevicesOn(node);
+  }
+
+  /** Returns whether only the closing of its nodes keeps the plan's devices from the pod. Without DRAPreemption, no device is held. */
+  boolean couldLoseDevicesTo(PodInfo pod) {
+    return !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) && mayNeedDevices(pod)
+        && unfinished.stream().anyMatch(slot -> !slot.reserved && !slot.step.pod().devices().demands().isEmpty());
+  }
+
+  private static boolean mayNeedDevices(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).anyMatch(claims -> !claims.isEmpty())
+        || pod.resources().incoming().names().stream().anyMatch(ResourceName::isDraExtended);
   }
 
   /** Returns whether the plan places members of this pod's gang. */
@@ -195,13 +269,13 @@ final class Slots {
     if (vacant == null || vacant.isEmpty() || !LivePods.isPending(handle, pod) || hasOtherRoom(pod)) {
       return null;
     }
-    Slot best = Collections.max(vacant, Comparator.comparingInt(each -> likeness(each.planned(), pod)));
+    Slot best = Collections.max(vacant, Comparator.comparingInt(each -> likeness(each, pod)));
     if (hasStableName(pod) && !best.planned().name().equals(pod.name())) {
       return null;
     }
     vacant.remove(best);
     give(best, pod);
-    run.execute(this::nominateReplacements);
+    run.execute(this::renewNominations);
     return best.step;
   }
 
@@ -209,8 +283,11 @@ final class Slots {
     return handle.room().reservationOf(pod) != null;
   }
 
-  private static int likeness(PodInfo planned, PodInfo pod) {
-    return (planned.name().equals(pod.name()) ? 2 : 0) + (planned.resources().incoming().equals(pod.resources().incoming()) ? 1 : 0);
+  /** A slot whose pod still runs comes last among equals, so that its eviction can be called off. */
+  private int likeness(Slot slot, PodInfo pod) {
+    PodInfo planned = slot.planned();
+    return (planned.name().equals(pod.name()) ? 4 : 0) + (planned.resources().incoming().equals(pod.resources().incoming()) ? 2 : 0)
+        + (hasLeft(slot.step) ? 1 : 0);
   }
 
   /** A StatefulSet's pods have their own volumes, so one cannot stand in for another. */
@@ -234,6 +311,7 @@ final class Slots {
       }
       byHolder.values().remove(slot);
       slot.holder = null;
+      slot.earlyNode = null;
     }
     if (workload == null) {
       finish(slot);
@@ -250,21 +328,26 @@ final class Slots {
     }
   }
 
-  /** Returns whether PreFilter is running for a nomination, which the plan must not reject. */
-  boolean isNominating() {
-    return nominating;
+  /** Returns whether plugins are running for a nomination or a trial of this plan, which must not reject its own pods then. */
+  boolean isUnrestricted() {
+    return unrestricted;
+  }
+
+  <T> T unrestricted(Supplier<T> task) {
+    unrestricted = true;
+    try {
+      return task.get();
+    } finally {
+      unrestricted = false;
+    }
   }
 
   /** Nominates the new holders, highest priority first so that each sees the devices held for the others. Returns the first failure. */
   private Status nominate() {
-    List<Slot> due = toNominate.stream().sorted(Comparator.comparingInt((Slot slot) -> slot.planned().priority()).reversed()).toList();
+    List<Slot> due = toNominate.stream().distinct()
+        .sorted(Comparator.comparingInt((Slot slot) -> slot.planned().priority()).reversed()).toList();
     toNominate.clear();
-    nominating = true;
-    try {
-      return due.stream().map(this::nominate).filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS);
-    } finally {
-      nominating = false;
-    }
+    return unrestricted(() -> due.stream().map(this::nominate).filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS));
   }
 
   private Status nominate(Slot slot) {
@@ -275,10 +358,11 @@ final class Slots {
     return reservation().nominate(pod);
   }
 
-  private void nominateReplacements() {
+  /** Nominates the new holders, and those whose nominations were suspended. */
+  void renewNominations() {
     Status status = nominate();
     if (!status.isSuccess()) {
-      LOG.warn("a replacement is planned without a nomination: {}", status.message());
+      LOG.warn("a pod is planned without a nomination: {}", status.message());
     }
   }
 

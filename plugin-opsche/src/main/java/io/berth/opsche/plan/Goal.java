@@ -21,6 +21,14 @@ public final class Goal {
   /** Place the pending pods that fit, and leave as many nodes empty as possible. */
   public static final Goal FEWEST_NODES = new Goal("fewest-nodes", Set.of(), null);
 
+  /**
+   * Carry out the steps that a program has submitted. No solver is given this goal.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public static final Goal SUBMITTED = new Goal("submitted", Set.of(), null);
+
   private final String name;
   private final Set<String> nodes;
   private final @Nullable Map<String, Long> savings;
@@ -54,6 +62,10 @@ public final class Goal {
     return name.equals(FEWEST_NODES.name);
   }
 
+  boolean emptiesNodes() {
+    return !equals(PLACE_PENDING) && !equals(SUBMITTED);
+  }
+
   /** Returns the saving of emptying the node; 1 unless {@linkplain #withSavings savings} were given. */
   public long savingOf(SnapshotNode node) {
     return savings == null ? 1 : savings.getOrDefault(node.name(), 0L);
@@ -81,7 +93,7 @@ public final class Goal {
 
   /** Returns whether pods may leave the node: it is usable, or it is to be emptied. */
   public boolean allowsSource(SnapshotNode node) {
-    return node.unusable() == null || wantsEmpty(node);
+    return node.unusable() == null || wantsEmpty(node) || equals(SUBMITTED);
   }
 
   /** Returns the nodes that the goal wants empty and that are empty after the plan. */
@@ -96,7 +108,10 @@ public final class Goal {
 
   /** Returns whether the cluster is strictly closer to the goal after the plan. */
   boolean isImprovedBy(Plan plan, PlanSnapshot snapshot) {
-    if (equals(PLACE_PENDING)) {
+    if (equals(SUBMITTED) && plan.evictions().isEmpty()) {
+      return true;
+    }
+    if (!emptiesNodes()) {
       Map<Integer, Integer> gains = new TreeMap<>(Comparator.reverseOrder());
       plan.placements().forEach(step -> gains.merge(step.pod().info().priority(), 1, Integer::sum));
       plan.evictions().forEach(step -> gains.merge(step.pod().info().priority(), -1, Integer::sum));

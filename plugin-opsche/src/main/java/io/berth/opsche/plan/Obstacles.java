@@ -2,6 +2,7 @@ package io.berth.opsche.plan;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
@@ -57,6 +58,9 @@ public final class Obstacles {
       snapshot.pending().stream().filter(pod -> !planned.contains(pod.uid()))
           .forEach(pod -> reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElse("it fits, but this plan does not place it")));
       snapshot.gangs().forEach(members -> explainGang(trial, members, reasons));
+      Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream)).map(SnapshotPod::info)
+          .forEach(pod -> ComingRoom.of(handle).waitOf(pod)
+              .ifPresent(wait -> reasons.replace(pod.key(), "it needs no move, and waits for " + wait.inWords())));
       return reasons;
     });
   }

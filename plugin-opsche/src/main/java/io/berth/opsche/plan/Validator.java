@@ -7,7 +7,6 @@ import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
-import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -26,7 +25,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,6 +44,8 @@ import java.util.stream.Stream;
 public final class Validator {
   /** The name of the check that asks the victim rules. */
   public static final String VICTIM_RULES = "V9";
+
+  static final String ORDER = "Order";
 
   private final Handle handle;
   private final SnapshotReader reader;
@@ -77,6 +77,7 @@ public final class Validator {
         .or(() -> check("V8", exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
         .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
         .or(() -> objectionOfQueues(current, fresh))
+        .or(() -> goal.emptiesNodes() ? Optional.empty() : new WaitCheck(handle, fresh, current).run())
         .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(handle, trial, fresh, current).run(), trial)));
   }
 
@@ -108,17 +109,13 @@ public final class Validator {
             Collectors.mapping(Validator::atDestination, Collectors.toList())));
     for (List<PodInfo> job : victims.isEmpty() ? List.<List<PodInfo>>of() : jobs.values()) {
       String objection = RemedyOrder.of(handle).beforePlans().objectionTo(job, arriving, victims);
-      if (objection == null && needsOnlyRelease(job)) {
-        ProtectionEnds.of(handle).reportProtection(UnreleasedPods.of(handle).firstDeadline());
-        objection = "ended pods are about to release what it needs";
-      }
       if (objection == null && mayFitUndecidedNode(job)) {
         objection = "the search for its devices has timed out on a node that it may fit";
       }
       if (objection != null) {
         List<Cut> cuts =
             job.stream().flatMap(pod -> fresh.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
-        return Optional.of(new Verdict.Rejected("Order", "no pod is evicted for pod " + job.get(0).key() + ": " + objection, cuts));
+        return Optional.of(new Verdict.Rejected(ORDER, "no pod is evicted for pod " + job.get(0).key() + ": " + objection, cuts));
       }
     }
     return Optional.empty();
@@ -135,20 +132,6 @@ public final class Validator {
         .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, TrialView.REAL.without(gone))));
   }
 
-  private boolean needsOnlyRelease(List<PodInfo> job) {
-    List<PodInfo> ended = UnreleasedPods.of(handle).all();
-    List<String> nodes = ended.stream().map(PodInfo::nodeName).distinct().toList();
-    List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pending.get(0)) ? null : handle.podGroups().of(pending.get(0));
-    Predicate<List<PodInfo>> fitsWithout = gone -> handle.planning().trial(trial -> {
-      StartCheck.vacate(handle, trial, gone);
-      return gang == null
-          ? trial.fits(pending.get(0), nodes).values().stream().anyMatch(Status::isSuccess)
-          : gang.search(trial, pending, node -> 0).status().isSuccess();
-    });
-    return !ended.isEmpty() && fitsWithout.test(ended) && !fitsWithout.test(List.of());
-  }
-
   private static PodInfo atDestination(Step step) {
     return step.pod().info().withNodeName(step.to());
   }
@@ -160,7 +143,7 @@ public final class Validator {
 
   /** A lower member that leaves is not ready, so the replacement would be late or never come. A plan that empties nodes may wait. */
   private static Optional<Verdict> unorderedMoves(Plan plan, Goal goal, PlanSnapshot fresh) {
-    List<Step> victims = goal.equals(Goal.PLACE_PENDING) ? plan.victims() : List.of();
+    List<Step> victims = goal.emptiesNodes() ? List.of() : plan.victims();
     List<SnapshotPod> late = victims.stream()
         .filter(step -> step.isMove() && victims.stream().anyMatch(other -> step.pod().isReplacedAfter(other.pod())))
         .map(Step::pod)

@@ -53,6 +53,8 @@ public record Pin(String name, String description) {
       new Pin(NOT_REPLACED.name, "has a controller that cannot create pods (see its condition ReplicaFailure)");
   static final Pin REPLACEMENT_MISSING =
       new Pin(NOT_REPLACED.name, "has a controller that has not replaced a pod which an earlier plan moved");
+  static final Pin LAST_READY = new Pin("protect-services", "is the ready pod that its workload must keep (see protectServices)");
+  static final Pin RECENTLY_MOVED = new Pin(LAST_READY.name, "replaces a pod that a plan evicted in the last hour (see protectServices)");
   static final Pin RAY_HEAD = new Pin(OPERATOR_MANAGED.name, "is the head of a Ray cluster, whose jobs would not survive a move");
   static final Pin LEADER_OR_WORKER = new Pin(OPERATOR_MANAGED.name, "is in a LeaderWorkerSet, whose whole group would restart");
   static final Pin KUEUE = new Pin(OPERATOR_MANAGED.name, "is managed by Kueue, so its replacement would have to queue for quota");

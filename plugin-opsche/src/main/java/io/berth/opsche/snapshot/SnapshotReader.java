@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.NodeConfinement;
@@ -66,6 +67,8 @@ public final class SnapshotReader {
   private final SearchFailures failures;
   private final Outages outages;
   private final Map<String, Storage> storageByProfile;
+  /** Exists only if services are protected. */
+  private @Nullable MovedReplicas movedReplicas;
 
   /**
    * Creates a reader.
@@ -97,6 +100,17 @@ public final class SnapshotReader {
     storageByProfile = Storage.byProfile(handle);
     missingReplacements = MissingReplacements.of(handle);
     owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
+    ComingRoom.of(handle); // validation needs its watches
+  }
+
+  /**
+   * Has all snapshots apply the argument {@code protectServices}. Call it once, while plugins are created.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public void protectServices() {
+    movedReplicas = new MovedReplicas(handle);
   }
 
   /** Returns the unprotected pods that wait for a node and that no other plugin holds back or makes room for. Reads no node. */
@@ -150,7 +164,7 @@ public final class SnapshotReader {
     waiting.forEach(pod -> requested.addAll(pod.resources().incoming().names()));
     missingReplacements.refresh(infos, owners);
     var reading = new Reading(infos, now);
-    List<List<SnapshotPod>> pods = reading.elastic.settle(infos.stream().map(reading::podsOf).toList());
+    List<List<SnapshotPod>> pods = reading.podsByNode(infos);
     pods.stream().flatMap(List::stream)
         .filter(pod -> !pod.arriving().resources().equals(pod.info().resources()))
         .forEach(pod -> requested.addAll(pod.arriving().resources().incoming().names()));
@@ -233,7 +247,13 @@ public final class SnapshotReader {
       }
     }
 
-    List<SnapshotPod> podsOf(NodeInfo node) {
+    List<List<SnapshotPod>> podsByNode(List<NodeInfo> nodes) {
+      List<List<SnapshotPod>> pods = elastic.settle(nodes.stream().map(this::podsOf).toList());
+      return movedReplicas == null ? pods
+          : new LastReadyPods(owners, allowed, handle.podWaits().stream().map(PodWait::pod).toList()).settle(pods);
+    }
+
+    private List<SnapshotPod> podsOf(NodeInfo node) {
       List<SnapshotPod> pods = new ArrayList<>();
       node.pods().forEach(pod -> pods.add(running(pod, node)));
       Stream<PodInfo> winners = handle.room().placementsOn(node.name()).stream()
@@ -321,6 +341,11 @@ public final class SnapshotReader {
       if (now.isBefore(own.protectedUntil()) && !lifted.contains(Pin.NO_DISRUPTION.name())) {
         ProtectionEnds.of(handle).reportProtection(own.protectedUntil());
         return Pin.NO_DISRUPTION;
+      }
+      Instant restsUntil = movedReplicas == null ? Instant.MIN : movedReplicas.restsUntil(pod);
+      if (now.isBefore(restsUntil)) {
+        ProtectionEnds.of(handle).reportProtection(restsUntil);
+        return Pin.RECENTLY_MOVED;
       }
       if (orderedSets.waitsForLowerMember(pod)) {
         return Pin.ORDERED_SET;

@@ -3,6 +3,12 @@ package io.berth.opsche.solver;
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.ComingRoom;
+import io.berth.framework.disruption.internal.StartCheck;
+import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.disruption.internal.UnreleasedPods;
+import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
@@ -10,6 +16,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.opsche.plan.Validator;
 import io.berth.opsche.plan.Verdict;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.time.Duration;
@@ -40,6 +47,8 @@ public final class Planner {
 
   /** A pod that is rejected this often is left as it is, so that the rest of the plan can succeed. */
   private static final int MAX_REJECTIONS_OF_POD = 4;
+
+  private static final String ORDER = "Order";
 
   private final Handle handle;
   private final Validator validator;
@@ -98,6 +107,26 @@ public final class Planner {
     return new GangPlanning(handle, problem, attempts).start();
   }
 
+  /**
+   * Validates a plan that no solver has made.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public Result validate(Plan plan, Goal goal, int maxMoves, Cancellation cancellation) {
+    Verdict verdict = verdictOn(plan, goal, maxMoves, cancellation);
+    return verdict instanceof Verdict.Rejected rejected
+        ? new Result(Kind.REJECTED, Plan.EMPTY, rejected.check() + ": " + rejected.reason(), 0)
+        : new Result(Kind.VALID, ((Verdict.Valid) verdict).plan(), "", 0);
+  }
+
+  private Verdict verdictOn(Plan plan, Goal goal, int maxMoves, Cancellation cancellation) {
+    int moves = plan.victims().size();
+    return moves > maxMoves
+        ? new Verdict.Rejected("V0", "the plan's number of moves is " + moves + ", and the limit is " + maxMoves, List.of())
+        : validator.validate(plan, goal, cancellation);
+  }
+
   /** Returns whether the planner is searching for a gang's domain just now. Its trials must not be held back as pods are. */
   public boolean isSearching() {
     return searching;
@@ -126,10 +155,7 @@ public final class Planner {
     @Override
     public Result confirm(Plan plan) {
       onValidating.run();
-      Verdict verdict = validator.validate(plan, goal, cancellation);
-      return verdict instanceof Verdict.Rejected rejected
-          ? new Result(Kind.REJECTED, Plan.EMPTY, rejected.check() + ": " + rejected.reason(), 0)
-          : new Result(Kind.VALID, ((Verdict.Valid) verdict).plan(), "", 0);
+      return validate(plan, goal, Integer.MAX_VALUE, cancellation);
     }
 
     @Override
@@ -150,6 +176,8 @@ public final class Planner {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final Map<String, Integer> rejections = new HashMap<>();
     private final Refusals refusals = new Refusals(validator);
+    /** Whether ended pods still had claims when the run began. No node shows their release. */
+    private final boolean awaitedRelease = !UnreleasedPods.of(handle).all().isEmpty();
     private final Set<SnapshotPod> required;
     private final Cancellation cancellation;
     private final Runnable onSolving;
@@ -221,11 +249,10 @@ public final class Planner {
         return;
       }
       onValidating.run();
-      int moves = plan.victims().size();
-      Verdict verdict = moves > problem.maxMoves()
-          ? new Verdict.Rejected("V0", "the plan's number of moves is " + moves + ", and the limit is " + problem.maxMoves(), List.of())
-          : validator.validate(plan, problem.goal(), cancellation);
-      if (verdict instanceof Verdict.Valid valid) {
+      Verdict verdict = verdictOn(plan, problem.goal(), problem.maxMoves(), cancellation);
+      if (verdict instanceof Verdict.Valid valid && isOvertaken(valid.plan(), problem)) {
+        end(Kind.REJECTED, ORDER + ": room has come free during the search, so no pod needs to be evicted");
+      } else if (verdict instanceof Verdict.Valid valid) {
         result.complete(new Result(Kind.VALID, withProofOf(plan, valid.plan()), "", rounds));
       } else if (verdict instanceof Verdict.Rejected rejected) {
         lastRejection = rejected.check() + ": " + rejected.reason();
@@ -235,9 +262,33 @@ public final class Planner {
           boolean learned = refusals.learn(rejected.cuts(), problem.snapshot());
           solve(problem.withRefusals(refusals.list()).plusCuts(learned ? List.of() : widened(rejected.cuts(), plan, problem.snapshot())));
         } else {
-          solve(problem.plusCuts(widened(rejected.cuts(), plan, problem.snapshot())));
+          solve(withoutWaitingPods(problem, rejected).plusCuts(widened(rejected.cuts(), plan, problem.snapshot())));
         }
       }
+    }
+
+    /** Leaves out all pods for which room is coming free, or each round could be spent on another. */
+    private Problem withoutWaitingPods(Problem problem, Verdict.Rejected rejected) {
+      PlanSnapshot snapshot = problem.snapshot();
+      if (!rejected.check().equals(ORDER) || !problem.goal().equals(Goal.PLACE_PENDING)) {
+        return problem;
+      }
+      Set<String> nodes = snapshot.nodes().stream().map(SnapshotNode::name).collect(Collectors.toSet());
+      return problem.withSnapshot(snapshot.withPending(snapshot.pending().stream()
+          .filter(pod -> ComingRoom.of(handle).waitOf(pod.info()).isEmpty()).collect(Collectors.toMap(pod -> pod, pod -> nodes))));
+    }
+
+    /** Returns whether room may have come free since the problem's snapshot, and the planned pods now fit without victims. */
+    private boolean isOvertaken(Plan plan, Problem problem) {
+      if (!problem.goal().equals(Goal.PLACE_PENDING) || plan.victims().isEmpty() || !required.isEmpty()) {
+        return false;
+      }
+      boolean hasMoreRoom = awaitedRelease || handle.planning().currentSnapshot().nodes().stream().anyMatch(node -> {
+        SnapshotNode earlier = problem.snapshot().node(node.name());
+        return earlier == null || earlier.info().pods().stream().anyMatch(pod -> node.pod(pod.uid()) == null);
+      });
+      List<PodInfo> pending = plan.placements().stream().map(step -> step.pod().info()).toList();
+      return hasMoreRoom && StartCheck.withoutVictims(handle, pending, null, TrialView.REAL.assuming(Assumption.ONLY_A_CHECK)).isSuccess();
     }
 
     /** Cuts can exclude valid plans, so only a proof from the first round holds for the caller's problem. */

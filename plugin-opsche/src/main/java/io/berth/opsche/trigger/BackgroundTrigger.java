@@ -1,6 +1,8 @@
 package io.berth.opsche.trigger;
 
+import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
+import io.berth.framework.PostFilterResult;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
@@ -9,6 +11,7 @@ import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /** The loop of the periodic and stable-queue modes. It ticks at multiples of its interval, and only while pods are pending. */
@@ -37,6 +40,17 @@ final class BackgroundTrigger implements Trigger {
     if (!ticking) {
       scheduleTick();
     }
+  }
+
+  @Override
+  public CompletionStage<PostFilterResult> podFailed(PodInfo pod, Cancellation cancellation) {
+    new PlanRefusals(handle).explainFirstWait(pod, launcher);
+    return Trigger.super.podFailed(pod, cancellation);
+  }
+
+  @Override
+  public PostFilterResult gangFailed(PodInfo member) {
+    return podFailed(member, Cancellation.NEVER).toCompletableFuture().join();
   }
 
   private void scheduleTick() {

@@ -6,8 +6,10 @@ import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
+import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
@@ -15,11 +17,14 @@ import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -45,6 +50,8 @@ final class FailureTrigger implements Trigger {
   private final Enforcer enforcer;
   private final PlanRefusals refusals;
   private final Map<String, PodInfo> postponed = new LinkedHashMap<>();
+  /** The UIDs of the pods that are retried when they are old enough for a plan. */
+  private final Set<String> young = new HashSet<>();
   private @Nullable Burst burst;
   private boolean owesRun;
   private String refusedMember = "";
@@ -63,6 +70,8 @@ final class FailureTrigger implements Trigger {
   @Override
   public CompletionStage<PostFilterResult> podFailed(PodInfo pod, Cancellation cancellation) {
     if (launcher.mustWait(pod)) {
+      refusals.explainFirstWait(pod, launcher);
+      retryAfterFirstWait(pod);
       return Trigger.super.podFailed(pod, cancellation);
     }
     if (!launcher.isReady()) {
@@ -78,6 +87,7 @@ final class FailureTrigger implements Trigger {
     Set<String> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream))
         .map(SnapshotPod::uid).collect(Collectors.toCollection(HashSet::new));
     if (!pending.remove(pod.uid())) {
+      retryAfterFirstWait(pod);
       return Trigger.super.podFailed(pod, cancellation);
     }
     if (!launcher.isUnsolved(snapshot)) {
@@ -85,6 +95,19 @@ final class FailureTrigger implements Trigger {
       return CompletableFuture.completedStage(noPlan(pod));
     }
     return launch(snapshot, pod, cancellation);
+  }
+
+  /** No event shows that a pod is old enough for a plan. A gang waits for its youngest member. */
+  private void retryAfterFirstWait(PodInfo pod) {
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    Optional<Instant> end = (gang == null ? List.of(pod) : gang.pending()).stream()
+        .flatMap(member -> launcher.endOfFirstWait(member).stream()).max(Comparator.naturalOrder());
+    if (end.isPresent() && young.add(pod.uid())) {
+      new Alarm(handle, () -> {
+        young.remove(pod.uid());
+        handle.activate(pod);
+      }).ringBy(end.get());
+    }
   }
 
   /** A group cycle cannot wait. Later plugins get their turn in a further cycle, which follows a run without a plan for the gang. */
@@ -159,6 +182,11 @@ final class FailureTrigger implements Trigger {
     retryPostponedLater();
   }
 
+  @Override
+  public void submittedRunEnded() {
+    retryPostponedLater();
+  }
+
   private void retryPostponedLater() {
     if (!postponed.isEmpty()) {
       handle.timers().schedule(launcher.remainingBackoff(), () -> handle.schedulingExecutor().execute(this::retryPostponed));
@@ -202,6 +230,6 @@ final class FailureTrigger implements Trigger {
 
   @Override
   public boolean isDue() {
-    return (owesRun || !postponed.isEmpty()) && launcher.hasWork();
+    return (owesRun || !young.isEmpty() || !postponed.isEmpty()) && launcher.hasWork();
   }
 }

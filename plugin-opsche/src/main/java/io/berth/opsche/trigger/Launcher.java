@@ -4,12 +4,15 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanObserver;
@@ -21,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,6 +45,7 @@ final class Launcher {
   private final Handle handle;
   private final Timers timers;
   private final Duration firstBackoff;
+  private final Duration minPendingTime;
   private final SnapshotReader reader;
   private final Enforcer enforcer;
   private final Set<Long> solved = new LinkedHashSet<>();
@@ -52,10 +57,11 @@ final class Launcher {
   private int failures;
   private long resumeAt;
 
-  Launcher(Handle handle, Duration firstBackoff, SnapshotReader reader, Enforcer enforcer) {
+  Launcher(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {
     this.handle = handle;
     this.timers = handle.timers();
-    this.firstBackoff = firstBackoff;
+    this.firstBackoff = args.failureBackoff();
+    this.minPendingTime = args.minPendingTime();
     this.reader = reader;
     this.enforcer = enforcer;
     this.resumeAt = timers.nanoTime();
@@ -97,12 +103,26 @@ final class Launcher {
 
   /** Returns whether the current state is worth waiting for: it is unsolved, and runs do not keep failing. */
   boolean hasWork() {
-    return failures < PERSISTENT_FAILURES && !reader.pending().isEmpty() && isUnsolved(snapshot());
+    List<PodInfo> pending = reader.pending();
+    return failures < PERSISTENT_FAILURES && !pending.isEmpty()
+        && (pending.stream().anyMatch(pod -> endOfFirstWait(pod).isPresent()) || isUnsolved(snapshot()));
   }
 
-  /** Returns whether an earlier remedy has yet to refuse the pod. */
+  /** Returns whether the pod is too young for a plan, or an earlier remedy has yet to refuse it. */
   boolean mustWait(PodInfo pod) {
-    return RemedyOrder.of(handle).beforePlans().haveYetToRefuse(pod);
+    return endOfFirstWait(pod).isPresent() || RemedyOrder.of(handle).beforePlans().haveYetToRefuse(pod);
+  }
+
+  /** Returns when a new pod is old enough for a plan, unless that has passed. */
+  Optional<Instant> endOfFirstWait(PodInfo pod) {
+    ComingRoom coming = ComingRoom.of(handle);
+    return endOfMinPendingTime(pod).or(() -> coming.endOfOutdatedWait(pod)).or(() -> coming.endOfRolloutStep(pod));
+  }
+
+  /** A pod without a creation time does not wait. */
+  Optional<Instant> endOfMinPendingTime(PodInfo pod) {
+    return minPendingTime.isZero() || pod.pod().getMetadata().getCreationTimestamp() == null ? Optional.empty()
+        : Optional.of(PodAges.of(handle).createdAt(pod).plus(minPendingTime)).filter(timers.now()::isBefore);
   }
 
   /** Takes a snapshot without the jobs of which a pod {@link #mustWait}. */
@@ -148,6 +168,8 @@ final class Launcher {
       }
       if (event.state() == PlanState.NO_PLAN) {
         new PlanRefusals(handle).noPlanIn(snapshot);
+      } else if (event.state() == PlanState.EVICTING || event.state() == PlanState.DISCARDED) {
+        new PlanRefusals(handle).waitsIn(snapshot);
       }
       progress.changed(event);
     });

@@ -3,6 +3,7 @@ package io.berth.opsche.trigger;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
@@ -15,6 +16,8 @@ import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class PlanRefusals {
   private static final String SEARCHED = "searched";
   private static final String POSTPONED = "postponed";
+  private static final String TERMINATING = "terminating";
+  private static final String YOUNG = "young";
   private static final int LISTED_PODS = 20;
   private static final Refusal NO_PLAN = Refusal.of(RefusalKind.NO_PLAN, SEARCHED, "No placement plan makes room for the job.")
       .withClause("no placement plan makes room for the pod.");
@@ -56,6 +61,36 @@ final class PlanRefusals {
           : byShape.computeIfAbsent(shape, unused -> explain(requests, suitableNodes(snapshot, job.get(0), pool), free));
       answer(first, refusal);
     });
+  }
+
+  /** Answers the jobs that a run has left out because room is coming free, and takes back such answers that no longer hold. */
+  void waitsIn(PlanSnapshot snapshot) {
+    Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().map(members -> members.get(0))).map(SnapshotPod::info)
+        .forEach(pod -> waitOf(pod).ifPresentOrElse(wait -> refusals.record(pod, Remedy.PLAN, wait), () -> {
+          if (refusals.lastAnswers(pod, Remedy.PLAN).stream().anyMatch(last -> last.until() != null)) {
+            refusals.withdraw(pod, Remedy.PLAN);
+          }
+        }));
+  }
+
+  private Optional<Refusal> waitOf(PodInfo pod) {
+    return ComingRoom.of(handle).waitOf(pod).map(wait -> {
+      Instant until = wait.until().truncatedTo(ChronoUnit.SECONDS);
+      String sentence = "The pod waits for " + wait.inWords() + ", which is due by " + until + "; no plan evicts for it meanwhile.";
+      List<String> details = wait.awaited().stream().limit(LISTED_PODS).map(other -> other.key() + " on " + other.nodeName()).toList();
+      return new Refusal(RefusalKind.ROOM_COMING_FREE, TERMINATING, until, sentence, "", details);
+    });
+  }
+
+  /** Answers a job that is too young for a plan, unless only for the moment of a rollout's step. */
+  void explainFirstWait(PodInfo pod, Launcher launcher) {
+    launcher.endOfMinPendingTime(pod).ifPresentOrElse(end -> firstWaits(pod, end, "minPendingTime"),
+        () -> ComingRoom.of(handle).endOfOutdatedWait(pod).ifPresent(end -> firstWaits(pod, end, "its rollout may delete it")));
+  }
+
+  private void firstWaits(PodInfo pod, Instant end, String cause) {
+    String clause = "the pod first waits until " + end.truncatedTo(ChronoUnit.SECONDS) + " (" + cause + ").";
+    answer(pod, withoutPlan(YOUNG, clause).endingAt(end));
   }
 
   private boolean isClusterFull(PodInfo pod) {
@@ -110,7 +145,8 @@ final class PlanRefusals {
 
   /** Answers a job for which no run can start now. That does not replace the answer of a run. */
   void postponed(PodInfo pod, String clause) {
-    answer(pod, last(pod).filter(known -> !known.subject().equals(POSTPONED)).orElse(withoutPlan(POSTPONED, clause)));
+    answer(pod,
+        last(pod).filter(known -> !known.subject().equals(POSTPONED) && known.until() == null).orElse(withoutPlan(POSTPONED, clause)));
   }
 
   void failed(PodInfo pod, String clause) {
@@ -133,7 +169,8 @@ final class PlanRefusals {
     return refusals.reasonOf(pod).of(Remedy.PLAN);
   }
 
+  /** A wait for terminating pods says more than any other answer. */
   private void answer(PodInfo pod, Refusal refusal) {
-    refusals.record(pod, Remedy.PLAN, refusal);
+    refusals.record(pod, Remedy.PLAN, waitOf(pod).orElse(refusal));
   }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 public interface Trigger {
   /** Creates the trigger of the configured mode. */
   static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {
-    Launcher launcher = new Launcher(handle, args.failureBackoff(), reader, enforcer);
+    Launcher launcher = new Launcher(handle, args, reader, enforcer);
     return switch (args.mode()) {
       case SCHEDULING_FAILURE -> new FailureTrigger(handle, launcher, enforcer);
       case PERIODIC, STABLE_QUEUE -> new BackgroundTrigger(handle, args, reader, launcher, enforcer);
@@ -38,6 +38,9 @@ public interface Trigger {
   default PostFilterResult gangFailed(PodInfo member) {
     return PostFilterResult.unschedulable();
   }
+
+  /** Called when the run of a submitted plan ends, which has kept the trigger's own runs from starting. */
+  default void submittedRunEnded() {}
 
   /** Returns whether a run will start even if the cluster does not change. May take a snapshot. */
   boolean isDue();

@@ -17,6 +17,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.opsche.config.Hold;
 import io.berth.testkit.PodFixture;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,6 +141,7 @@ class SlotsTest {
 
   @Test
   void aReplacementThatAlreadyWaitsIsGivenItsPlaceAndWoken() {
+    bench.args.hold(Hold.ALL); // so that no early start wakes it
     awaitReplacement();
 
     bench.pending(web("new", 1));
@@ -216,6 +218,7 @@ class SlotsTest {
 
   @Test
   void aPodTiedToAnEarlierOneGetsItsTurnWhenThatIsDeleted() {
+    bench.args.hold(Hold.ALL); // so that no early start wakes it
     bench.pending(spread(pod("first")));
     bench.pending(spread(pod("second")));
     bench.start("first>source", "second>target");

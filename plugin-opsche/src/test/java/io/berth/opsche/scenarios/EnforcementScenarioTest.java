@@ -305,6 +305,7 @@ class EnforcementScenarioTest {
 
   @Test
   void aPodThatNoLongerFitsLosesItsTurn() {
+    w.args.hold(Hold.ALL); // otherwise it takes another node
     pickyBeforeCounted(pod("picky").podAffinityIn("app", "rack", AffinityKind.REQUIRED, "s"), "n2");
     w.after(9).world.cluster().update(w.world.cluster().node("n2").edit().editSpec().withUnschedulable(true).endSpec().build());
 

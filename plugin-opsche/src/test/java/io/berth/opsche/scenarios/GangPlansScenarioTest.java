@@ -13,9 +13,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.Mode;
-import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
-import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -61,10 +59,6 @@ class GangPlansScenarioTest {
     return world.workload(template.podGroupName(group.getMetadata().getName()), Collections.nCopies(members, "").toArray(String[]::new));
   }
 
-  private List<Plan> installed() {
-    return world.events.stream().filter(event -> event.state() == PlanState.EVICTING).map(PlanEvent::plan).toList();
-  }
-
   @ParameterizedTest
   @CsvSource({"SCHEDULING_FAILURE,PLAN_NODES,false", "SCHEDULING_FAILURE,ALL,true", "PERIODIC,ALL,false", "STABLE_QUEUE,PLAN_NODES,true"})
   void movesFreeTheCheapestRackForAGang(Mode mode, Hold hold, boolean blocking) {
@@ -73,7 +67,7 @@ class GangPlansScenarioTest {
     gang(inOneRack(group("g", 2)), 3, pod("train").cpu("4")).settle();
     assertThat(world.nodesOf("train")).containsExactly("", "b0", "b1");
     assertThat(world.nodesOf("web")).hasSize(5).allMatch(node -> node.startsWith("a"));
-    assertThat(installed()).singleElement().satisfies(plan -> assertThat(plan.victims()).hasSize(2).allMatch(Step::isMove));
+    assertThat(world.installed()).singleElement().satisfies(plan -> assertThat(plan.victims()).hasSize(2).allMatch(Step::isMove));
     assertThat(world.firstEnd()).isEqualTo("done: ");
   }
 
@@ -104,7 +98,7 @@ class GangPlansScenarioTest {
     fragmented().create(pod("bare-a").cpu("1").on("a1")).create(pod("bare-b").cpu("1").on("b1"));
     gang(inOneRack(group("g", 2)), 2, pod("train").cpu("4")).settle();
     assertThat(world.nodesOf("train")).containsExactly("", "");
-    assertThat(installed()).isEmpty();
+    assertThat(world.installed()).isEmpty();
   }
 
   @Test
@@ -119,7 +113,7 @@ class GangPlansScenarioTest {
     world.args.maxMoves(1);
     fragmented();
     gang(group("g", 2), 2, pod("train").cpu("4")).settle();
-    assertThat(installed()).isEmpty();
+    assertThat(world.installed()).isEmpty();
   }
 
   @Test
@@ -128,7 +122,7 @@ class GangPlansScenarioTest {
     fragmented();
     gang(inOneRack(group("g", 2)), 2, pod("train").cpu("4")).settle();
     assertThat(world.firstEnd()).startsWith("discarded: Gang: gang default/g needs 2 pods, but only 1 fits in rack=");
-    assertThat(installed()).isEmpty();
+    assertThat(world.installed()).isEmpty();
   }
 
   @Test
@@ -146,7 +140,7 @@ class GangPlansScenarioTest {
     world.args.mode(Mode.PERIODIC);
     racks().workload(pod("web").cpu("1"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4"));
     gang(inOneRack(group("g", 2)), 2, pod("train").cpu("4")).settle();
-    assertThat(installed()).singleElement().satisfies(plan -> assertThat(plan.placements()).hasSize(3));
+    assertThat(world.installed()).singleElement().satisfies(plan -> assertThat(plan.placements()).hasSize(3));
     assertThat(world.nodesOf("train")).doesNotContain("");
     assertThat(world.nodesOf("large")).doesNotContain("");
   }
@@ -155,7 +149,7 @@ class GangPlansScenarioTest {
   void onePlanPlacesAllMembersThatNeedNoOther() {
     fragmented();
     gang(group("g", 1), 2, pod("train").cpu("4")).settle();
-    assertThat(installed()).singleElement().satisfies(plan -> assertThat(plan.placements()).hasSize(2));
+    assertThat(world.installed()).singleElement().satisfies(plan -> assertThat(plan.placements()).hasSize(2));
     assertThat(world.nodesOf("train")).doesNotContain("");
   }
 
@@ -193,7 +187,7 @@ class GangPlansScenarioTest {
     racks().world.cluster().create(group("g", minimum));
     world.workload(pod("train").cpu("1").podGroupName("g"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4"))
         .create(pod("second").cpu("4")).after(1);
-    assertThat(installed().stream().flatMap(plan -> plan.victims().stream())).hasSize(moves);
+    assertThat(world.installed().stream().flatMap(plan -> plan.victims().stream())).hasSize(moves);
   }
 
   @Test
@@ -244,13 +238,13 @@ class GangPlansScenarioTest {
       world.workload(pod("on-" + node).cpu("1").podGroupName(node), node);
     }
     assertThat(world.create(pod("large").cpu("4")).settle().nodesOf("large")).containsExactly("");
-    assertThat(installed()).isEmpty();
+    assertThat(world.installed()).isEmpty();
   }
 
   @Test
   void aPodWhoseGroupIsMissingIsNotMoved() {
     racks().workload(pod("orphan").cpu("1").podGroupName("missing"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4")).settle();
-    assertThat(installed()).isEmpty();
+    assertThat(world.installed()).isEmpty();
   }
 
   @Test
@@ -258,7 +252,7 @@ class GangPlansScenarioTest {
     racks().world.cluster().create(Gangs.composite("top", 2));
     List.of("full", "lost").forEach(name -> world.world.cluster().create(Gangs.child("top", group(name, 1))));
     world.workload(pod("train").cpu("1").podGroupName("full"), "a0", "a1", "b0", "b1").create(pod("large").cpu("4")).after(60);
-    assertThat(installed()).isEmpty();
+    assertThat(world.installed()).isEmpty();
   }
 
   @Test

@@ -28,6 +28,7 @@ import io.berth.simulator.controllers.ReplicaSetController;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,7 +39,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A simulated cluster with controllers, and a scheduler with the default profile and OPSche. Pods take ten seconds to terminate. */
+/** A simulated cluster with controllers, and a scheduler with the default profile and OPSche. Pods end in ten seconds by default. */
 final class PlanWorld {
   final List<PlanEvent> events = new ArrayList<>();
   final OpscheArgs.Builder args = OpscheArgs.builder();
@@ -48,10 +49,16 @@ final class PlanWorld {
   FeatureGates gates = FeatureGates.defaults();
   PlanObserver observer = PlanObserver.NONE;
   List<Profile> otherProfiles = List.of();
+  private Duration terminationDelay = Duration.ofSeconds(10);
   World world;
   ReplicaSetController replicaSets;
   Opsche plugin;
   Handle handle;
+
+  PlanWorld withWholeGracePeriods() {
+    terminationDelay = Duration.ofDays(1);
+    return this;
+  }
 
   PlanWorld start(NodeFixture... nodes) {
     PluginFactory factory = Opsche.factory(args.build(), this::solveSlowly, event -> {
@@ -65,7 +72,7 @@ final class PlanWorld {
     });
     profile.accept(builder);
     WorldSettings settings = WorldSettings.defaults().withProfile(builder.build()).withGates(gates);
-    world = new World(settings.withKubelets(settings.kubelets().withTerminationDelay(Duration.ofSeconds(10)))).strict();
+    world = new World(settings.withKubelets(settings.kubelets().withTerminationDelay(terminationDelay))).strict();
     Arrays.stream(nodes).forEach(node -> world.cluster().create(node.hostname().obj()));
     otherProfiles.forEach(world::addProfile);
     replicaSets = ReplicaSetController.on(world.time(), world.cluster());
@@ -89,7 +96,7 @@ final class PlanWorld {
   /** Creates a ReplicaSet with the pods {@code NAME-0} and so on, one on each given node; an empty name stands for a pending pod. */
   PlanWorld workload(PodFixture template, String... nodes) {
     String name = template.obj().getMetadata().getName();
-    Pod pod = template.label("app", name).ownerReference("apps/v1", "ReplicaSet", name).terminationGracePeriodSeconds(30).obj();
+    Pod pod = withGracePeriod(template.label("app", name).ownerReference("apps/v1", "ReplicaSet", name));
     for (int i = 0; i < nodes.length; i++) {
       world.cluster().create(pod.edit().editMetadata().withName(name + "-" + i).withUid(null).endMetadata()
           .editSpec().withNodeName(nodes[i].isEmpty() ? null : nodes[i]).endSpec().build());
@@ -100,7 +107,17 @@ final class PlanWorld {
   }
 
   PlanWorld create(PodFixture pod) {
-    world.cluster().create(pod.terminationGracePeriodSeconds(30).obj());
+    world.cluster().create(withGracePeriod(pod));
+    return after(0);
+  }
+
+  private static Pod withGracePeriod(PodFixture pod) {
+    return (pod.obj().getSpec().getTerminationGracePeriodSeconds() == null ? pod.terminationGracePeriodSeconds(30) : pod).obj();
+  }
+
+  /** Deletes the pod with its grace period. */
+  PlanWorld delete(String pod) {
+    world.cluster().delete(world.cluster().pod(pod));
     return after(0);
   }
 
@@ -136,6 +153,21 @@ final class PlanWorld {
         .map(pod -> Objects.requireNonNullElse(pod.getSpec().getNodeName(), ""))
         .sorted()
         .toList();
+  }
+
+  /** Returns the names of the pods that plans have evicted. */
+  List<String> evicted() {
+    return world.cluster().events().stream().filter(event -> event.reason().equals("EvictedByPlan"))
+        .map(event -> event.regarding().replace("default/", "")).toList();
+  }
+
+  String messageOf(String pod) {
+    return world.cluster().pod(pod).getStatus().getConditions().stream().filter(condition -> condition.getType().equals("PodScheduled"))
+        .map(PodCondition::getMessage).findFirst().orElse("");
+  }
+
+  List<Plan> installed() {
+    return events.stream().filter(event -> event.state() == PlanState.EVICTING).map(PlanEvent::plan).toList();
   }
 
   List<PlanState> states() {

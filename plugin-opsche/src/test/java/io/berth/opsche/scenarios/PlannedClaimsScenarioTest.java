@@ -74,6 +74,60 @@ class PlannedClaimsScenarioTest {
   }
 
   @Test
+  void aPlannedPodTakesTheDevicesOfANodeThatJoins() {
+    start(true);
+    w.world.cluster().create(node("n3").hostname().obj());
+    w.after(0.5);
+    controller.stop();
+    publish("n3", "a", "b");
+
+    assertThat(w.after(11).nodesOf("big")).containsExactly("n3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSharedNodeKeepsThePlannedPodsDeviceWithAndWithoutTheGate(boolean gate) {
+    w.args.shareNodes(true);
+    startEmpty(gate);
+    w.world.cluster().create(node("n3").hostname().cpu("8").obj());
+    w.world.cluster().create(node("n4").hostname().cpu("2").obj());
+    publish("n3", "a");
+    w.workload(pod("web").cpu("2"), "n3").after(5).create(claiming("big", 1, "10").cpu("7")).after(1);
+    w.create(claiming("small", 1, "10")).settle();
+
+    assertThat(w.nodesOf("big")).containsExactly("n3");
+  }
+
+  @Test
+  void noPodIsPreemptedForTheDevicesOfAVictimWhoseWinnerHasStartedElsewhere() {
+    startEmpty(true);
+    publish("n1", "a", "b");
+    publish("n2", "a");
+    w.create(claiming("victim", 2, "10")).after(1).create(claiming("low", 1, "10")).after(5);
+    w.create(claiming("winner", 2, "10").priority(9)).world.cluster().create(node("n3").hostname().obj());
+    publish("n3", "a", "b");
+    w.after(5);
+    controller.stop();
+    w.after(10).create(pod("later").priority(5).request("deviceclass.resource.kubernetes.io/gpu", "1")).after(5);
+
+    assertThat(w.world.removed()).containsExactly("victim");
+  }
+
+  @Test
+  void noPodIsMovedForTheDevicesOfATerminatingPod() {
+    startEmpty(true);
+    publish("n1", "a", "b");
+    w.create(claiming("old", 2, "10")).after(5);
+    w.world.cluster().create(node("n3").hostname().obj());
+    publish("n3", "a", "b");
+    w.workload(claiming("small", 1, "10"), "").after(5);
+    publish("n2", "a");
+
+    assertThat(w.delete("old").create(claiming("big", 2, "10")).settle().nodesOf("big")).containsExactly("n1");
+    assertThat(w.evicted()).isEmpty();
+  }
+
+  @Test
   void evictionsLastUntilTheClaimsAreReleasedAndTheDevicesAreHeld() {
     start(true);
     controller.stop();

@@ -70,6 +70,7 @@ public final class World implements AutoCloseable {
   private final VirtualTime time;
   private final SchedulerConfiguration configuration;
   private final Pace pace;
+  private final boolean watching;
   private final Set<String> schedulerNames;
   private final EffectiveRequests requests;
 
@@ -99,6 +100,7 @@ public final class World implements AutoCloseable {
     this.assembly = assembly;
     this.configuration = configuration;
     this.pace = pace;
+    this.watching = watching;
     this.boundAt = boundAt;
     time = assembly.time();
     requests = configuration.effectiveRequests();
@@ -207,7 +209,7 @@ public final class World implements AutoCloseable {
       return this;
     }
     close();
-    return create(configuration, pace, false, start, seed);
+    return create(configuration, pace, watching, start, seed);
   }
 
   /** Closes this world, which must be empty, and returns one like it for a job log that begins at this time. */

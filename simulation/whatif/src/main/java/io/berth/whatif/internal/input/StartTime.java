@@ -5,6 +5,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -20,7 +21,10 @@ public final class StartTime {
 
   private StartTime() {}
 
-  /** Returns a second after the last creation, start or failure of a pod, or heartbeat or taint of a node; at least {@link #EARLIEST}. */
+  /**
+   * Returns a second after the last creation, start, failure or deletion of a pod, or heartbeat or taint of a node; at least
+   * {@link #EARLIEST}.
+   */
   public static Instant of(List<Manifest> input) {
     var time = new StartTime();
     input.forEach(manifest -> time.add(manifest.object()));
@@ -35,6 +39,9 @@ public final class StartTime {
 
   private void add(HasMetadata object) {
     add(object.getMetadata().getCreationTimestamp());
+    if (object instanceof Pod) {
+      addDeletion(object.getMetadata());
+    }
     if (object instanceof Pod pod && pod.getStatus() != null) {
       add(pod.getStatus().getStartTime());
       if ("Failed".equals(pod.getStatus().getPhase())) {
@@ -48,13 +55,25 @@ public final class StartTime {
     }
   }
 
-  /** Times in UTC sort as text, so few need to be parsed. */
+  /** A deletion timestamp is the end of the grace period, so the deletion was that much earlier. */
+  private void addDeletion(ObjectMeta pod) {
+    Long grace = pod.getDeletionGracePeriodSeconds();
+    if (grace != null && grace >= 0 && grace <= Integer.MAX_VALUE) {
+      add(pod.getDeletionTimestamp(), grace);
+    }
+  }
+
   private void add(@Nullable String text) {
+    add(text, 0);
+  }
+
+  /** Times in UTC sort as text, so few need to be parsed. */
+  private void add(@Nullable String text, long secondsEarlier) {
     if (text == null || (text.endsWith("Z") && text.compareTo(latestText) <= 0)) {
       return;
     }
     try {
-      Instant time = Instant.parse(text);
+      Instant time = Instant.parse(text).minusSeconds(secondsEarlier);
       if (time.isAfter(latest)) {
         latest = time;
         latestText = time.toString();

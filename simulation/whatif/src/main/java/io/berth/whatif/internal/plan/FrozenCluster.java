@@ -58,14 +58,18 @@ public final class FrozenCluster implements AutoCloseable {
       InputReader.Request request, SchedulerConfiguration configuration, Progress progress, Problems problems, Renderer renderer) {
     World world;
     try {
-      world = World.watching(configuration).reportingTo(renderer);
+      world = World.watching(configuration);
     } catch (IllegalArgumentException e) {
       problems.error(Problem.ofFile("the scheduler configuration", String.valueOf(e.getMessage()), ""));
       return null;
     }
     FrozenCluster frozen = null;
     try {
-      frozen = load(request, world, progress, problems, renderer);
+      SimulationInput input = InputReader.read(request, List.of(), world.watches(), progress, problems);
+      if (input != null) {
+        world = world.withClockFor(input).reportingTo(renderer); // grace periods and minimum run times count from the input's times
+        frozen = load(input, world, progress, problems, renderer);
+      }
       return frozen;
     } finally {
       if (frozen == null) {
@@ -75,11 +79,7 @@ public final class FrozenCluster implements AutoCloseable {
   }
 
   private static @Nullable FrozenCluster load(
-      InputReader.Request request, World world, Progress progress, Problems problems, Renderer renderer) {
-    SimulationInput input = InputReader.read(request, List.of(), world.watches(), progress, problems);
-    if (input == null) {
-      return null;
-    }
+      SimulationInput input, World world, Progress progress, Problems problems, Renderer renderer) {
     var frozen = new FrozenCluster(input, world, progress, renderer);
     input = input.unordered(); // no pod becomes ready here
     ControlPlane plane = world.load(input, problems);

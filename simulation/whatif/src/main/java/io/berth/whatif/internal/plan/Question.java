@@ -89,7 +89,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       inspect.accept(cluster.input());
       SchedulerConfiguration ordinary = configuration.without(SnapshotReader.PLUGIN);
       Map<String, String> awaitedNodes = goal.choosesNodes() ? cluster.awaitedNodes(ordinary) : Map.of();
-      Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probes.get(0), awaitedNodes, problems));
+      Probe probe = probes.get(probes.size() - 1); // an earlier scheduler may have served only to read the input
+      Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probe, awaitedNodes, problems));
       return found.map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems))).orElse(null);
     }
   }
