@@ -47,9 +47,13 @@ final class NodeEmptier implements PluginFactory {
       if (!written.isDone()) {
         throw new IllegalStateException("the node was not cordoned: " + written.describe());
       }
-      Map<String, String> nodesByPod = handle.planning().trial(trial -> targets(trial, node.getMetadata().getName()));
-      return plugin.submit(nodesByPod);
+      return submitMoves(plugin, handle, node.getMetadata().getName());
     }, handle.schedulingExecutor());
+  }
+
+  private static CompletionStage<PlanEvent> submitMoves(Opsche plugin, Handle handle, String node) {
+    Map<String, String> nodesByPod = handle.planning().trial(trial -> targets(trial, node));
+    return plugin.submit(nodesByPod);
   }
 
   /** Gives each pod the first other node that it fits. This is the place for an optimiser of your own. */

@@ -11,6 +11,7 @@ import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.scenario.Scenario;
+import io.berth.simulator.controllers.ReplicaSetController;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
@@ -35,6 +36,7 @@ class NodeEmptierScenarioTest {
         .using(Opsche.NAME, emptier)
         .running(replica("web-a").on("n1"), replica("web-b").on("n1"))
         .with(web)
+        .when("its controller runs", stage -> ReplicaSetController.on(stage.world().time(), stage.cluster()).start())
         .when("n1 is emptied", stage -> emptier.empty(stage.cluster().node("n1")).thenAccept(end::complete))
         .after(Duration.ofMinutes(1))
         .then(stage -> {
