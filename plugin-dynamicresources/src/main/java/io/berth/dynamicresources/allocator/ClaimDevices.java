@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
  * @param index the claim's place among those of the search
  * @hidden not API
  */
+@SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public record ClaimDevices(Allocated found, int index) {
   /** Returns the devices of each claim of a result. */
   public static List<ClaimDevices> of(Allocated found) {
