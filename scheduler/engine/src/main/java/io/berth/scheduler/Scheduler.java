@@ -50,12 +50,14 @@ public final class Scheduler implements AutoCloseable {
 
   private final Engine engine;
   private final QueueView queue;
+  private final Executor programTasks;
   private final ProgramCalls calls;
 
   Scheduler(Engine engine) {
     this.engine = engine;
     this.queue = new QueueView(engine.queue().view(), engine.waits(), engine.guard());
-    this.calls = new ProgramCalls(engine.parts().thread());
+    this.programTasks = engine.parts().thread()::executeOrThrow;
+    this.calls = new ProgramCalls(programTasks);
   }
 
   /** Starts to build one. */
@@ -215,8 +217,8 @@ public final class Scheduler implements AutoCloseable {
    * {@link Error} also makes the scheduler {@linkplain #healthy unhealthy}. Any thread.
    *
    * @return a stage with what the call returns or throws. It fails with an {@link IllegalStateException} if the scheduler is closed before
-   *     the call begins. Dependent actions may run on the scheduler's thread, so give slow ones an executor. Never wait for the stage
-   *     on that thread
+   *     the call begins, and with the executor's exception if that refuses the call, which leaves the scheduler healthy. Dependent
+   *     actions may run on the scheduler's thread, so give slow ones an executor. Never wait for the stage on that thread
    */
   public <T extends @Nullable Object> CompletionStage<T> call(Callable<T> call) {
     return calls.call(Objects.requireNonNull(call, "call"));
@@ -227,7 +229,7 @@ public final class Scheduler implements AutoCloseable {
    * after {@link #close()}, and a failed assertion ends the scheduler. Any thread.
    */
   public Executor schedulingExecutor() {
-    return engine.parts().thread();
+    return programTasks;
   }
 
   /**

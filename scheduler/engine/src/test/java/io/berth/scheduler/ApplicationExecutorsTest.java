@@ -8,6 +8,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.Handle;
 import io.berth.framework.LifecycleExtensions;
@@ -23,11 +24,13 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.RejectedExecutionHandler;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -169,6 +172,7 @@ final class ApplicationExecutorsTest {
 
       assertThat(scheduler.call(() -> 1)).failsWithin(Duration.ZERO).withThrowableThat()
           .withCauseInstanceOf(RejectedExecutionException.class);
+      assertThatThrownBy(scheduler::start).isInstanceOf(RejectedExecutionException.class);
       assertThat(scheduler.problem().orElseThrow()).contains("has refused a task");
     }
   }
@@ -204,6 +208,35 @@ final class ApplicationExecutorsTest {
       time.run();
 
       assertThat(scheduler.problem().orElseThrow()).contains("half done");
+    }
+  }
+
+  private Executor refusingWhile(AtomicBoolean refuses) {
+    return task -> {
+      if (refuses.get()) {
+        throw new RejectedExecutionException("refused");
+      }
+      time.execute(task);
+    };
+  }
+
+  @Test
+  void aProgramsTaskThatAFullExecutorRefusesFailsOnlyForItsCaller() {
+    var full = new AtomicBoolean();
+    cluster.put(node("n1").cpu("1").obj());
+    try (Scheduler scheduler = builder().singleThreaded(time, refusingWhile(full)).build()) {
+      scheduler.start();
+      time.run();
+
+      full.set(true);
+      assertThat(scheduler.call(() -> 1)).isCompletedExceptionally();
+      assertThatThrownBy(() -> scheduler.schedulingExecutor().execute(() -> {})).hasMessage("refused");
+      full.set(false);
+      cluster.put(pod("p").cpu("1").obj());
+      time.run();
+
+      assertThat(scheduler.problem()).isEmpty();
+      assertThat(cluster.bindings()).containsExactly("p>n1");
     }
   }
 }

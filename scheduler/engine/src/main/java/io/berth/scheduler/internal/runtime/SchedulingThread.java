@@ -88,6 +88,11 @@ public final class SchedulingThread implements Executor {
     executor.execute(() -> run(task));
   }
 
+  /** Runs a program's task. If the executor refuses it, only the caller is told, since the scheduler has lost nothing. */
+  public void executeOrThrow(Runnable task) {
+    executor.executeOrThrow(() -> run(task));
+  }
+
   /** Runs the task that ends the scheduler. If the executor has ended first, the caller's thread stands in for it. */
   public void executeClosingTask(Runnable task) {
     executor.executeClosingTask(() -> run(task));

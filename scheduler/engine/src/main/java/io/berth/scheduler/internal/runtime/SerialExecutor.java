@@ -49,7 +49,7 @@ final class SerialExecutor implements Executor {
   /**
    * Wraps the executor.
    *
-   * @param onLostTask is called before {@link #execute} throws because the executor has refused a task
+   * @param onLostTask is called before {@link #execute(Runnable)} throws because the executor has refused a task
    */
   SerialExecutor(Executor executor, Consumer<RejectedExecutionException> onLostTask) {
     this.executor = executor;
@@ -58,12 +58,21 @@ final class SerialExecutor implements Executor {
 
   @Override
   public void execute(Runnable task) {
+    execute(task, onLostTask);
+  }
+
+  /** As {@link #execute(Runnable)}, for a caller that deals with a refusal itself. The task does not count as lost. */
+  void executeOrThrow(Runnable task) {
+    execute(task, refusal -> {});
+  }
+
+  private void execute(Runnable task, Consumer<RejectedExecutionException> onRefusal) {
     Turn turn = enqueue(task);
     try {
       submit(turn);
     } catch (RejectedExecutionException e) {
       if (!leaveToEarlierTurn(turn) && !isClosing()) {
-        onLostTask.accept(e);
+        onRefusal.accept(e);
         throw e;
       }
     } catch (RuntimeException e) {
