@@ -103,8 +103,9 @@ public final class SchedulerBuilder {
   /**
    * Sets the executor for the scheduler's tasks. Prefer the scheduler's own threads, or {@link #singleThreaded} in tests.
    *
-   * <p>The tasks run one at a time and in order on any executor, so a thread pool is safe but no faster. If the executor refuses a task,
-   * and has no earlier one that the task can follow, the scheduler becomes {@linkplain Scheduler#healthy unhealthy}.
+   * <p>The tasks run one at a time and in order on any executor, so a thread pool is safe but no faster. If the executor refuses one
+   * of the scheduler's own tasks, the scheduler becomes {@linkplain Scheduler#healthy unhealthy}, unless the task can follow an earlier
+   * one. That one must be running, or waiting in an {@link java.util.concurrent.ExecutorService} that has not been shut down.
    */
   public SchedulerBuilder schedulingExecutor(Executor value) {
     schedulingExecutor = Objects.requireNonNull(value, "schedulingExecutor");

@@ -239,4 +239,17 @@ final class ApplicationExecutorsTest {
       assertThat(cluster.bindings()).containsExactly("p>n1");
     }
   }
+
+  @Test
+  void noTaskIsLeftToATurnThatAnEndedExecutorHasDropped() {
+    var ended = new AtomicBoolean();
+    try (Scheduler scheduler = builder().singleThreaded(time, refusingWhile(ended)).build()) {
+      scheduler.schedulingExecutor().execute(() -> {}); // its turn never comes
+      ended.set(true);
+
+      assertThat(scheduler.call(() -> 1)).isCompletedExceptionally();
+      assertThatThrownBy(scheduler::start).hasMessage("refused");
+      assertThat(scheduler.problem().orElseThrow()).contains("has refused a task");
+    }
+  }
 }

@@ -29,6 +29,12 @@ final class SerialExecutor implements Executor {
   private @Nullable Thread runner;
   private boolean closing;
 
+  private enum ExecutorState {
+    ALIVE,
+    ENDED,
+    UNKNOWN
+  }
+
   private final class Turn implements Runnable {
     final Runnable task;
     final long number;
@@ -114,28 +120,32 @@ final class SerialExecutor implements Executor {
   }
 
   private void submit(Runnable turn) {
-    if (hasEnded()) { // a pool with CallerRunsPolicy or DiscardPolicy would drop the turn silently
+    if (executorState() == ExecutorState.ENDED) { // a pool with CallerRunsPolicy or DiscardPolicy would drop the turn silently
       throw new RejectedExecutionException("the executor has been shut down");
     }
     executor.execute(turn);
   }
 
-  private boolean hasEnded() {
+  private ExecutorState executorState() {
+    if (!(executor instanceof ExecutorService service)) {
+      return ExecutorState.UNKNOWN;
+    }
     try {
-      return executor instanceof ExecutorService service && service.isShutdown();
+      return service.isShutdown() ? ExecutorState.ENDED : ExecutorState.ALIVE;
     } catch (IllegalStateException e) { // an application server's managed executor refuses all methods of the life cycle
-      return false;
+      return ExecutorState.UNKNOWN;
     }
   }
 
   /**
    * Handles a refused turn, and returns whether its task will still run. A full executor has often accepted an earlier turn, which can run
-   * this task too. One that has ended may have dropped that turn.
+   * this task too. One that has ended may have dropped that turn, so a waiting turn counts only if the executor is known to be alive.
    */
   private boolean leaveToEarlierTurn(Turn turn) {
-    boolean ended = hasEnded();
+    ExecutorState state = executorState();
     synchronized (this) {
-      if (ended || (runner == null && turn.equals(queue.peek()))) {
+      boolean earlierTurnWaits = state == ExecutorState.ALIVE && !turn.equals(queue.peek());
+      if (state == ExecutorState.ENDED || (runner == null && !earlierTurnWaits)) {
         return !withdraw(turn);
       }
       due = Math.max(due, turn.number);

@@ -80,13 +80,31 @@ final class SerialExecutorTest {
   @Test
   void aTaskThatAFullExecutorRefusesRunsInAnEarlierTurn() {
     capacity = 1;
-    serial.execute(() -> submit(serial, "c"));
-    submit(serial, "b");
+    var onService = new SerialExecutor(new ScheduledThreadPoolExecutor(0) {
+      @Override
+      public void execute(Runnable turn) {
+        accept(turn);
+      }
+    }, lost::add);
+    onService.execute(() -> submit(onService, "c"));
+    submit(onService, "b");
 
     turns.get(0).run();
 
     assertThat(ran).containsExactly("b", "c");
     assertThat(lost).isEmpty();
+  }
+
+  @Test
+  void anExecutorThatMayHaveEndedIsTrustedOnlyWithARunningTurn() {
+    capacity = 1;
+    serial.execute(() -> submit(serial, "c"));
+    assertThatThrownBy(() -> submit(serial, "b")).hasMessage("full");
+
+    turns.get(0).run();
+
+    assertThat(ran).containsExactly("c");
+    assertThat(lost).hasSize(1);
   }
 
   @Test
