@@ -10,6 +10,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.app.config.PluginRegistry;
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.ExtensionPoint;
@@ -22,6 +24,7 @@ import io.berth.framework.PreFlightDecision;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.faults.WatchFault;
@@ -39,6 +42,8 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -48,6 +53,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.slf4j.LoggerFactory;
 
 /** Mistakes that a port from Go or a first plugin tends to have. */
 final class FoundMistakesScenarioTest {
@@ -246,5 +252,29 @@ final class FoundMistakesScenarioTest {
     }).arrives(pod("p")).run();
 
     assertThat(warnings()).isEmpty();
+  }
+
+  @Test
+  void aLoadedConfigurationWarnsOfItsProcessSettingsOnlyWhenAProcessIsBuilt(@TempDir Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve("scheduler.yaml"), """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        leaderElection: {leaderElect: true}
+        """);
+    List<String> reported = new ArrayList<>();
+    LikelyMistakes.inInput().reportTo(reported::add);
+    try {
+      SchedulerConfiguration loaded = SchedulerConfiguration.load(file, PluginRegistry.builtIn());
+      Scenario.withNodes(node("n1")).strict().withConfiguration(loaded).arrives(pod("p")).run();
+      assertThat(reported).isEmpty();
+
+      loaded.without("ImageLocality").withGates(loaded.gates()).schedulerBuilder();
+      assertThat(reported).singleElement().asString().contains("scheduler.yaml: leaderElection.leaderElect has no effect");
+      LikelyMistakes.inInput().reportTo(reported::add); // a new consumer gets the text once more
+      loaded.fitCheckBuilder();
+      assertThat(reported).hasSize(2);
+    } finally {
+      LikelyMistakes.inInput().reportTo(LoggerFactory.getLogger(LikelyMistakes.class)::warn);
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
 import io.berth.scheduler.Scheduler;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -61,7 +61,7 @@ public record SchedulerConfiguration(
 
   /** Copies the list. */
   public SchedulerConfiguration {
-    profiles = List.copyOf(profiles);
+    profiles = LoadedProfiles.copyOf(profiles, LoadedProfiles.processWarningsOf(profiles));
   }
 
   /** What upstream does without a file: the default profile for each of these scheduler names. */
@@ -81,8 +81,9 @@ public record SchedulerConfiguration(
   }
 
   /**
-   * Reads a file with Berth's own plugins, and logs its warnings. That includes the settings that only {@code berth run} carries out,
-   * such as {@code leaderElect}. Feature gates are not part of a file; see {@link #withGates}.
+   * Reads a file with Berth's own plugins, and logs its warnings. Those about the settings that only {@code berth run} carries out, such
+   * as {@code leaderElect}, are left to {@link #schedulerBuilder} and {@link #fitCheckBuilder}, so a scenario does not get them. Feature
+   * gates are not part of a file; see {@link #withGates}.
    *
    * @throws IllegalArgumentException with all errors, if the file is missing or invalid
    */
@@ -92,12 +93,15 @@ public record SchedulerConfiguration(
 
   /** Reads a file that may name any plugin of the registry, as {@link #load(Path)} does. */
   public static SchedulerConfiguration load(Path file, PluginRegistry plugins) {
-    return load(file, plugins, warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning));
+    List<String> later = new ArrayList<>();
+    SchedulerConfiguration loaded =
+        load(file, plugins, warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning), later::add);
+    return loaded.withProfiles(loaded.profiles, later);
   }
 
-  /** As {@link #load(Path, PluginRegistry)}, but passes the warnings to the consumer instead of the log. */
+  /** As {@link #load(Path, PluginRegistry)}, but passes all warnings to the consumer at once, and logs none later. */
   public static SchedulerConfiguration load(Path file, PluginRegistry plugins, Consumer<String> warnings) {
-    return load(file, plugins, warnings, ProcessSettings::warningsForLibrary);
+    return load(file, plugins, warnings, warnings);
   }
 
   /**
@@ -107,21 +111,21 @@ public record SchedulerConfiguration(
    */
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public static SchedulerConfiguration loadForScenario(Path file, PluginRegistry plugins, Consumer<String> warnings) {
-    return load(file, plugins, warnings, process -> List.of());
+    return load(file, plugins, warnings, warning -> {});
   }
 
   private static SchedulerConfiguration load(
-      Path file, PluginRegistry plugins, Consumer<String> warnings, Function<ProcessSettings, List<String>> processWarnings) {
+      Path file, PluginRegistry plugins, Consumer<String> warnings, Consumer<String> processWarnings) {
     var problems = new Problems();
     List<String> ignored = new ArrayList<>();
-    SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(processWarnings.apply(process)),
+    SchedulerConfiguration configuration = read(file, plugins, problems, process -> ignored.addAll(process.warningsForLibrary()),
         new UnknownParts(false, UnknownParts.FOR_PROGRAMS));
     if (configuration == null || problems.hasErrors()) {
       throw new IllegalArgumentException(String.join("\n", problems.errors()));
     }
-    ignored.addAll(plugins.droppedPlugins(configuration.profiles));
     problems.warnings().forEach(warnings);
-    ignored.forEach(warning -> warnings.accept(file + ": " + warning));
+    ignored.forEach(warning -> processWarnings.accept(file + ": " + warning));
+    plugins.droppedPlugins(configuration.profiles).forEach(warning -> warnings.accept(file + ": " + warning));
     return configuration;
   }
 
@@ -257,15 +261,20 @@ public record SchedulerConfiguration(
         .percentageOfNodesToScore(percentageOfNodesToScore).podInitialBackoff(podInitialBackoff).podMaxBackoff(podMaxBackoff).build();
   }
 
-  /** Returns a builder with these profiles, gates and options. Only the cluster is missing. */
+  /**
+   * Returns a builder with these profiles, gates and options. Only the cluster is missing. Logs the warnings that {@link #load(Path)} has
+   * left to it.
+   */
   public SchedulerBuilder schedulerBuilder() {
+    LoadedProfiles.processWarningsOf(profiles).forEach(LikelyMistakes.inInput()::warn);
     SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(options());
     profiles.forEach(builder::profile);
     return builder;
   }
 
-  /** Returns a builder of fit checks with these profiles and gates. */
+  /** Returns a builder of fit checks with these profiles and gates. Logs the warnings that {@link #load(Path)} has left to it. */
   public FitCheck.Builder fitCheckBuilder() {
+    LoadedProfiles.processWarningsOf(profiles).forEach(LikelyMistakes.inInput()::warn);
     FitCheck.Builder builder = FitCheck.builder().featureGates(gates);
     profiles.forEach(builder::profile);
     return builder;
@@ -280,7 +289,12 @@ public record SchedulerConfiguration(
 
   /** Returns a copy with other profiles. */
   public SchedulerConfiguration withProfiles(List<Profile> others) {
-    return new SchedulerConfiguration(others, percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
+    return withProfiles(others, LoadedProfiles.processWarningsOf(profiles));
+  }
+
+  private SchedulerConfiguration withProfiles(List<Profile> others, List<String> processWarnings) {
+    return new SchedulerConfiguration(
+        LoadedProfiles.copyOf(others, processWarnings), percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
   }
 
   /** The same with other features on. */
