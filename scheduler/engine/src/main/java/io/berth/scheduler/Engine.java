@@ -400,7 +400,9 @@ final class Engine {
       parts.room().held().shortcutCheck().audit();
       runCycle(pod);
     } catch (AssertionError e) { // Scheduler.call survives a failed assertion, but not one that has left a cycle half done
-      parts.health().taskDied(e);
+      if (parts.thread().isInTask()) { // otherwise the test's own thread gets the error, and decides whether to go on
+        parts.health().taskDied(e);
+      }
       throw e;
     } finally {
       queue.cycleEnded();

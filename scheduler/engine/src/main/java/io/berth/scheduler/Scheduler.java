@@ -214,7 +214,8 @@ public final class Scheduler implements AutoCloseable {
   /**
    * Runs a call on the scheduler's thread, between other tasks, for example {@code scheduler.call(scheduler.queue()::waits)} for a status
    * page. The call must not block. It also runs before the start. An exception or a failed assertion fails only the stage; any other
-   * {@link Error} also makes the scheduler {@linkplain #healthy unhealthy}. Any thread.
+   * {@link Error} also makes the scheduler {@linkplain #healthy unhealthy}. So does an assertion that fails inside the cycle of
+   * {@code call(scheduler::scheduleOne)}, since it leaves that cycle half done. Any thread.
    *
    * @return a stage with what the call returns or throws. It fails with an {@link IllegalStateException} if the scheduler is closed before
    *     the call begins, and with the executor's exception if that refuses the call, which leaves the scheduler healthy. Dependent

@@ -252,4 +252,21 @@ final class ApplicationExecutorsTest {
       assertThat(scheduler.problem().orElseThrow()).contains("has refused a task");
     }
   }
+
+  @Test
+  void aFailedAssertionInACycleOnTheTestsOwnThreadOnlyReachesTheTest() {
+    cluster.put(node("n1").obj());
+    cluster.put(pod("p").obj());
+    Profile.Builder profile = profile("default-scheduler").enable("Broken", handle -> filter("Broken", (pod, node) -> {
+      throw new AssertionError("expected");
+    }));
+    SchedulerOptions manual = SchedulerOptions.builder().manualCycles(true).build();
+    try (Scheduler scheduler = builder(profile).options(manual).singleThreaded(time, time).build()) {
+      scheduler.start();
+      time.run();
+
+      assertThatThrownBy(scheduler::scheduleOne).isInstanceOf(AssertionError.class).hasMessageContaining("expected");
+      assertThat(scheduler.problem()).isEmpty();
+    }
+  }
 }
