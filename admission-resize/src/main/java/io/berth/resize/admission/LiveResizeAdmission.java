@@ -2,6 +2,7 @@ package io.berth.resize.admission;
 
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodResources;
+import io.berth.resize.admission.ResizeAdmission.UsageSource;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueInfo;
@@ -96,11 +97,12 @@ public final class LiveResizeAdmission {
     ResizeAdmission current = admission;
     Resize resize = current.read(old, proposed);
     synchronized (lock) {
+      UsageSource source = podsSynced ? UsageSource.WATCHED_PODS : UsageSource.QUEUE_STATUS;
       if (ledger == null) {
-        return current.decide(resize, this::usage, podsSynced);
+        return current.decide(resize, this::usage, source);
       }
       Function<QueueInfo, QueueUsage> reserved = ledger.reservedBeside(resize);
-      ResizeDecision decision = current.decide(resize, queue -> usage(queue).plus(reserved.apply(queue)), podsSynced);
+      ResizeDecision decision = current.decide(resize, queue -> usage(queue).plus(reserved.apply(queue)), source);
       if (decision.allowed() && !dryRun && takesRoom(resize)) {
         ledger.reserve(resize);
       }

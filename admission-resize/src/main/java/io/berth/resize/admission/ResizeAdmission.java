@@ -40,6 +40,13 @@ public final class ResizeAdmission {
   private final EffectiveRequests requests;
   private final ResizePolicy policy;
 
+  /** The origin of a queue's usage. The warnings of a live admission are read by users of kubectl, who can call no method. */
+  enum UsageSource {
+    GIVEN_PODS,
+    WATCHED_PODS,
+    QUEUE_STATUS
+  }
+
   /** Creates a decision on an accounting whose pods are counted by {@code requests}. */
   public ResizeAdmission(QueueAccounting accounting, EffectiveRequests requests, ResizePolicy policy) {
     this.accounting = accounting;
@@ -55,7 +62,7 @@ public final class ResizeAdmission {
    * @throws IllegalArgumentException if an amount in either pod is not a quantity
    */
   public ResizeDecision review(Pod old, Pod proposed) {
-    return decide(read(old, proposed), queue -> accounting.tree().usage(queue.name()), true);
+    return decide(read(old, proposed), queue -> accounting.tree().usage(queue.name()), UsageSource.GIVEN_PODS);
   }
 
   Resize read(Pod old, Pod proposed) {
@@ -66,8 +73,7 @@ public final class ResizeAdmission {
     return policy;
   }
 
-  /** With {@code live}, the usage is that of the accounting's pods, and otherwise that of the queues' status. */
-  ResizeDecision decide(Resize resize, Function<QueueInfo, QueueUsage> usage, boolean live) {
+  ResizeDecision decide(Resize resize, Function<QueueInfo, QueueUsage> usage, UsageSource source) {
     if (!policy.validateQuota()) {
       return allow("ValidationOff", resize, List.of());
     }
@@ -88,7 +94,7 @@ public final class ResizeAdmission {
     if (member.queue().isEmpty()) {
       return unchecked("QueueUnknown", resize, "its PodGroup " + member.podGroup() + " names no queue; set spec.queue");
     }
-    return checkPath(resize, job, usage, live);
+    return checkPath(resize, job, usage, source);
   }
 
   private Optional<String> missingOwner(PodJob job) {
@@ -96,7 +102,7 @@ public final class ResizeAdmission {
         + ", was not given, and may have the label " + accounting.rules().queueLabel() + "; give the owners with the pods");
   }
 
-  private ResizeDecision checkPath(Resize resize, PodJob job, Function<QueueInfo, QueueUsage> usage, boolean live) {
+  private ResizeDecision checkPath(Resize resize, PodJob job, Function<QueueInfo, QueueUsage> usage, UsageSource source) {
     Membership member = job.membership();
     QueueAmounts delta = resize.delta().amounts();
     boolean strict = policy.blockUpsizeOnBoundedQueues() && resize.grows();
@@ -129,7 +135,7 @@ public final class ResizeAdmission {
       return allow("NoGrowth", resize, warnings);
     }
     if (breaches.isEmpty()) {
-      uncounted(resize, member, live).ifPresent(warnings::add);
+      uncounted(resize, member, source).ifPresent(warnings::add);
       return allow(defect == null ? "Fits" : "QueueUnknown", resize, warnings);
     }
     String exceeded = breaches.get(0).bound() == Bound.LIMIT ? "OverLimit" : "NonPreemptibleOverQuota";
@@ -141,12 +147,16 @@ public final class ResizeAdmission {
    * Returns a warning if the queue's usage lacks the pod. Only the growth is added to that usage, so a pod that is not counted could grow
    * from 3 to 7 CPUs under a limit of 4.
    */
-  private Optional<String> uncounted(Resize resize, Membership member, boolean live) {
+  private Optional<String> uncounted(Resize resize, Membership member, UsageSource source) {
     QueueInfo queue = accounting.tree().queue(member.queue());
-    if (queue == null || (live ? isInAccounting(resize.pod()) : isInStatus(resize, queue))) {
+    if (queue == null || (source == UsageSource.QUEUE_STATUS ? isInStatus(resize, queue) : isInAccounting(resize.pod()))) {
       return Optional.empty();
     }
-    String remedy = live ? "put the running pods into the accounting before a review" : "put the running pods, and call podsSynced()";
+    String remedy = switch (source) {
+      case GIVEN_PODS -> "put the running pods into the accounting before a review";
+      case WATCHED_PODS -> "the webhook has not seen the pod running yet, so check that the queue is within its limits";
+      case QUEUE_STATUS -> "the webhook has not seen all pods yet, so check that the queue is within its limits";
+    };
     return Optional.of(
         "pod " + resize.pod().key() + " is not counted in the usage of queue " + queue + ", so only its growth was checked; " + remedy);
   }

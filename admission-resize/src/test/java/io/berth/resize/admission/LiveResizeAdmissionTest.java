@@ -134,7 +134,7 @@ final class LiveResizeAdmissionTest {
   void aPodThatNeitherTheStatusNorTheAccountingCountsGetsAWarning() {
     admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
     List.of(QUEUE, KaiPodGroup.of("ns", "g", "q"), a).forEach(admission::put);
-    assertThat(admission.review(a, resized(a, "4"), false).warnings()).singleElement().asString().contains("call podsSynced()");
+    assertThat(admission.review(a, resized(a, "4"), false).warnings()).singleElement().asString().contains("has not seen all pods yet");
 
     Map<String, Quantity> allocated = Map.of("cpu", new Quantity("2"), "memory", new Quantity("1Ti"));
     admission.put(QUEUE.withStatus(new KaiQueue.Status(allocated, null, null, null, null)));
@@ -142,7 +142,8 @@ final class LiveResizeAdmissionTest {
 
     admission.podsSynced();
     assertThat(admission.review(a, resized(a, "4"), false).warnings()).isEmpty();
-    assertThat(admission.review(b, resized(b, "4"), false).warnings()).singleElement().asString().contains("pod ns/b is not counted");
+    assertThat(admission.review(b, resized(b, "4"), false).warnings()).singleElement().asString()
+        .contains("pod ns/b is not counted", "has not seen the pod running yet").doesNotContain("accounting");
   }
 
   private LiveResizeAdmission filled(LiveResizeAdmission empty) {
