@@ -32,6 +32,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
@@ -129,12 +130,24 @@ public final class Opsche
 
   /** As {@link #factory(OpscheArgs)}, with an observer of each run. */
   public static PluginFactory factory(OpscheArgs args, PlanObserver observer) {
-    return factory(args, args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand()), observer);
+    return factoryOf(args, args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand()), observer);
   }
 
-  /** Returns a factory of the plugin with the given solver. Profiles of one scheduler share the first profile's solver and observer. */
+  /**
+   * Returns a factory of the plugin with the given solver, and logs a warning if the arguments name another. Profiles of one scheduler
+   * share the first profile's solver. The observer of each profile gets the events of all runs, once.
+   */
   public static PluginFactory factory(OpscheArgs args, Solver solver, PlanObserver observer) {
     Objects.requireNonNull(args, "args");
+    if (!args.solverCommand().isEmpty() || !args.solver().equals(OpscheArgs.DEFAULT.solver())) {
+      String field = args.solverCommand().isEmpty() ? "solver" : "solverCommand";
+      LikelyMistakes.inInput().warn(NAME + " ignores the argument " + field + ", since Opsche.factory was given a solver; "
+          + "remove the argument, or call factory(args, observer)");
+    }
+    return factoryOf(args, solver, observer);
+  }
+
+  private static PluginFactory factoryOf(OpscheArgs args, Solver solver, PlanObserver observer) {
     Objects.requireNonNull(solver, "solver");
     Objects.requireNonNull(observer, "observer");
     return handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));

@@ -23,7 +23,8 @@ record SharedParts(
     Submissions submissions) {
   private static final Logger LOG = LoggerFactory.getLogger(SharedParts.class);
 
-  /** Adds the handle's profile. The first profile's solver and observer serve all of them. */
+  /** Adds the handle's profile. The first profile's solver serves all of them, and each observer follows all runs. */
+  @SuppressWarnings("ReferenceEquality") // equal observers still keep separate records
   static SharedParts join(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer) {
     SharedParts parts = handle.shared(SharedParts.class, () -> create(handle, args, solver, observer));
     if (!parts.args.equals(args)) {
@@ -32,6 +33,9 @@ record SharedParts(
               + "; all profiles share one planner, so give them the same arguments");
     }
     parts.profiles.add(handle.profileName());
+    if (observer != PlanObserver.NONE && parts.observers.stream().noneMatch(known -> known == observer)) {
+      parts.observers.add(observer);
+    }
     return parts;
   }
 

@@ -9,6 +9,7 @@ import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.solver.Solver;
 import io.berth.preemption.DefaultPreemption;
@@ -103,10 +104,11 @@ final class OpscheRun implements ThemeRun, WorldObserver {
         own.solverCalled();
         return solver().solve(problem, work, stop);
       };
-      return Opsche.factory(args, announced, event -> {
+      PlanObserver ofAllProfiles = handle.shared(PlanObserver.class, () -> event -> {
         event.plan().arrivals().forEach(step -> planned.add(Workloads.identity(step.pod().info().pod()) + " " + step.to()));
         own.changed(event);
-      }).create(handle);
+      });
+      return Opsche.factory(args, announced, ofAllProfiles).create(handle);
     });
   }
 

@@ -54,7 +54,7 @@ public final class OpscheArgs {
   }
 
   /**
-   * Reads the {@code args} of a profile's {@code pluginConfig}.
+   * Reads the {@code args} of a profile's {@code pluginConfig}. Logs a warning for a time that only another mode uses.
    *
    * @throws io.berth.framework.config.InvalidArgsException naming every invalid field
    */

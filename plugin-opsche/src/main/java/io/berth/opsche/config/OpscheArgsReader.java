@@ -3,6 +3,7 @@ package io.berth.opsche.config;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.GoDurations;
 import io.berth.framework.disruption.EvictionLimits;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.opsche.snapshot.Pin;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,18 @@ final class OpscheArgsReader {
     }
     builder.check(reader.problems());
     reader.finish();
-    return builder.build();
+    OpscheArgs args = builder.build();
+    warnIfUnused(Timing.PERIODIC_INTERVAL, args.periodicInterval(), Mode.PERIODIC, args.mode());
+    warnIfUnused(Timing.STABLE_IDLE_WINDOW, args.stableIdleWindow(), Mode.STABLE_QUEUE, args.mode());
+    warnIfUnused(Timing.STABLE_POLL_INTERVAL, args.stablePollInterval(), Mode.STABLE_QUEUE, args.mode());
+    return args;
+  }
+
+  private static void warnIfUnused(Timing timing, Duration value, Mode needed, Mode mode) {
+    if (mode != needed && !value.equals(timing.byDefault)) {
+      LikelyMistakes.inInput().warn(
+          OpscheArgs.KIND + ": " + timing.field + " has no effect in the mode " + mode + "; set mode: " + needed + ", or remove the field");
+    }
   }
 
   private <T> Optional<T> choice(String field, @Nullable String text, List<T> choices, Function<T, String> name) {

@@ -86,6 +86,20 @@ public final class Goal {
     return nodes;
   }
 
+  /**
+   * Returns the names that were given to {@link #empty} or {@link #withSavings} and that the snapshot lacks, sorted.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public List<String> unknownNodes(PlanSnapshot snapshot) {
+    Set<String> named = new TreeSet<>(nodes);
+    if (savings != null) {
+      named.addAll(savings.keySet());
+    }
+    return named.stream().filter(node -> snapshot.node(node) == null).toList();
+  }
+
   /** Returns whether emptying the node serves the goal. */
   public boolean wantsEmpty(SnapshotNode node) {
     return choosesNodes() ? node.isRemovable() : nodes.contains(node.name());

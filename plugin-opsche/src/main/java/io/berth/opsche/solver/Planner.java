@@ -8,6 +8,7 @@ import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UnreleasedPods;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Goal;
@@ -93,12 +94,18 @@ public final class Planner {
 
   /**
    * Starts planning. The stage always completes normally, in bounded time, in a later task of the scheduler's thread. A valid plan is
-   * delivered in the task that validated it, so a dependent action sees the cluster that was validated.
+   * delivered in the task that validated it, so a dependent action sees the cluster that was validated. Logs a warning if the goal names a
+   * node that the snapshot lacks.
    *
    * @param onSolving called before each solver run
    * @param onValidating called before each validation
    */
   public CompletionStage<Result> plan(Problem problem, Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
+    List<String> unknown = problem.goal().unknownNodes(problem.snapshot());
+    if (!unknown.isEmpty()) {
+      LikelyMistakes.of(handle).warn("the goal " + problem.goal() + " names nodes that the snapshot lacks, so they are ignored: "
+          + String.join(", ", unknown) + "; use the names that kubectl get nodes prints");
+    }
     var attempts = new Attempts(problem.goal(), cancellation, onSolving, onValidating);
     if (problem.snapshot().gangs().isEmpty() || !problem.goal().nodes().isEmpty()) {
       return attempts.solve(problem, Set.of());

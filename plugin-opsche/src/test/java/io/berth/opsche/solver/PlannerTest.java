@@ -8,13 +8,18 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Status;
+import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.FakeCluster;
+import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.solver.Planner.Kind;
 import io.berth.opsche.solver.Planner.Result;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
@@ -129,5 +134,16 @@ class PlannerTest {
     });
     assertThat(result).isEqualTo(new Result(Kind.CANCELLED, Plan.EMPTY, "the queue changed", 1));
     assertThat(seen.get().reason()).isEqualTo("the run was cancelled");
+  }
+
+  @Test
+  void nodesOfAGoalThatTheSnapshotLacksGetOneWarning() {
+    List<String> warnings = new ArrayList<>();
+    LikelyMistakes.of(cluster.handle).reportTo(warnings::add);
+
+    plan(answering(Plan.EMPTY), cluster.problem().withGoal(Goal.empty(List.of("n1")).withSavings(Map.of("n1", 1L))));
+    assertThat(warnings).isEmpty();
+    plan(answering(Plan.EMPTY), cluster.problem().withGoal(Goal.empty(List.of("n1", "m1")).withSavings(Map.of("m2", 1L))));
+    assertThat(warnings).singleElement().asString().contains("ignored: m1, m2; use the names");
   }
 }

@@ -6,10 +6,12 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.config.GoDurations;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.internal.FactoryWithRules;
 import io.berth.framework.internal.LikelyMistakes;
 import io.berth.opsche.Opsche;
+import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.Backfill;
@@ -163,8 +165,21 @@ public final class PluginRegistry {
     return with(name, given -> {
       Map<String, Object> args = new LinkedHashMap<>(given);
       args.put(argument, value);
+      if (name.equals(Opsche.NAME) && argument.equals("mode")) {
+        dropTimesOfOtherModes(args, value);
+      }
       return factory.apply(args);
     });
+  }
+
+  /** A file is not to blame for the times that an overriding mode leaves unused. A malformed one stays, so that it is reported. */
+  private static void dropTimesOfOtherModes(Map<String, Object> args, Object mode) {
+    Map.of("periodicInterval", Mode.PERIODIC, "stableIdleWindow", Mode.STABLE_QUEUE, "stablePollInterval", Mode.STABLE_QUEUE)
+        .forEach((field, needed) -> {
+          if (!needed.toString().equals(mode) && args.get(field) instanceof String time && GoDurations.parseWithDays(time) != null) {
+            args.remove(field);
+          }
+        });
   }
 
   /** Returns the names of all registered plugins. */

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.PluginFactory;
 import io.berth.framework.internal.LikelyMistakes;
+import io.berth.opsche.Opsche;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 final class PluginRegistryTest {
   private final PluginRegistry builtIn = PluginRegistry.builtIn();
@@ -40,5 +43,19 @@ final class PluginRegistryTest {
   void aReplacementOnPurposeIsSilent() {
     assertThat(warningsOfTwoProfiles(builtIn.with("NodeAffinity", args -> named("NodeAffinity")))).isEmpty();
     assertThat(warningsOfTwoProfiles(builtIn.enabled("NodeAffinity").plugin("NodeAffinity", named("NodeAffinity")))).isEmpty();
+  }
+
+  @Test
+  void aModeThatOverridesAFilesGetsNoWarningForTheFilesTimes() {
+    List<String> reported = new ArrayList<>();
+    Map<String, String> args = Map.of("mode", "periodic", "periodicInterval", "1m");
+    LikelyMistakes.inInput().reportTo(reported::add);
+    try {
+      PluginRegistry.builtIn().enabled(Opsche.NAME, "mode", "stable-queue").factory(Opsche.NAME, args);
+    } finally {
+      LikelyMistakes.inInput().reportTo(LoggerFactory.getLogger(LikelyMistakes.class)::warn);
+    }
+
+    assertThat(reported).isEmpty();
   }
 }
