@@ -51,7 +51,7 @@ record DeviceGang(List<List<Part>> nodes, List<Member> members, List<Running> ru
   }
 
   private static Theme oneOf(Theme theme, SplittableRandom random) {
-    return theme == Theme.MIXED ? Theme.values()[random.nextInt(Theme.MIXED.ordinal())] : theme;
+    return theme == Theme.MIXED ? List.of(Theme.GPUS_AND_NICS, Theme.PARTITIONS, Theme.SHARES).get(random.nextInt(3)) : theme;
   }
 
   private static List<Part> devices(Theme theme, SplittableRandom random) {
