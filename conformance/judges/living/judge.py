@@ -80,7 +80,9 @@ class Run:
         self.claims = [(pod, pod.node, pod.arrived, pod.gone) for pod in self.pods if pod.node]
         for request in self.requests:
             request.nodes = {pod if pod in request.winners else self.after.get(pod): node for pod, node in request.nodes.items()}
-            self.claims += [(pod, node, request.at, min(pod.bound, pod.gone)) for pod, node in request.nodes.items() if pod and pod.node != node]
+            # The room of a replacement is promised from the request on, also before that pod exists.
+            self.claims += [(pod, node, request.at, min(pod.bound, pod.gone) if pod.node != node else pod.arrived)
+                            for pod, node in request.nodes.items() if pod and (pod.node != node or pod.arrived > request.at)]
 
     def of(self, load):
         return [pod for pod in self.pods if pod.load is load]
