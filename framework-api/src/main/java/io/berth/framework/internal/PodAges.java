@@ -2,9 +2,11 @@ package io.berth.framework.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -48,16 +50,15 @@ public final class PodAges {
   /** Returns the time from which the pod's age counts; the present for a pod without a creation timestamp. */
   public Instant since(PodInfo pod) {
     Instant earlier = inherited == null ? null : inherited.apply(pod);
-    return earlier != null ? earlier : createdAt(pod);
+    return earlier != null ? earlier : creationOf(pod.pod()).orElseGet(handle.timers()::now);
   }
 
-  /** Returns the pod's creation timestamp; the present if it has none. */
-  public Instant createdAt(PodInfo pod) {
-    String created = pod.pod().getMetadata().getCreationTimestamp();
+  /** Returns the object's creation timestamp, if it has a valid one. */
+  public static Optional<Instant> creationOf(HasMetadata object) {
     try {
-      return created == null ? handle.timers().now() : Instant.parse(created);
+      return Optional.ofNullable(object.getMetadata().getCreationTimestamp()).map(Instant::parse);
     } catch (DateTimeParseException e) {
-      return handle.timers().now();
+      return Optional.empty();
     }
   }
 

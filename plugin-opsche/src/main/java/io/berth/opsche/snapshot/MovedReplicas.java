@@ -69,7 +69,8 @@ final class MovedReplicas implements RoomListener {
   /** Returns until when the pod is left alone, or {@link Instant#MIN}. */
   Instant restsUntil(PodInfo pod) {
     List<Eviction> evictions = byWorkload.isEmpty() ? List.of() : byWorkload.getOrDefault(RoomService.workloadOf(pod), List.of());
-    return evictions.stream().filter(each -> each.mayBeReplacedAt(PodAges.of(handle).createdAt(pod))).map(Eviction::restsUntil)
+    return evictions.stream().filter(each -> PodAges.creationOf(pod.pod()).filter(each::mayBeReplacedAt).isPresent())
+        .map(Eviction::restsUntil)
         .max(Comparator.naturalOrder()).orElse(Instant.MIN);
   }
 }

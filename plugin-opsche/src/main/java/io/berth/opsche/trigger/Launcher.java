@@ -121,8 +121,8 @@ final class Launcher {
 
   /** A pod without a creation time does not wait. */
   Optional<Instant> endOfMinPendingTime(PodInfo pod) {
-    return minPendingTime.isZero() || pod.pod().getMetadata().getCreationTimestamp() == null ? Optional.empty()
-        : Optional.of(PodAges.of(handle).createdAt(pod).plus(minPendingTime)).filter(timers.now()::isBefore);
+    return minPendingTime.isZero() ? Optional.empty()
+        : PodAges.creationOf(pod.pod()).map(created -> created.plus(minPendingTime)).filter(timers.now()::isBefore);
   }
 
   /** Takes a snapshot without the jobs of which a pod {@link #mustWait}. */

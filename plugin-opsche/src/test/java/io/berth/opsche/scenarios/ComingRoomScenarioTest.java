@@ -137,6 +137,18 @@ class ComingRoomScenarioTest {
   }
 
   @Test
+  void soDoesAnOlderPendingPodWhenARolloutBegins() {
+    world.args.mode(Mode.PERIODIC).minPendingTime(Duration.ofMinutes(3));
+    cluster(pod("fixed").cpu("5"), 30).replicaSets.stop();
+    world.world.cluster().create(revision("old", 1, 1));
+    world.create(waiting("web-old").ownerReference("apps/v1", "ReplicaSet", "old")).after(170);
+    world.world.cluster().create(revision("new", 1, 1));
+
+    assertThat(world.after(115).evicted()).isEmpty();
+    assertThat(world.after(15).evicted()).hasSize(1);
+  }
+
+  @Test
   void aSurgePodThatGetsNoPlanPreemptsAfterThatMoment() {
     world.profile = builder -> builder.firstAt(ExtensionPoint.POST_FILTER, List.of(Opsche.NAME));
     world.start(node("n1").cpu("8")).create(pod("standalone").cpu("5").on("n1")).replicaSets.stop();

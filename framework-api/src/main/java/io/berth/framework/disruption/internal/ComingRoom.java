@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -87,22 +88,23 @@ public final class ComingRoom {
    * ReplicaSet up and its old one down in separate requests, so the scheduler often sees the new pod before the old one terminates.
    */
   public Optional<Instant> endOfRolloutStep(PodInfo pod) {
-    return endOfFirst(ROLLOUT_STEP, pod).filter(end -> controllers.isInRollout(pod));
+    return endOfFirst(ROLLOUT_STEP, pod.pod()).filter(end -> controllers.isInRollout(pod));
   }
 
   /**
-   * Returns until when a new pod of an old revision, such as the replacement of a drained pod, may still be deleted by its rollout. It then
-   * needs no room. After that time, the rollout may be stuck.
+   * Returns until when a pending pod of an old revision is likely to be deleted by its rollout, so that it needs no room. That counts from
+   * the creation of the pod or of the later revision. Afterwards, the rollout may be stuck.
    */
   public Optional<Instant> endOfOutdatedWait(PodInfo pod) {
-    return endOfFirst(PATIENCE, pod).filter(end -> controllers.isOutdated(pod));
+    return controllers.laterRevisionOf(pod).stream().flatMap(revision -> Stream.of(pod.pod(), revision))
+        .flatMap(object -> endOfFirst(PATIENCE, object).stream()).max(Comparator.naturalOrder());
   }
 
-  /** Returns when the pod has this age, if that is to come. A creation far in the future shows only that the clocks differ. */
-  private Optional<Instant> endOfFirst(Duration age, PodInfo pod) {
+  /** Returns when the object has this age, if that is to come. A creation far in the future shows only that the clocks differ. */
+  private Optional<Instant> endOfFirst(Duration age, HasMetadata object) {
     Instant now = handle.timers().now();
-    return Optional.ofNullable(pod.pod().getMetadata().getCreationTimestamp()).map(given -> PodAges.of(handle).createdAt(pod))
-        .filter(created -> Duration.between(created, now).abs().compareTo(age) < 0).map(created -> created.plus(age));
+    return PodAges.creationOf(object).filter(created -> Duration.between(created, now).abs().compareTo(age) < 0)
+        .map(created -> created.plus(age));
   }
 
   /**

@@ -3,9 +3,10 @@ package io.berth.framework.disruption.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.OwnerReferences;
@@ -19,7 +20,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -35,14 +38,44 @@ final class PodControllers {
       Comparator.comparingLong((ReplicaSet set) -> numberIn(set, AnnotationKeys.REVISION))
           .thenComparing(set -> requireNonNullElse(set.getMetadata().getCreationTimestamp(), ""));
 
-  private final Lister<ReplicaSet> replicaSets;
+  private final Informer<ReplicaSet> replicaSets;
   private final Lister<StatefulSet> statefulSets;
   private final WatchedJobs jobs;
+  /** The ReplicaSets of each Deployment by name, by the Deployment's UID. */
+  private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
 
   PodControllers(Handle handle) {
-    replicaSets = handle.lister(ResourceKind.REPLICA_SETS);
+    replicaSets = handle.informer(ResourceKind.REPLICA_SETS);
     statefulSets = handle.lister(ResourceKind.STATEFUL_SETS);
     jobs = WatchedJobs.of(handle);
+    replicaSets.addHandler(new ResourceEventHandler<>() {
+      @Override
+      public void onAdd(ReplicaSet set) {
+        deploymentOf(set).ifPresent(uid -> revisions.computeIfAbsent(uid, key -> new TreeMap<>()).put(set.getMetadata().getName(), set));
+      }
+
+      @Override
+      public void onUpdate(ReplicaSet before, ReplicaSet after) {
+        forget(before);
+        onAdd(after);
+      }
+
+      @Override
+      public void onDelete(ReplicaSet set, boolean finalStateUnknown) {
+        forget(set);
+      }
+    });
+  }
+
+  private void forget(ReplicaSet set) {
+    deploymentOf(set).ifPresent(uid -> revisions.computeIfPresent(uid, (key, sets) -> {
+      sets.remove(set.getMetadata().getName());
+      return sets.isEmpty() ? null : sets;
+    }));
+  }
+
+  private static Optional<String> deploymentOf(ReplicaSet set) {
+    return Optional.ofNullable(OwnerReferences.controllerOf(set)).map(OwnerReference::getUid);
   }
 
   /**
@@ -50,12 +83,11 @@ final class PodControllers {
    * once, so that it is among the waiting pods already. A pod whose controller is unknown does not come back, unless that is a StatefulSet.
    */
   List<PodInfo> comingBackAmong(List<PodInfo> terminating) {
-    Map<String, Boolean> recreatedBySet = new HashMap<>();
     return terminating.stream().filter(pod -> {
       OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
       return owner != null && switch (String.valueOf(owner.getKind())) {
         case "StatefulSet" -> isWantedByStatefulSet(pod, owner);
-        case "ReplicaSet" -> recreatedBySet.computeIfAbsent(RoomService.workloadOf(pod), set -> isBeingRecreated(pod));
+        case "ReplicaSet" -> isBeingRecreated(pod);
         case "Job" -> isAwaitedByJob(pod);
         default -> false;
       };
@@ -90,10 +122,11 @@ final class PodControllers {
         other -> !isScaledToZero(other) || (other.getStatus() != null && requireNonNullElse(other.getStatus().getReplicas(), 0) > 0));
   }
 
-  /** Returns whether a later revision of the pod's Deployment has replicas, so that the rollout will delete the pod. */
-  boolean isOutdated(PodInfo pod) {
+  /** Returns the latest revision of the pod's Deployment that has replicas, if that is later than the pod's own. */
+  Optional<ReplicaSet> laterRevisionOf(PodInfo pod) {
     ReplicaSet set = replicaSetOf(pod);
-    return set != null && otherRevisionsOf(set).anyMatch(other -> !isScaledToZero(other) && OLDEST_FIRST.compare(set, other) < 0);
+    return set == null ? Optional.empty()
+        : otherRevisionsOf(set).filter(other -> !isScaledToZero(other) && OLDEST_FIRST.compare(set, other) < 0).max(OLDEST_FIRST);
   }
 
   private static long numberIn(ReplicaSet set, String annotation) {
@@ -107,11 +140,8 @@ final class PodControllers {
   }
 
   private Stream<ReplicaSet> otherRevisionsOf(ReplicaSet set) {
-    OwnerReference deployment = OwnerReferences.controllerOf(set);
-    return deployment == null ? Stream.empty() : replicaSets.list(set.getMetadata().getNamespace()).stream()
-        .filter(other -> !other.getMetadata().getName().equals(set.getMetadata().getName()))
-        .filter(other -> Stream.ofNullable(OwnerReferences.controllerOf(other))
-            .anyMatch(owner -> Objects.equals(owner.getUid(), deployment.getUid())));
+    return deploymentOf(set).map(revisions::get).stream().flatMap(sets -> sets.values().stream())
+        .filter(other -> !other.getMetadata().getName().equals(set.getMetadata().getName()));
   }
 
   private static boolean isScaledToZero(ReplicaSet set) {
