@@ -122,9 +122,9 @@ final class Slots {
     return WatchedJobs.of(handle).afterBackoff(movedJobs, start);
   }
 
-  /** Returns the moves whose slots are vacant. */
+  /** Returns the moves that never got a replacement. One that was created and deleted again is not missed: its workload has shrunk. */
   List<Step> withoutReplacement() {
-    return unfinished.stream().filter(slot -> slot.holder == null && slot.step.isMove()).map(slot -> slot.step).toList();
+    return unfinished.stream().filter(slot -> !slot.wasReplaced && slot.step.isMove()).map(slot -> slot.step).toList();
   }
 
   /**
@@ -298,6 +298,7 @@ final class Slots {
   private void give(Slot slot, PodInfo pod) {
     reservation().handOver(standIn(slot), pod, false);
     slot.holder = pod;
+    slot.wasReplaced = true;
     byHolder.put(pod.uid(), slot);
     toNominate.add(slot);
   }

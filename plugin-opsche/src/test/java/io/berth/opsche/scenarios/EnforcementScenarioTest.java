@@ -257,6 +257,17 @@ class EnforcementScenarioTest {
   }
 
   @Test
+  void aPlanIsDoneIfItsReplacementIsDeletedBeforeItStarts() {
+    Function<String, PodFixture> replica = name -> pod(name).ownerReference("x/v1", "Shrinking", "s")
+        .annotation("cluster-autoscaler.kubernetes.io/safe-to-evict", "true");
+    w.start(node("n1").cpu("4"), node("n2").cpu("7")).create(replica.apply("v").cpu("4").on("n2")).create(four());
+    w.after(11).create(replica.apply("replacement").cpu("8"));
+    assertThat(w.after(1).plugin.state()).isEqualTo(REALISING);
+
+    assertThat(w.remove("replacement").after(5).firstEnd()).isEqualTo("done: ");
+  }
+
+  @Test
   void aPlanWaitsForItsReplacementWhileTheJobBacksOff() {
     Job job = new JobBuilder().withNewMetadata().withNamespace("default").withName("j").withUid("j").endMetadata()
         .withNewSpec().withCompletions(1).endSpec().withNewStatus().withStartTime("2026-01-01T00:00:00Z").endStatus().build();
