@@ -53,10 +53,6 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-fit-check</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.berth</groupId>
       <artifactId>berth-whatif</artifactId>
     </dependency>
     <dependency>

@@ -270,9 +270,6 @@ final class FoundMistakesScenarioTest {
 
       loaded.without("ImageLocality").withGates(loaded.gates()).schedulerBuilder();
       assertThat(reported).singleElement().asString().contains("scheduler.yaml: leaderElection.leaderElect has no effect");
-      LikelyMistakes.inInput().reportTo(reported::add); // a new consumer gets the text once more
-      loaded.fitCheckBuilder();
-      assertThat(reported).hasSize(2);
     } finally {
       LikelyMistakes.inInput().reportTo(LoggerFactory.getLogger(LikelyMistakes.class)::warn);
     }
