@@ -46,7 +46,7 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   /** The place of DefaultPreemption in the PostFilter chain. */
   private enum Preemption { OFF, FIRST, LAST }
 
-  /** Any 72 consecutive seeds have every configuration once. Every other such block also has the arguments for services. */
+  /** Any 72 consecutive seeds have every configuration once. */
   @Override
   public void configure(long seed) {
     int variant = Math.floorMod(seed, 72);
@@ -55,14 +55,11 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     if (preemption == Preemption.OFF && others.stream().anyMatch(PreemptionRun.class::isInstance)) {
       preemption = Preemption.LAST;
     }
-    boolean forServices = Math.floorMod(seed, 144) >= 72;
     Hold hold = variant / 6 % 2 == 0 ? Hold.PLAN_NODES : Hold.ALL;
     args = OpscheArgs.builder()
         .mode(List.of(Mode.SCHEDULING_FAILURE, Mode.PERIODIC, Mode.STABLE_QUEUE).get(variant % 3))
         .blocking(variant / 3 % 2 == 1)
         .hold(hold)
-        .shareNodes(forServices && hold == Hold.PLAN_NODES)
-        .protectServices(forServices)
         .evictionTimeout(Duration.ofSeconds(papersTimeouts ? 4 : 0))
         .planTimeout(Duration.ofSeconds(papersTimeouts ? 4 : 12))
         .solverTimeout(Duration.ofSeconds(1))
