@@ -12,7 +12,7 @@ final class Slot {
   /** The node on which the holder may start without waiting for other steps; see {@link EarlyStarts}. */
   @Nullable String earlyNode;
   boolean reserved;
-  /** Whether a replacement has taken this slot, even if that pod has been deleted since. */
+  /** True once a replacement has taken this slot, even if that pod has been deleted since. */
   boolean wasReplaced;
 
   Slot(Step step) {

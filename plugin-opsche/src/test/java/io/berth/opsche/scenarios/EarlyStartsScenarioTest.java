@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What happens while a plan waits for a victim that takes ten minutes to end. */
+/** Plans that wait for a victim which takes ten minutes to end. */
 class EarlyStartsScenarioTest {
   private final PlanWorld world = new PlanWorld().withWholeGracePeriods();
 
