@@ -76,7 +76,7 @@ final class ClaimFilter {
           ? preemption.allocate(cycle, state.demand(), pod, node, wanting)
           : state.search().again(node, preemption.allocated(cycle, state.demand()), together);
       if (result.timedOut() && unavailable == null) {
-        return timedOut(node);
+        return timedOut(state, node);
       }
       if (!result.timedOut() && !(result.outcome() instanceof Allocated)) {
         Status failure = failure(result, unavailable == null && preemption.mightHelp(state.demand(), pod, node, wanting));
@@ -161,11 +161,16 @@ final class ClaimFilter {
         && (!allocation.skipsNodeOperations() || node.declaredFeatures().contains(OPTIONAL_NODE_OPERATIONS));
   }
 
-  /** If no other node fits, the attempt is an error, which is retried and does not wait for an event. */
-  private Status timedOut(NodeInfo node) {
+  /**
+   * If no other node fits, the attempt is an error, which is retried and does not wait for an event. A join that times out leaves the node
+   * in the search for victims, since the members may get their devices there one by one.
+   */
+  private Status timedOut(ClaimsState state, NodeInfo node) {
     Status status =
         UndecidedNodes.status("node " + node.name() + ": timed out trying to allocate devices").withPlugin(DynamicResources.NAME);
-    undecided.record(node.name(), status);
+    if (state.joined().isEmpty()) {
+      undecided.record(node.name(), status);
+    }
     return status;
   }
 

@@ -1,6 +1,7 @@
 package io.berth.conformance.dra;
 
 import static io.berth.conformance.GpuCluster.PAST_MINIMUM_RUN_TIME;
+import static io.berth.conformance.GpuCluster.QUEUE;
 import static io.berth.conformance.GpuCluster.queue;
 import static io.berth.conformance.dra.GangFormat.KAI;
 import static io.berth.conformance.dra.GangFormat.lower;
@@ -10,6 +11,7 @@ import static io.berth.scenario.internal.gangs.Gangs.SETTLE;
 import static io.berth.scenario.internal.gangs.Gangs.bound;
 import static io.berth.scenario.internal.gangs.Gangs.evicted;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ofMinutes;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -88,6 +90,16 @@ class GangFormatsWithDevicesScenarioTest {
     Scenario mostlyUsed = nodeWith(KAI, gpus(8)).arrives(lowerPods("low", 6, queue)).after(PAST_MINIMUM_RUN_TIME);
     gangOf(KAI, 4, "two-or-one", mostlyUsed).after(ofMinutes(2)).then(bound("g-", 4))
         .then(stage -> assertThat(stage.world().removed()).hasSize(2)).run();
+  }
+
+  /** The elastic member follows the other waiting pod. Had the core taken all free GPUs, it would then have to preempt. */
+  @Test
+  void aCoreThatIsAllocatedTogetherLeavesADeviceToItsElasticMember() {
+    nodeWith(KAI, gpus(5)).arrives(lowerPods("low", 1, "owners")).after(PAST_MINIMUM_RUN_TIME).with(KAI.group(3))
+        .when("the scheduler is down", Stage::crashScheduler)
+        .arrives(IntStream.range(0, 4).mapToObj(index -> KAI.member(index, "two-or-one")).toArray(PodFixture[]::new))
+        .arrives(pod("other").label(QUEUE, "owners"))
+        .when("it finds all pods waiting", Stage::startScheduler).after(ofMinutes(2)).then(bound("g-", 4)).then(evicted()).run();
   }
 
   @Test

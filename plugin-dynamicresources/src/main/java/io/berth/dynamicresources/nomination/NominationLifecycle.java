@@ -35,8 +35,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -241,28 +241,50 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     if (members.isEmpty()) {
       return new Prepared(lacking, Set.of());
     }
-    members.forEach(member -> giveBack(member, freed));
+    Map<String, ClaimDevices> byClaim = sharedWithOtherNodes(members, pod, node.name());
+    members.forEach(member -> giveBack(member, byClaim.keySet(), freed));
     List<ClaimNomination> all = Stream.concat(members.stream(), Stream.of(lacking)).toList();
+    List<ClaimInfo> anew = all.stream().flatMap(member -> member.claims().stream()).filter(it -> !byClaim.containsKey(it.uid())).toList();
     List<PodInfo> others =
         nominated.stream().filter(other -> members.stream().noneMatch(it -> it.pod().uid().equals(other.uid()))).toList();
-    Allocated found = simulator.allocateBeside(others, freed, pod, node,
-        all.stream().flatMap(member -> member.claims().stream()).map(claim -> claim.toAllocate(devices.allocator())).toList());
+    Allocated found =
+        simulator.allocateBeside(others, freed, pod, node, anew.stream().map(claim -> claim.toAllocate(devices.allocator())).toList());
     if (found == null) {
       return new Prepared(lacking, Set.of());
     }
-    Iterator<ClaimDevices> byClaim = ClaimDevices.of(found).iterator();
+    ClaimDevices.of(found).forEach(result -> byClaim.put(anew.get(result.index()).uid(), result));
     List<ClaimNomination> renewed = new ArrayList<>();
     for (ClaimNomination member : all) {
-      Allocated own = ClaimDevices.combine(member.claims().stream().map(claim -> byClaim.next()).toList());
+      Allocated own = ClaimDevices.combine(member.claims().stream().map(claim -> requireNonNull(byClaim.get(claim.uid()))).toList());
       renewed.add(new ClaimNomination(member.pod(), member.node(), member.claims(), own));
     }
     return new Prepared(renewed.get(members.size()), freed.releasedClaims(), renewed.subList(0, members.size()));
   }
 
-  /** Frees the devices of several nodes that are held for a member, and those that its claims have until they lapse. */
-  private void giveBack(ClaimNomination member, Simulation freed) {
-    member.taken().stream().filter(taken -> WideHold.isWide(taken, devices.pools())).forEach(freed::giveBack);
-    for (ClaimInfo claim : member.claims()) {
+  /** Returns, by the UID of their claim, the held devices that a nominated member on another node uses too. It might not reach others. */
+  private Map<String, ClaimDevices> sharedWithOtherNodes(List<ClaimNomination> members, PodInfo pod, String node) {
+    Set<String> usedElsewhere = requireNonNull(handle.room().reservationOf(pod)).placements().stream()
+        .filter(sibling -> !sibling.node().equals(node) && hasHold(sibling.pod()))
+        .flatMap(sibling -> devices.release().namedBy(sibling.pod())).map(ClaimInfo::uid).collect(Collectors.toSet());
+    Map<String, ClaimDevices> shared = new HashMap<>();
+    for (ClaimNomination member : members) {
+      for (ClaimDevices held : ClaimDevices.of(requireNonNull(member.allocated()))) {
+        String claim = member.claims().get(held.index()).uid();
+        if (usedElsewhere.contains(claim) && WideHold.isWide(member.taken().get(held.index()), devices.pools())) {
+          shared.put(claim, held);
+        }
+      }
+    }
+    return shared;
+  }
+
+  /** Frees the devices of several nodes that are held for a member, unless they are kept, and those that its claims have until they lapse. */
+  private void giveBack(ClaimNomination member, Set<String> keptClaims, Simulation freed) {
+    for (int i = 0; i < member.claims().size(); i++) {
+      ClaimInfo claim = member.claims().get(i);
+      if (!keptClaims.contains(claim.uid()) && WideHold.isWide(member.taken().get(i), devices.pools())) {
+        freed.giveBack(member.taken().get(i));
+      }
       ClaimAllocation lapsing = freed.demand().booked().get(claim.uid());
       if (claim.isAllocated() && lapsing != null) {
         freed.setReleased(claim.uid(), lapsing.taken(), true);

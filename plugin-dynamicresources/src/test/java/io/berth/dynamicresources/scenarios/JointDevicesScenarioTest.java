@@ -197,12 +197,38 @@ class JointDevicesScenarioTest {
   }
 
   /** Each member alone takes a few steps. Finding out that nine do not fit eight GPUs takes more than a thousand. */
-  @Test
-  void aJointSearchThatTimesOutSaysSoAndEvictsNoPod() {
+  private static Scenario hastyNodeWith(int gpus) {
     var args = DynamicResourcesArgs.from(Map.of("filterTimeout", "1ms"));
-    Scenario hasty = cluster(node("n")).with(gpus("n", 9))
+    return cluster(node("n")).with(gpus("n", gpus))
         .profile(profile -> profile.replace(DynamicResources.NAME, DynamicResources.factory(args)));
-    gangOf(9, withLowerPods(1, hasty)).after(SETTLE).then(bound("g", 0)).then(evicted())
-        .then(stage -> assertThat(stage.pod("g0")).isPendingBecause("timed out trying to allocate devices")).run();
+  }
+
+  @Test
+  void aJointSearchThatTimesOutSaysThatItGaveUp() {
+    gangOf(9, hastyNodeWith(8)).after(SETTLE).then(bound("g", 0))
+        .then(stage -> assertThat(stage.pod("g0")).isPendingBecause("timed out trying to allocate devices", "a placement may exist")).run();
+  }
+
+  @Test
+  void aJointSearchThatTimesOutDoesNotKeepTheGangFromPreempting() {
+    Scenario mostlyUsed = hastyNodeWith(18).with(claim("low", "gpu", 10)).arrives(user("low", 0, "low")).after(SETTLE);
+
+    gangOf(9, mostlyUsed).after(VICTIMS_ARE_GONE).after(SETTLE).then(evicted("low")).then(bound("g", 9)).run();
+  }
+
+  /** If the shared claim were allocated anew, it would get the local link, and no member would hold the old GPU. */
+  @Test
+  void aClaimThatMembersOfTwoNodesShareKeepsItsHeldDevice() {
+    ResourceSlice first = slice("a", ofModel("d0", "new")).edit().editSpec().withNodeName("n0").endSpec().build();
+    ResourceSlice second = slice("b", ofModel("d0", "fabric")).edit().editSpec().withNodeName(null).withAllNodes(true).endSpec().build();
+
+    cluster(node("n0").hostname(), node("n1").hostname().cpu("2")).running(DevicePreemptions.slow("low").on("n1"))
+        .with(first, second, slice("n0", ofModel("d0", "old"), ofModel("d1", "local")), group("g", 3))
+        .with(model(deviceClass("new"), "new"), model(deviceClass("old"), "old"), model(deviceClass("link"), "fabric", "local"))
+        .with(claim("head", "gpu", 1), claim("shared", "link", 1), claim("worker", "new", 1), claim("thief", "old", 1))
+        .arrives(DevicePreemptions.only("n0", member("g0", "head", "shared")), DevicePreemptions.only("n1", member("g1", "shared").cpu("2")),
+            DevicePreemptions.only("n0", member("g2", "worker")))
+        .after(SETTLE).arrives(meek("thief", 10, "thief")).after(DevicePreemptions.SLOW).then(bound("g", 3)).then(bound("thief", 0))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("shared")).containsExactly("b/d0")).run();
   }
 }

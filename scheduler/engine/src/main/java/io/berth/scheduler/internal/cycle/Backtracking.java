@@ -131,9 +131,10 @@ final class Backtracking {
     return gaveUp;
   }
 
-  /** Prepares a second pass, in which members may join nodes. Both passes share the limit of all steps. */
+  /** Prepares a second pass, in which members may join nodes. It gets the steps that are left, and at least those of one layout. */
   void startOver() {
     stepsPerLayout = gaveUp ? STEPS_AFTER_GIVING_UP + 2 * members : stepsPerLayout;
+    stepsInAll = Math.max(stepsInAll, stepsPerLayout);
   }
 
   /** Seats members until a node of the tree has its minimum within the domain. Returns false, and seats none, if it finds no way. */
@@ -346,7 +347,7 @@ final class Backtracking {
 
   /** Returns the node of the kind's next member, or -1. The nodes that reject it are closed, unless another member may make them fit. */
   private int seatOneOf(Kind kind, List<Kind> kinds) {
-    int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open);
+    int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open, this::takeStep);
     boolean mayFitLater = kind.dependsOnOrder()
         && (node >= 0
             || kinds.stream().anyMatch(other -> !other.equals(kind) && other.candidates() > 0 && other.isSelectedBy(kind.awaited)));

@@ -161,7 +161,7 @@ final class PodGroupSearch {
     if (seating.undecided != null) { // the group may fit with that node, so it must not preempt
       return new Result(List.of(), "", CycleFailure.error(seating.undecided));
     }
-    boolean gaveUp = backtracking.gaveUp() || seating.gaveUp;
+    boolean gaveUp = backtracking.gaveUp() || seating.gaveUp || seating.hasJoinTimedOut();
     if (!gaveUp && members.size() <= MOST_CHECKED_MEMBERS && trial.budget().equals(TrialBudget.UNLIMITED)) {
       trial.shortcutCheck().run(this::checkWithoutBounds);
     }
@@ -172,9 +172,10 @@ final class PodGroupSearch {
       placementPlugins.addAll(seating.rejectors());
       rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins);
     }
+    String limit = seating.hasJoinTimedOut() ? "timed out trying to allocate devices together" : "reached its limit of steps";
     String message = !gaveUp
         ? failure.message()
-        : failure.message().replaceFirst("\\.$", "") + "; the search has reached its limit of steps, so a placement may exist";
+        : failure.message().replaceFirst("\\.$", "") + "; the search has " + limit + ", so a placement may exist";
     return new Result(best.seats, best.placement, new CycleFailure(true, message, rejection, null));
   }
 

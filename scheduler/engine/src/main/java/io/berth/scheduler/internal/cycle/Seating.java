@@ -66,6 +66,8 @@ final class Seating {
   private final Set<String> rejectors = new TreeSet<>();
   /** By the name of a domain and the UID of a member, the node that it had in the first attempt that has failed there. */
   private final Map<List<String>, String> earlierNodes = new HashMap<>();
+  /** The nodes on which a join has timed out. No further one is tried there. */
+  private final Set<String> tooHardToJoin = new HashSet<>();
   private Map<PodGroupInfo, List<PodInfo>> running;
   private boolean hasAllocatedDevices;
 
@@ -302,7 +304,7 @@ final class Seating {
         }
         String node = own.next();
         List<Object> attempt = List.of(shapeOf(pod), node);
-        if (!failed.contains(attempt) && !join(pod, leaf, core, node)) {
+        if (!failed.contains(attempt) && !(mayJoin(pod, node) && join(pod, leaf, core, node))) {
           failed.add(attempt);
         }
       }
@@ -365,22 +367,32 @@ final class Seating {
     return nodes;
   }
 
-  /** Puts a member of the core on the first of these nodes that fits, and returns that node or -1. */
-  int placeOnFirst(PodInfo pod, PodGroupInfo leaf, int[] nodes) {
+  /**
+   * Puts a member of the core on the first of these nodes that fits, and returns that node or -1.
+   *
+   * @param takeStep is called after each failed join, and returns whether the search may try another
+   */
+  int placeOnFirst(PodInfo pod, PodGroupInfo leaf, int[] nodes, BooleanSupplier takeStep) {
     CycleState state = newState();
     NodeSearch search = find(pod, state, new NodeFinder.Scope(nodes, "", 1));
-    return (joins && joinEarlierNode(pod, leaf, nodes, search)) || seat(pod, leaf, true, state, search, nodes.length)
+    return (joins && joinEarlierNode(pod, leaf, nodes, search, takeStep)) || seat(pod, leaf, true, state, search, nodes.length)
         ? trial.snapshot().indexOf(seats.get(seats.size() - 1).pod.nodeName())
         : -1;
   }
 
   /** Tries the nodes on which the search has found too few devices, before it came to one that fits. */
-  private boolean joinEarlierNode(PodInfo pod, PodGroupInfo leaf, int[] nodes, NodeSearch search) {
+  private boolean joinEarlierNode(PodInfo pod, PodGroupInfo leaf, int[] nodes, NodeSearch search, BooleanSupplier takeStep) {
     List<NodeInfo> all = trial.snapshot().nodes();
     for (int index : nodes) {
       Status status = search.diagnosis().nodes().table()[index];
-      if (status != null && trial.kinds().kindOf(status) == RejectionKind.DEVICES && join(pod, leaf, true, all.get(index).name())) {
-        return true;
+      String node = all.get(index).name();
+      if (status != null && trial.kinds().kindOf(status) == RejectionKind.DEVICES && mayJoin(pod, node)) {
+        if (join(pod, leaf, true, node)) {
+          return true;
+        }
+        if (!takeStep.getAsBoolean()) {
+          return false;
+        }
       }
     }
     return false;
@@ -465,6 +477,14 @@ final class Seating {
     return true;
   }
 
+  private boolean mayJoin(PodInfo pod, String node) {
+    return !tooHardToJoin.contains(node) && trial.canJoin(pod, node);
+  }
+
+  boolean hasJoinTimedOut() {
+    return !tooHardToJoin.isEmpty();
+  }
+
   private boolean join(PodInfo pod, PodGroupInfo leaf, boolean core, String node) {
     if (!trial.canJoin(pod, node)) {
       return false;
@@ -472,7 +492,7 @@ final class Seating {
     var seat = new Seat(pod.withNodeName(node), leaf, core, trial.mark(), true);
     Status status = trial.join(pod, node);
     if (UndecidedNodes.isUndecided(status)) {
-      undecided = undecided == null ? status : undecided;
+      tooHardToJoin.add(node);
       return false;
     }
     if (status.isRejected()) {

@@ -9,6 +9,8 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialBudget;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.internal.PluginExceptions;
@@ -171,14 +173,14 @@ final class CacheTrial implements SearchTrial {
     budget().spend(nodeNames.size());
     Map<String, Status> statuses = new LinkedHashMap<>();
     nodeNames.forEach(name -> statuses.put(name, filter.apply(name)));
-    statuses.replaceAll((name, alone) -> mustJoin(pod, name, alone) ? prepare(stateToJoin(name), pending(pod)).apply(name) : alone);
+    statuses.replaceAll((name, alone) -> orJoining(alone, pod, name, state -> prepare(state, pending(pod)).apply(name)));
     return statuses;
   }
 
   @Override
   public Status place(PodInfo pod, String nodeName) {
     Status alone = place(new CycleState(), pod, nodeName, false);
-    return mustJoin(pod, nodeName, alone) ? place(stateToJoin(nodeName), pod, nodeName, false) : alone;
+    return orJoining(alone, pod, nodeName, state -> place(state, pod, nodeName, false));
   }
 
   private Status place(CycleState state, PodInfo pod, String nodeName, boolean reserves) {
@@ -186,9 +188,16 @@ final class CacheTrial implements SearchTrial {
     return status.isSuccess() ? put(state, pod.withNodeName(nodeName), reserves, plugin -> true) : status;
   }
 
-  /** Searches for victims, turns and the empty cluster place a gang pod by pod, and must find the room that its cycle would find. */
-  private boolean mustJoin(PodInfo pod, String node, Status alone) {
-    return !steps.isEmpty() && alone.isRejected() && kinds().kindOf(alone) == RejectionKind.DEVICES && canJoin(pod, node);
+  /**
+   * Searches for victims, turns and the empty cluster place a gang pod by pod, and must find the room that its cycle would find. As there,
+   * a join that times out counts as failed. Only the empty cluster gets the time-out, because its "no" must be certain.
+   */
+  private Status orJoining(Status alone, PodInfo pod, String node, Function<CycleState, Status> attempt) {
+    if (steps.isEmpty() || !alone.isRejected() || kinds().kindOf(alone) != RejectionKind.DEVICES || !canJoin(pod, node)) {
+      return alone;
+    }
+    Status joined = attempt.apply(stateToJoin(node));
+    return UndecidedNodes.isUndecided(joined) && !parts.held().view().assumes(Assumption.EMPTY_CLUSTER) ? alone : joined;
   }
 
   @Override
