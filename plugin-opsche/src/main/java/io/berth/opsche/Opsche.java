@@ -61,6 +61,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,7 +107,7 @@ public final class Opsche
   private static final Status CLOSED_NODE = Status.unresolvable(NODE_IN_PLAN).withPlugin(NAME);
   private static final PreemptionEligibility NO_VICTIM = PreemptionEligibility.notEligible(NODE_IN_PLAN);
   private static final PreemptionEligibility NO_PREEMPTOR = PreemptionEligibility.notEligible("not eligible due to a placement plan.");
-  private static final StateKey.Immutable<Restriction> RESTRICTION = StateKey.ofImmutable(NAME);
+  private static final StateKey.Immutable<Predicate<String>> CLOSED_NODES = StateKey.ofImmutable(NAME);
 
   private final Handle handle;
   private final SharedParts parts;
@@ -230,13 +231,18 @@ public final class Opsche
     parts.trigger().podAttempted();
     Restriction restriction = enforcer.restrictionOf(pod);
     if (restriction instanceof Restriction.None) {
-      return PreFilterDecision.SKIP;
+      Set<String> closed = handle.planning().isInTrial() ? enforcer.closedInTrial(pod, snapshot) : Set.of();
+      return closed.isEmpty() ? PreFilterDecision.SKIP : allBut(closed::contains, state);
     }
     if (restriction instanceof Restriction.Held held) {
       return PreFilterDecision.reject(held.status());
     }
-    state.write(RESTRICTION, restriction);
-    return restriction instanceof Restriction.OneNode one ? PreFilterDecision.only(Set.of(one.node())) : PreFilterDecision.ALL_NODES;
+    return restriction instanceof Restriction.OneNode one ? PreFilterDecision.only(Set.of(one.node())) : allBut(enforcer::touches, state);
+  }
+
+  private static PreFilterDecision allBut(Predicate<String> closed, CycleState state) {
+    state.write(CLOSED_NODES, closed);
+    return PreFilterDecision.ALL_NODES;
   }
 
   @Override
@@ -246,7 +252,8 @@ public final class Opsche
 
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
-    return enforcer.touches(node.name()) && state.find(RESTRICTION) instanceof Restriction.OtherNodes ? CLOSED_NODE : Status.SUCCESS;
+    Predicate<String> closed = state.find(CLOSED_NODES);
+    return closed != null && closed.test(node.name()) ? CLOSED_NODE : Status.SUCCESS;
   }
 
   @Override

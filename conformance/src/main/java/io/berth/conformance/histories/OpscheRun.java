@@ -55,11 +55,14 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     if (preemption == Preemption.OFF && others.stream().anyMatch(PreemptionRun.class::isInstance)) {
       preemption = Preemption.LAST;
     }
+    boolean forServices = SharedNodesTheme.isEnabled(seed) && others.stream().anyMatch(SharedNodesTheme.Run.class::isInstance);
     Hold hold = variant / 6 % 2 == 0 ? Hold.PLAN_NODES : Hold.ALL;
     args = OpscheArgs.builder()
         .mode(List.of(Mode.SCHEDULING_FAILURE, Mode.PERIODIC, Mode.STABLE_QUEUE).get(variant % 3))
         .blocking(variant / 3 % 2 == 1)
         .hold(hold)
+        .shareNodes(forServices && hold == Hold.PLAN_NODES)
+        .protectServices(forServices)
         .evictionTimeout(Duration.ofSeconds(papersTimeouts ? 4 : 0))
         .planTimeout(Duration.ofSeconds(papersTimeouts ? 4 : 12))
         .solverTimeout(Duration.ofSeconds(1))

@@ -28,6 +28,7 @@ final class Themes {
     ALL.put(ProfilesTheme.NAME, ProfilesTheme::new);
     ALL.put(QueuesTheme.NAME, QueuesTheme::new);
     ALL.put(QuotasTheme.NAME, QuotasTheme::new);
+    ALL.put(SharedNodesTheme.NAME, SharedNodesTheme::new);
     ALL.put(SharingTheme.NAME, SharingTheme::new);
     ALL.put(VolumesTheme.NAME, VolumesTheme::new);
     ALL.put(WorkloadsTheme.NAME, WorkloadsTheme::new);

@@ -28,12 +28,17 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With queues, a plan comes after reclaim and preemption, and is tried again when a protection ends. */
 class RemedyOrderScenarioTest {
   private static Scenario cluster(Mode mode, NodeFixture... nodes) {
+    return cluster(OpscheArgs.builder().mode(mode).build(), nodes);
+  }
+
+  private static Scenario cluster(OpscheArgs args, NodeFixture... nodes) {
     return GpuCluster.withNodes(nodes).gate(FeatureGates.DRA_PREEMPTION, true)
-        .using(Opsche.NAME, Opsche.factory(OpscheArgs.builder().mode(mode).build()))
+        .using(Opsche.NAME, Opsche.factory(args))
         .when("the controller starts", stage -> ReplicaSetController.on(stage.world().time(), stage.cluster()).start());
   }
 
@@ -117,6 +122,23 @@ class RemedyOrderScenarioTest {
         .when("the stuck pod begins to end", stage -> stage.delete("stuck"))
         .arrives(in("b", "large", 4)).after(ofMinutes(4))
         .then(bound("large", 1))
+        .run();
+  }
+
+  /** If room were held for the urgent pod, the planned one could start only after both the victim and the slow pod. */
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void aJobThatCountsOnATerminatingPodOfASharedNodeDoesNotDelayThePlan(String queueOfJob) {
+    cluster(OpscheArgs.builder().shareNodes(true).build(), gpuNode("n1", 8), gpuNode("n2", 2)).with(queue("a", -1), queue("b", -1))
+        .running(in("a", "slow", 4).terminationGracePeriodSeconds(600).on("n1"), in("a", "filler", 2).on("n2"))
+        .when("a small pod starts on the first node", replicas(1, in("a", "small", 2))).after(PAST_MINIMUM_RUN_TIME)
+        .when("the filler ends", stage -> stage.delete("filler")).after(ofMinutes(1))
+        .arrives(in("b", "planned", 4)).after(ofSeconds(10))
+        .then(stage -> assertThat(stage.pod("planned")).isNominatedTo("n1"))
+        .when("the slow pod begins to end", stage -> stage.delete("slow"))
+        .arrives(in(queueOfJob, "urgent", 4).priority(90)).after(ofSeconds(30))
+        .then(bound("planned", 1))
+        .after(ofMinutes(10)).then(bound("urgent", 1))
         .run();
   }
 }

@@ -2,6 +2,7 @@ package io.berth.opsche.enforce;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PermitDecision;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
@@ -11,6 +12,7 @@ import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.solver.Planner;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +59,11 @@ public interface Enforcer {
 
   /** Returns whether the active plan evicts from the node or places on it. */
   boolean touches(String node);
+
+  /** Returns the nodes of the active plan that a pod without a restriction must not choose in the trial which has this snapshot. */
+  default Set<String> closedInTrial(PodInfo pod, Snapshot trial) {
+    return Set.of();
+  }
 
   /** Checks that the pod may have the node, and records its reservation. Idempotent. */
   Status reserve(PodInfo pod, String node);

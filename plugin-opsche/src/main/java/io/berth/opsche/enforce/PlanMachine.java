@@ -3,6 +3,7 @@ package io.berth.opsche.enforce;
 import io.berth.framework.Handle;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PodWait;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomService;
@@ -13,6 +14,7 @@ import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.Hold;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,6 +150,27 @@ final class PlanMachine implements Enforcer {
     Slots slots = slots();
     boolean mayShare = args.shareNodes() || (current != null && current.guests.contains(pod.uid()));
     return mayShare && slots != null && !slots.couldLoseDevicesTo(pod);
+  }
+
+  /**
+   * A plan shares only the room that is free now. For example, a planned pod needs the room of a victim that ends in 30 s, and another pod
+   * of that node ends in ten minutes. If a job reserved the room of the latter, the planned pod would have to wait for both. So a search
+   * that counts on a leaving pod of a plan's node finds that node closed.
+   */
+  @Override
+  public Set<String> closedInTrial(PodInfo pod, Snapshot trial) {
+    Slots slots = slots();
+    if (slots == null || slots.isUnrestricted() || looksAhead() || !sharesNodesWith(pod)) {
+      return Set.of();
+    }
+    String ownNode = HeldRoom.of(handle).ownNode(pod);
+    return RoomTracker.of(handle).leavingPods().stream().filter(leaving -> touches(leaving.nodeName()) && isGone(leaving, trial))
+        .map(PodInfo::nodeName).filter(node -> !node.equals(ownNode)).collect(Collectors.toUnmodifiableSet());
+  }
+
+  private static boolean isGone(PodInfo pod, Snapshot trial) {
+    NodeInfo node = trial.node(pod.nodeName());
+    return node == null || node.pod(pod.uid()) == null;
   }
 
   @Override
