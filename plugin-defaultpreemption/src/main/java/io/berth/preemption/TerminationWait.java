@@ -12,6 +12,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.ComingRoom;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -53,7 +54,7 @@ final class TerminationWait implements RoomListener {
       return Optional.of(waitingFor("its rollout to delete old pods"));
     }
     List<PodInfo> running = candidate.victims().stream().filter(victim -> !victim.terminating()).toList();
-    return coming.insteadOfPreempting(running, pod.withNodeName(candidate.node())).filter(wait -> hold(pod, wait))
+    return coming.insteadOfPreempting(running, pod.withNodeName(candidate.node())).filter(wait -> begin(pod, wait))
         .map(wait -> waitingFor(wait.inWords()));
   }
 
@@ -65,6 +66,15 @@ final class TerminationWait implements RoomListener {
   private boolean mayWait(PodInfo pod) {
     return !pod.resizeDeferred() && EnginePlanning.canBeginTrial(handle) && !RoomTracker.of(handle).isManaged(pod)
         && QueueVictims.of(handle).searchFor(pod).isEmpty();
+  }
+
+  /** On the node of a plan or reclaim, a nomination would make its winners wait for these pods too. There the pod waits without one. */
+  private boolean begin(PodInfo pod, ComingRoom.Wait wait) {
+    if (!HeldRoom.of(handle).isExclusiveOn(wait.placed().get(0).nodeName())) {
+      return hold(pod, wait);
+    }
+    new Alarm(handle, () -> handle.activate(pod)).ringBy(wait.until().plus(LeavingPods.OVERRUN));
+    return true;
   }
 
   private boolean hold(PodInfo pod, ComingRoom.Wait wait) {

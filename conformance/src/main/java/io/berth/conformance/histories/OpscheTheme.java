@@ -55,7 +55,7 @@ record OpscheTheme() implements Theme {
 
     @Override
     public void meet(List<Theme> others) {
-      alone = others.isEmpty();
+      alone = others.stream().allMatch(SharedNodesTheme.class::isInstance);
       contended = others.stream().anyMatch(Theme::isContended);
     }
 

@@ -313,6 +313,7 @@ final class Slots {
       byHolder.values().remove(slot);
       slot.holder = null;
       slot.earlyNode = null;
+      slot.wasReplaced &= hasLeft(slot.step); // a victim that still runs is yet to be replaced
     }
     if (workload == null) {
       finish(slot);

@@ -149,6 +149,23 @@ class ComingRoomScenarioTest {
   }
 
   @Test
+  void aRollbackCountsFromItsOwnStartAndNotFromThatOfItsReplicaSet() {
+    world.args.mode(Mode.PERIODIC).minPendingTime(Duration.ofMinutes(3));
+    cluster(pod("fixed").cpu("5"), 30).replicaSets.stop();
+    world.world.cluster().create(numbered(1, revision("good", 1, 1)));
+    world.world.cluster().create(numbered(2, revision("bad", 1, 1)));
+    world.create(waiting("web-bad").ownerReference("apps/v1", "ReplicaSet", "bad")).after(170);
+    world.world.cluster().update(numbered(3, revision("good", 1, 1)));
+
+    assertThat(world.after(115).evicted()).isEmpty();
+    assertThat(world.after(15).evicted()).hasSize(1);
+  }
+
+  private static ReplicaSet numbered(int revision, ReplicaSet set) {
+    return set.edit().editMetadata().addToAnnotations("deployment.kubernetes.io/revision", "" + revision).endMetadata().build();
+  }
+
+  @Test
   void aSurgePodThatGetsNoPlanPreemptsAfterThatMoment() {
     world.profile = builder -> builder.firstAt(ExtensionPoint.POST_FILTER, List.of(Opsche.NAME));
     world.start(node("n1").cpu("8")).create(pod("standalone").cpu("5").on("n1")).replicaSets.stop();

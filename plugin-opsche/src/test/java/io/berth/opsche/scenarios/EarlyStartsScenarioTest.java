@@ -175,4 +175,18 @@ class EarlyStartsScenarioTest {
     assertThat(movingDatabase().create(pod("other").cpu(cpus)).after(20).nodesOf("other")).containsExactly(node);
     assertThat(world.after(600).nodesOf("search")).containsExactly("n1");
   }
+
+  @Test
+  void aPreemptorThatWaitsForAnotherPodOfASharedNodeDoesNotDelayThePlan() {
+    world.args.shareNodes(true);
+    world.gates = world.gates.with(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true);
+    world.solver = PlanWorld.proposing("cache-0>n2", "search>n1");
+    world.start(node("n1").cpu("8"), node("n2").cpu("2"), node("n3").cpu("4"));
+    world.create(pod("old").cpu("4").terminationGracePeriodSeconds(80).on("n1"));
+    world.workload(pod("cache").cpu("2"), "n1").workload(pod("wiki").cpu("4"), "n3").create(pod("search").cpu("4")).after(5);
+
+    assertThat(world.delete("old").create(pod("pay").cpu("4").priority(9)).after(30).nodesOf("search")).containsExactly("n1");
+    assertThat(world.after(55).nodesOf("pay")).containsExactly("n1");
+    assertThat(world.nodesOf("wiki")).containsExactly("n3");
+  }
 }

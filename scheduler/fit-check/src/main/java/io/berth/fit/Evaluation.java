@@ -149,7 +149,13 @@ final class Evaluation {
   private List<Outcome> rehearse(List<PodInfo> admitted) {
     List<PodInfo> leaving = absent.values().stream().filter(pod -> !pod.nodeName().isEmpty()).toList();
     boolean equal = question.subject instanceof Subject.OfTemplate;
-    return dryRun.rehearse(question.preempts, checkpoint, rehearsal -> rehearsal.run(leaving, admitted, equal));
+    return dryRun.rehearse(question.preempts, checkpoint, rehearsal -> {
+      List<Outcome> outcomes = rehearsal.run(leaving, admitted, equal);
+      if (rehearsal.gaveUp()) {
+        gaps.doubt("some placements of the gang, since their search has given up at its limit of steps or time");
+      }
+      return outcomes;
+    });
   }
 
   private void removeNodesAndPods() {

@@ -97,16 +97,37 @@ final class QueuesAndGangsTest {
     }
   }
 
-  @Test
-  void theMembersOfANodeGetTheirDevicesTogether() throws InterruptedException {
-    var twoOrOne = parse(ResourceClaimTemplate.class, """
+  private static ResourceClaimTemplate twoOrOne() {
+    return parse(ResourceClaimTemplate.class, """
         {'metadata': {'name': 'two-or-one'}, 'spec': {'spec': {'devices': {'requests': [{'name': 'gpu', 'firstAvailable': [
           {'name': 'two', 'deviceClassName': 'gpu', 'count': 2}, {'name': 'one', 'deviceClassName': 'gpu'}]}]}}}}""");
+  }
+
+  private static FitQuestion gangWithAlternatives(int members) {
     PodFixture worker = member("worker", "1")
         .podResourceClaims(new PodResourceClaimBuilder().withName("gpu").withResourceClaimTemplateName("two-or-one").build());
-    try (var check = loadWithQueues(node("n1", "8"), queue("a"), gpuClass(), gpus("n1", 4), twoOrOne)) {
-      assertThat(check.ask(replicas(worker, 4).with(gang(4))).fitting()).isEqualTo(4);
-      assertThat(check.ask(replicas(worker, 5).with(gang(5))).reason().orElseThrow()).contains("needs 5 pods, but only 4 fit");
+    return replicas(worker, members).with(gang(members));
+  }
+
+  @Test
+  void theMembersOfANodeGetTheirDevicesTogether() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "8"), queue("a"), gpuClass(), gpus("n1", 4), twoOrOne())) {
+      assertThat(check.ask(gangWithAlternatives(4)).fitting()).isEqualTo(4);
+      assertThat(check.ask(gangWithAlternatives(5)).reason().orElseThrow()).contains("needs 5 pods, but only 4 fit");
+      assertThat(check.ask(gangWithAlternatives(5)).doubts()).isEmpty();
+    }
+  }
+
+  /** Thirteen members that all differ have too many ways to fail on twelve GPUs. */
+  @Test
+  void aSearchThatGivesUpIsADoubt() throws InterruptedException {
+    List<HasMetadata> cluster = new ArrayList<>(List.of(queue("a"), gpuClass(), twoOrOne()));
+    IntStream.range(0, 6).forEach(i -> cluster.addAll(List.of(node("n" + i, "64"), gpus("n" + i, 2))));
+    PodFixture[] members = IntStream.range(0, 13).mapToObj(i -> member("worker" + i, "" + (1 + i))
+        .podResourceClaims(new PodResourceClaimBuilder().withName("gpu").withResourceClaimTemplateName("two-or-one").build()))
+        .toArray(PodFixture[]::new);
+    try (var check = loadWithQueues(cluster.toArray(HasMetadata[]::new))) {
+      assertThat(check.ask(about(members).with(gang(13))).doubts()).singleElement().asString().contains("has given up");
     }
   }
 

@@ -4,7 +4,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -88,23 +87,22 @@ public final class ComingRoom {
    * ReplicaSet up and its old one down in separate requests, so the scheduler often sees the new pod before the old one terminates.
    */
   public Optional<Instant> endOfRolloutStep(PodInfo pod) {
-    return endOfFirst(ROLLOUT_STEP, pod.pod()).filter(end -> controllers.isInRollout(pod));
+    return PodAges.creationOf(pod.pod()).flatMap(created -> endOfFirst(ROLLOUT_STEP, created)).filter(end -> controllers.isInRollout(pod));
   }
 
   /**
    * Returns until when a pending pod of an old revision is likely to be deleted by its rollout, so that it needs no room. That counts from
-   * the creation of the pod or of the later revision. Afterwards, the rollout may be stuck.
+   * the pod's creation or from the start of the rollout. Afterwards, the rollout may be stuck.
    */
   public Optional<Instant> endOfOutdatedWait(PodInfo pod) {
-    return controllers.laterRevisionOf(pod).stream().flatMap(revision -> Stream.of(pod.pod(), revision))
-        .flatMap(object -> endOfFirst(PATIENCE, object).stream()).max(Comparator.naturalOrder());
+    return controllers.laterRevisionOf(pod).stream()
+        .flatMap(revision -> Stream.concat(PodAges.creationOf(pod.pod()).stream(), controllers.startOfRollout(revision).stream()))
+        .flatMap(start -> endOfFirst(PATIENCE, start).stream()).max(Comparator.naturalOrder());
   }
 
-  /** Returns when the object has this age, if that is to come. A creation far in the future shows only that the clocks differ. */
-  private Optional<Instant> endOfFirst(Duration age, HasMetadata object) {
-    Instant now = handle.timers().now();
-    return PodAges.creationOf(object).filter(created -> Duration.between(created, now).abs().compareTo(age) < 0)
-        .map(created -> created.plus(age));
+  /** Returns the end of this time after the start, if that is to come. A start far in the future shows only that the clocks differ. */
+  private Optional<Instant> endOfFirst(Duration time, Instant start) {
+    return Duration.between(start, handle.timers().now()).abs().compareTo(time) < 0 ? Optional.of(start.plus(time)) : Optional.empty();
   }
 
   /**

@@ -10,11 +10,13 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -43,6 +45,8 @@ final class PodControllers {
   private final WatchedJobs jobs;
   /** The ReplicaSets of each Deployment by name, by the Deployment's UID. */
   private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
+  /** When a rollback has made a ReplicaSet the latest revision again, by its UID. */
+  private final Map<String, Instant> rollbacks = new HashMap<>();
 
   PodControllers(Handle handle) {
     replicaSets = handle.informer(ResourceKind.REPLICA_SETS);
@@ -58,11 +62,15 @@ final class PodControllers {
       public void onUpdate(ReplicaSet before, ReplicaSet after) {
         forget(before);
         onAdd(after);
+        if (numberIn(after, AnnotationKeys.REVISION) > numberIn(before, AnnotationKeys.REVISION)) {
+          rollbacks.put(after.getMetadata().getUid(), handle.timers().now());
+        }
       }
 
       @Override
       public void onDelete(ReplicaSet set, boolean finalStateUnknown) {
         forget(set);
+        rollbacks.remove(set.getMetadata().getUid());
       }
     });
   }
@@ -127,6 +135,11 @@ final class PodControllers {
     ReplicaSet set = replicaSetOf(pod);
     return set == null ? Optional.empty()
         : otherRevisionsOf(set).filter(other -> !isScaledToZero(other) && OLDEST_FIRST.compare(set, other) < 0).max(OLDEST_FIRST);
+  }
+
+  /** Returns when the ReplicaSet has become the latest revision. */
+  Optional<Instant> startOfRollout(ReplicaSet set) {
+    return Optional.ofNullable(rollbacks.get(set.getMetadata().getUid())).or(() -> PodAges.creationOf(set));
   }
 
   private static long numberIn(ReplicaSet set, String annotation) {

@@ -47,6 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PodGroupSearch {
   private static final int MOST_CHECKED_MEMBERS = 8;
+  private static final String MAY_EXIST = ", so a placement may exist";
 
   private final SearchTrial trial;
   private final IndexedGroup group;
@@ -175,8 +176,13 @@ final class PodGroupSearch {
     String limit = seating.hasJoinTimedOut() ? "timed out trying to allocate devices together" : "reached its limit of steps";
     String message = !gaveUp
         ? failure.message()
-        : failure.message().replaceFirst("\\.$", "") + "; the search has " + limit + ", so a placement may exist";
+        : failure.message().replaceFirst("\\.$", "") + "; the search has " + limit + MAY_EXIST;
     return new Result(best.seats, best.placement, new CycleFailure(true, message, rejection, null));
+  }
+
+  /** Returns whether the search with this result has ended at a limit of steps or time. */
+  static boolean hasGivenUp(PodGroupFit fit) {
+    return fit.status().message().endsWith(MAY_EXIST);
   }
 
   /** Repeats a failed search with all choices, also those that a {@link RoomBound} or equal members have ruled out. */

@@ -61,6 +61,7 @@ public final class Rehearsal {
   private final Set<String> asked = new HashSet<>();
   private final Map<String, Outcome> outcomes = new HashMap<>();
   private int placements;
+  private boolean gaveUp;
 
   /**
    * The parts of the engine that a rehearsal uses.
@@ -188,7 +189,13 @@ public final class Rehearsal {
   private PodGroupFit searchGroup(List<PodInfo> members) {
     PodGroupFit fit = parts.groupSearch.apply(members.get(0));
     throwOnError(fit.status());
+    gaveUp |= PodGroupSearch.hasGivenUp(fit);
     return fit;
+  }
+
+  /** Returns whether the search for a gang has given up, so that the gang may fit as the cluster is. */
+  public boolean gaveUp() {
+    return gaveUp;
   }
 
   /** Places all members where the search has put them and returns {@code null}, or places none and returns why. */
