@@ -3,6 +3,7 @@ package io.berth.cluster;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -67,7 +68,14 @@ final class KnownObjects<T extends HasMetadata> {
    */
   private boolean isReplaced(T before, JsonNode now) {
     return !has(now, "uid", before.getMetadata().getUid())
-        || CatchUp.isAhead(before.getMetadata().getResourceVersion(), metadata(now, "resourceVersion"));
+        || CatchUp.isAhead(before.getMetadata().getResourceVersion(), metadata(now, "resourceVersion"))
+        || (before instanceof Pod pod && hasLeftItsNode(pod, now));
+  }
+
+  /** After a restore that has bumped the revision, the next write gives such a pod a higher version than it had. */
+  private static boolean hasLeftItsNode(Pod before, JsonNode now) {
+    String node = before.getSpec() == null ? null : before.getSpec().getNodeName();
+    return node != null && !node.isEmpty() && !node.equals(now.path("spec").path("nodeName").asString(""));
   }
 
   void remove(JsonNode tree) {

@@ -87,6 +87,25 @@ final class ReflectorTest {
   }
 
   @Test
+  void aPodThatLosesOrChangesItsNodeIsReplacedDespiteAHigherVersion() throws InterruptedException {
+    server.serve(PODS, "7", on("n1", version(5, "a")), on("n1", version(6, "b")));
+    server.follow(cluster, ResourceKind.PODS, sink);
+    sink.next(3);
+
+    OpenWatch watch = server.nextWatch();
+    watch.sends("MODIFIED", version(8, "a"));
+    watch.sends("MODIFIED", on("n2", version(9, "b")));
+    watch.sends("MODIFIED", on("n1", version(10, "a")));
+
+    assertThat(sink.next(5)).map(call -> call.substring(0, call.indexOf('(')))
+        .containsExactly("deleted", "added", "deleted", "added", "updated");
+  }
+
+  private static Pod on(String node, Pod pod) {
+    return pod.edit().editOrNewSpec().withNodeName(node).endSpec().build();
+  }
+
+  @Test
   void tellsNothingTwice() throws InterruptedException {
     server.serve(PODS, "7", version(5, "a"));
     server.follow(cluster, ResourceKind.PODS, sink);

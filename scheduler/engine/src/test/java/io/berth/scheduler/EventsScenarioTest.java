@@ -89,6 +89,24 @@ class EventsScenarioTest {
   }
 
   @Test
+  void aPodThatHasLostItsNodeIsScheduledAgain() {
+    SchedulerHarness harness = new SchedulerHarness(withCpu().build());
+    harness.given(node("n1").cpu("2").obj(), pod("a").cpu("2").on("n1").obj());
+    harness.given(pod("a").cpu("2").obj());
+
+    assertThat(harness.nodeOf("a")).isEqualTo("n1");
+  }
+
+  @Test
+  void aPodThatHasChangedItsNodeFreesTheOldOne() {
+    SchedulerHarness harness = new SchedulerHarness(withCpu().build());
+    harness.given(node("n1").cpu("2").obj(), node("n2").cpu("1").obj(), pod("a").cpu("1").on("n1").obj(), pod("p").cpu("2").obj());
+    harness.given(pod("a").cpu("1").on("n2").obj());
+
+    assertThat(harness.nodeOf("p")).isEqualTo("n1");
+  }
+
+  @Test
   void aDeletionThatComesLateHarmsNobody() {
     SchedulerHarness harness = new SchedulerHarness(withCpu().build());
     Pod old = pod("a").cpu("1").obj();

@@ -49,7 +49,7 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
       return;
     }
     PodInfo known = pods.get(pod.key());
-    if (known != null && !known.uid().equals(pod.uid())) {
+    if (known != null && isReplaced(known, pod)) {
       remove(known, true);
       known = null;
     }
@@ -67,6 +67,11 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
       reactions.updated(known, pod);
       resizes.changed(known, pod);
     }
+  }
+
+  /** A pod loses or changes its node only in a restore of etcd, which a program's own informer reports as an update. */
+  private static boolean isReplaced(PodInfo known, PodInfo pod) {
+    return !known.uid().equals(pod.uid()) || (!known.nodeName().isEmpty() && !known.nodeName().equals(pod.nodeName()));
   }
 
   @Override
