@@ -9,14 +9,22 @@ groups:
         annotations:
           summary: No replica of $RELEASE-scheduler is the leader, so no pod is scheduled.
           description: Check that the pods run and are scraped, and read their logs.
-      # Each scrape of the secure port needs a TokenReview, so it fails while the API server is away.
+      # Each scrape of the secure port needs a TokenReview, so it fails while the API server is away. A pod that is starting has had
+      # no scrape yet.
       - alert: BerthApiServerLost
-        expr: berth_apiserver_up{$SCHEDULER} == 0 or up{$SCHEDULER} == 0
+        expr: berth_apiserver_up{$SCHEDULER} == 0 or (up{$SCHEDULER} == 0 and max_over_time(up{$SCHEDULER}[1d]) == 1)
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.pod }} cannot reach the API server, or cannot be scraped."
           description: The pod's log and /readyz name the cause. If the pod is ready, check Prometheus' right to get /metrics.
+      - alert: BerthReplicaNotStarting
+        expr: up{$SCHEDULER} == 0 and max_over_time(up{$SCHEDULER}[1d]) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.pod }} has answered no scrape since its creation, or for a day."
+          description: The pod's events and log name the cause. If the pod is ready, check Prometheus' right to get /metrics.
       - alert: BerthWatchLost
         expr: >-
           berth_watch_up{$SCHEDULER, resource=~"pods.v1|nodes.v1|.*scheduling.run.ai.*"} == 0

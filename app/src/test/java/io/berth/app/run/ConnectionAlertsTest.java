@@ -58,6 +58,19 @@ final class ConnectionAlertsTest {
   }
 
   @Test
+  void aReplicaThatIsStillStartingRaisesOnlyALateWarning() throws Exception {
+    AlertRecording recording = AlertRecording.ofScheduler();
+    try (var leader = new Replica(withFreeLease())) {
+      String healthy = leader.scrapeWith(LEADS);
+      recording.add(14, healthy, null);
+      recording.expectFiring();
+      recording.add(3, healthy, null);
+      recording.expectFiring("BerthReplicaNotStarting");
+    }
+    recording.verify("replica-starting");
+  }
+
+  @Test
   void noReplicaGetsTheLease() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();
     try (var standby = new Replica(withUnreadableLease())) {

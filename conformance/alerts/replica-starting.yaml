@@ -1,0 +1,53 @@
+# Recorded by the tests *AlertsTest in app, with -Dberth.record=true. Do not edit.
+rule_files: [../rules.yaml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'berth_abandoned_requests_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="plan_eviction"}', values: 0+0x16}
+      - {series: 'berth_abandoned_requests_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="plan_move"}', values: 0+0x16}
+      - {series: 'berth_abandoned_requests_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="preemption"}', values: 0+0x16}
+      - {series: 'berth_abandoned_requests_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="reclaim"}', values: 0+0x16}
+      - {series: 'berth_abandoned_requests_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="resize"}', values: 0+0x16}
+      - {series: 'berth_apiserver_up{namespace="berth-system",job="berth-scheduler",instance="a"}', values: 1+0x16}
+      - {series: 'berth_eviction_braked_workloads{namespace="berth-system",job="berth-scheduler",instance="a"}', values: 0+0x16}
+      - {series: 'berth_eviction_stopped_winners{namespace="berth-system",job="berth-scheduler",instance="a"}', values: 0+0x16}
+      - {series: 'berth_evictions_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="plan_eviction"}', values: 0+0x16}
+      - {series: 'berth_evictions_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="plan_move"}', values: 0+0x16}
+      - {series: 'berth_evictions_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="preemption"}', values: 0+0x16}
+      - {series: 'berth_evictions_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="reclaim"}', values: 0+0x16}
+      - {series: 'berth_evictions_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="resize"}', values: 0+0x16}
+      - {series: 'berth_evictions_total{namespace="berth-system",job="berth-scheduler",instance="a",cause="stale_gang"}', values: 0+0x16}
+      - {series: 'berth_oldest_waiting_job_age_seconds{namespace="berth-system",job="berth-scheduler",instance="a"}', values: 0+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="csidrivers.storage.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="csinodes.storage.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="csistoragecapacities.storage.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="deviceclasses.resource.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="devicetaintrules.resource.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="namespaces.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="nodes.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="persistentvolumeclaims.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="persistentvolumes.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="poddisruptionbudgets.policy/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="pods.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="replicasets.apps/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="replicationcontrollers.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="resourceclaims.resource.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="resourceslices.resource.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="services.v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="statefulsets.apps/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="storageclasses.storage.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'berth_watch_up{namespace="berth-system",job="berth-scheduler",instance="a",resource="volumeattachments.storage.k8s.io/v1"}', values: 1+0x16}
+      - {series: 'leader_election_master_status{namespace="berth-system",job="berth-scheduler",instance="a",name="berth"}', values: 1+0x16}
+      - {series: 'scheduler_schedule_attempts_total{namespace="berth-system",job="berth-scheduler",instance="a",profile="berth",result="error"}', values: 0+0x16}
+      - {series: 'scheduler_schedule_attempts_total{namespace="berth-system",job="berth-scheduler",instance="a",profile="berth",result="scheduled"}', values: 0+0x16}
+      - {series: 'up{namespace="berth-system",job="berth-scheduler",instance="a"}', values: 1+0x16}
+      - {series: 'up{namespace="berth-system",job="berth-scheduler",instance="b"}', values: 0+0x16}
+    promql_expr_test:
+      - eval_time: 13m
+        expr: &firing count by (alertname, queue_name, resource, cause) (ALERTS{alertstate="firing", alertname!="BerthWebhookDown"})
+        exp_samples: []
+      - eval_time: 16m
+        expr: *firing
+        exp_samples:
+          - {labels: '{alertname="BerthReplicaNotStarting"}', value: 1}
