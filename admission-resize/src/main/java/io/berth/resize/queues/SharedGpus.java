@@ -1,6 +1,7 @@
 package io.berth.resize.queues;
 
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -47,7 +48,7 @@ public final class SharedGpus {
 
   /** Returns whether this is one of the pods by which KAI keeps a shared GPU from other pods. The fractions are charged in its place. */
   public static boolean isReservation(Pod pod) {
-    return QueuePod.value(pod.getMetadata().getLabels(), "app").equals("kai-resource-reservation");
+    return GpuNames.isKaiReservation(pod.getMetadata().getLabels());
   }
 
   /** Returns the shared GPUs that KAI has assigned to a pod with these labels. A pod with several has a label for each. */

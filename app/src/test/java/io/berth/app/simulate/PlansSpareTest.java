@@ -29,6 +29,7 @@ class PlansSpareTest {
   @CsvSource(delimiter = '|', value = {
     "ray.io/node-type: head | is the head of a Ray cluster",
     "leaderworkerset.sigs.k8s.io/name: llm | is in a LeaderWorkerSet",
+    "kueue.x-k8s.io/podset: workers | is part of a workload that Kueue has admitted",
     "kueue.x-k8s.io/managed: \"true\" | is managed by Kueue"})
   void aPodThatItsOperatorWouldMissStaysDespiteABudget(String label, String reason) {
     Sample cluster = withPod(SET, label, "").budget("p", "maxUnavailable: 1");

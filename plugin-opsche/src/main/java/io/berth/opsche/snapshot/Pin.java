@@ -58,6 +58,7 @@ public record Pin(String name, String description) {
   static final Pin RAY_HEAD = new Pin(OPERATOR_MANAGED.name, "is the head of a Ray cluster, whose jobs would not survive a move");
   static final Pin LEADER_OR_WORKER = new Pin(OPERATOR_MANAGED.name, "is in a LeaderWorkerSet, whose whole group would restart");
   static final Pin KUEUE = new Pin(OPERATOR_MANAGED.name, "is managed by Kueue, so its replacement would have to queue for quota");
+  static final Pin KUEUE_JOB = new Pin(OPERATOR_MANAGED.name, "is part of a workload that Kueue has admitted as a whole");
 
   /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
   public static final List<Pin> LIFTABLE =

@@ -4,6 +4,7 @@ import io.berth.framework.config.GoDurations;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -76,6 +77,8 @@ public final class Pods {
       pins.add(Pin.JOB);
     } else if (List.of("Never", "OnFailure").contains(String.valueOf(pod.pod().getSpec().getRestartPolicy()))) {
       pins.add(Pin.RUNS_ONCE);
+    } else if (pod.labels().containsKey("kueue.x-k8s.io/podset") && operatorPins(pod.labels()).isEmpty()) {
+      pins.add(Pin.KUEUE_JOB);
     }
     if (annotation(pod, AnnotationKeys.SAFE_TO_EVICT).equals("false")) {
       pins.add(Pin.NOT_SAFE_TO_EVICT);
@@ -108,7 +111,7 @@ public final class Pods {
   /** Berth neither counts nor allocates such shares, so it could not give a replacement one. */
   private static boolean sharesGpu(PodInfo pod) {
     Map<String, String> annotations = pod.pod().getMetadata().getAnnotations();
-    return "kai-resource-reservation".equals(pod.labels().get("app"))
+    return GpuNames.isKaiReservation(pod.labels())
         || (annotations != null && annotations.keySet().stream().anyMatch(AnnotationKeys::asksForGpuFraction));
   }
 

@@ -53,7 +53,8 @@ class SnapshotReaderTest {
   @Test
   void noOptionMovesAPodThatSharesAGpuThroughKai() {
     for (PodFixture pod : List.of(p().annotation("gpu-fraction", "0.5"), p().annotation("gpu-memory", "2000"),
-        p().annotation("nvidia.com/container.main.gpu-memory.request", "2Gi"), p().label("app", "kai-resource-reservation"))) {
+        p().annotation("nvidia.com/container.main.gpu-memory.request", "2Gi"), p().label("app", "kai-resource-reservation"),
+        p().label("app", "runai-reservation"))) {
       assertThat(pinOf(pod, Pin.LIFTABLE.toArray(Pin[]::new))).isEqualTo(Pin.GPU_FRACTION);
     }
   }

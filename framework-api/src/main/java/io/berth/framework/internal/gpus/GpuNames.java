@@ -139,4 +139,10 @@ public record GpuNames(Set<String> extra) {
     String domain = name.contains("/") ? name.substring(0, name.indexOf('/')) : name;
     return domain.substring(domain.lastIndexOf('.', domain.lastIndexOf('.') - 1) + 1);
   }
+
+  /** Returns whether these are the labels of a pod by which KAI keeps a shared GPU. Sites that began before KAI 0.6 may have the older one. */
+  public static boolean isKaiReservation(@Nullable Map<String, String> labels) {
+    String app = labels == null ? null : labels.get("app");
+    return "kai-resource-reservation".equals(app) || "runai-reservation".equals(app);
+  }
 }

@@ -25,6 +25,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Berth beside the parts of KAI that stay, and with the objects that KAI leaves behind. */
 class FromKaiScenarioTest {
@@ -115,12 +116,22 @@ class FromKaiScenarioTest {
         pod("halves").label("runai-gpu-group/a", "a").label("runai-gpu-group/b", "b").on("n1"))
         .arrives(pod("train").req(GPU, "1")).after(SETTLE)
         .then(stage -> assertThat(warnings(stage, "GpuReservationUnused")).isEmpty())
+        .then(stage -> assertThat(stage.cluster().pod("train").getStatus().getConditions().get(0).getMessage())
+            .contains("Fractions hold GPUs that no reclaim can free, for example on node n1", "pod default/gpu-reservation-a."))
         .when("the pod with two fractions ends", stage -> stage.delete("halves")).after(Duration.ofMinutes(1))
         .then(stage -> assertThat(warnings(stage, "GpuReservationUnused")).singleElement().asString()
             .contains("default/gpu-reservation-b keeps a GPU of node n1"))
         .then(stage -> assertThat(stage.cluster().pod("train").getStatus().getConditions().get(0).getMessage())
             .contains("KAI's reservation pod default/gpu-reservation-b keeps a GPU that no fraction uses; delete it."))
         .when("it is deleted", stage -> stage.delete("gpu-reservation-b")).after(Duration.ofMinutes(1)).then(bound("train", 1)).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kai-resource-reservation", "runai-reservation"})
+  void aSharedGpuCountsOnceWithEitherLabelOfItsReservationPod(String app) {
+    PodFixture half = pod("half").annotation("gpu-fraction", "0.5").label("runai-gpu-group", "a").on("n1");
+
+    cluster().running(reservation("a").label("app", app), half).arrives(pod("train").req(GPU, "1")).after(SETTLE).then(bound("train", 1)).run();
   }
 
   private static KaiQueue queue(Stage stage) {

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +33,7 @@ public final class UnusedReservations {
   private final Batch toWarnOf;
   private final ShortWaits shortWaits;
   /** By GPU group. A reservation pod without a group has its own key as one. */
-  private final Map<String, PodInfo> reservations = new HashMap<>();
+  private final Map<String, PodInfo> reservations = new TreeMap<>();
   private final Map<String, Integer> fractions = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
 
@@ -56,9 +58,19 @@ public final class UnusedReservations {
     });
   }
 
+  /** Returns whether the cluster has a reservation pod, used or not. */
+  public boolean hasAnyReservation() {
+    return !reservations.isEmpty();
+  }
+
   /** Returns the pods, by name. */
   public List<PodInfo> pods() {
     return unused.stream().map(reservations::get).distinct().sorted(Comparator.comparing(PodInfo::key)).toList();
+  }
+
+  /** Returns the other reservation pods, whose GPU has a fraction. */
+  public Stream<PodInfo> stillInUse() {
+    return reservations.entrySet().stream().filter(group -> !unused.contains(group.getKey())).map(Map.Entry::getValue);
   }
 
   private void count(@Nullable Charge<Part> charge, int sign) {

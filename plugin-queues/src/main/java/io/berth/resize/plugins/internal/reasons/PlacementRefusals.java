@@ -70,11 +70,13 @@ final class PlacementRefusals {
         && refusal.subject().equals(QueueResource.GPU.key());
   }
 
-  /** Returns the sentence about these reservation pods; empty if there are none. */
+  static String heldByFractions(PodInfo reservation) {
+    return "Fractions hold GPUs that no reclaim can free, for example on node " + reservation.nodeName()
+        + "; end them, and then delete KAI's reservation pod " + reservation.key() + ".";
+  }
+
+  /** Returns the sentence about these reservation pods, at least one. */
   static String unusedReservations(List<String> pods) {
-    if (pods.isEmpty()) {
-      return "";
-    }
     return "KAI's reservation " + Figures.named("pod", pods, NAMED_PODS)
         + (pods.size() == 1 ? " keeps a GPU that no fraction uses; delete it." : " keep GPUs that no fraction uses; delete them.");
   }

@@ -21,6 +21,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.accounting.UnusedReservations;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -160,15 +162,20 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   @Override
   public String wastedRoom(PodInfo pod) {
-    List<PodInfo> unused = queues == null ? List.of() : queues.unusedReservations().pods();
-    if (unused.isEmpty() || refusals.lastAnswers(pod, Remedy.PLACEMENT).stream().noneMatch(PlacementRefusals::lacksGpus)) {
+    UnusedReservations reservations = queues == null ? null : queues.unusedReservations();
+    if (reservations == null || !reservations.hasAnyReservation()
+        || refusals.lastAnswers(pod, Remedy.PLACEMENT).stream().noneMatch(PlacementRefusals::lacksGpus)) {
       return "";
     }
     PodNeeds needs = emptyCluster.needsOf(pod);
-    return PlacementRefusals.unusedReservations(unused.stream().filter(reservation -> {
+    Predicate<PodInfo> isInTheWay = reservation -> {
       NodeInfo node = handle.snapshot().node(reservation.nodeName());
       return node != null && needs.isInPool(node) && pod.requiredNodeAffinity().matches(node.name(), node.labels());
-    }).map(PodInfo::key).toList());
+    };
+    List<String> unused = reservations.pods().stream().filter(isInTheWay).map(PodInfo::key).toList();
+    return unused.isEmpty()
+        ? reservations.stillInUse().filter(isInTheWay).findFirst().map(PlacementRefusals::heldByFractions).orElse("")
+        : PlacementRefusals.unusedReservations(unused);
   }
 
   @Override
