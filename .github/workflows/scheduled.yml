@@ -64,6 +64,23 @@ jobs:
       - run: .ci/scheduled e2e
       - if: ${{ !cancelled() }}
         run: .ci/scheduled kubelet
+  site:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: conformance/upstream/go.mod
+          cache: false
+      - run: .ci/scheduled kueue
+      - if: ${{ !cancelled() }}
+        run: sudo --preserve-env=JAVA_HOME env "PATH=$PATH" .ci/scheduled image
   readme:
     strategy:
       fail-fast: false

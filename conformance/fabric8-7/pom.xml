@@ -10,12 +10,12 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-client</artifactId>
-      <version>7.9.0</version>
+      <version>7.9.1</version>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-vertx-5</artifactId>
-      <version>7.9.0</version>
+      <version>7.9.1</version>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A {@code berth run} of its own. */
 final class BerthProcess implements AutoCloseable {
@@ -58,6 +59,16 @@ final class BerthProcess implements AutoCloseable {
           .start();
       Runtime.getRuntime().addShutdownHook(new Thread(manager::destroyForcibly, "kill-controller-manager"));
       return manager;
+    }
+
+    /** Starts a program of {@code conformance/upstream} that reads {@code $KUBECONFIG}. */
+    Process startOperator(Path adminKubeconfig, String program, String... flags) throws IOException {
+      var builder = new ProcessBuilder(Stream.concat(Stream.of(System.getenv("BIN_DIR") + "/" + program), Stream.of(flags)).toList())
+          .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve(program + ".log").toFile()));
+      builder.environment().put("KUBECONFIG", adminKubeconfig.toString());
+      Process process = builder.start();
+      Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "kill-" + program));
+      return process;
     }
 
     /** Starts any subcommand that takes a kubeconfig. */

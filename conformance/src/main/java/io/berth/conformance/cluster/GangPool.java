@@ -2,6 +2,7 @@ package io.berth.conformance.cluster;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.function.Predicate;
 
 /** A namespace with nodes of its own, each with one GPU, and with Jobs whose pods each claim a GPU. */
 record GangPool(World world, String name) {
+  static final String GPU = "nvidia.com/gpu";
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   /** The ways in which a Job becomes a gang. The texts are parts of its manifest, in which JOB, SIZE, QUEUE and PRIORITY are replaced. */
@@ -73,6 +75,16 @@ record GangPool(World world, String name) {
       apply("""
           {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
             pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: [{name: gpu-0}]}}""".formatted(node));
+    }
+  }
+
+  /** Adds nodes whose GPU comes from a device plugin. */
+  void addNodesWithPlainGpu(int count) throws InterruptedException {
+    for (int i = 0; i < count; i++) {
+      new NodePool(world, name).addNode(name + "-" + i, "8");
+      world.client().nodes().withName(name + "-" + i).editStatus(
+          node -> node.edit().editStatus().addToCapacity(GPU, new Quantity("1")).addToAllocatable(GPU, new Quantity("1")).endStatus()
+              .build());
     }
   }
 

@@ -1,11 +1,11 @@
 package io.berth.conformance.cluster;
 
 import static io.berth.conformance.cluster.Checks.expectEquals;
+import static io.berth.conformance.cluster.GangPool.GPU;
 import static java.util.Collections.nCopies;
 import static java.util.Objects.requireNonNull;
 
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.JSONSchemaProps;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * scheduler is installed from the chart, and has only the rights that the chart grants for its configuration.
  */
 public final class OperatorChecks {
-  private static final String GPU = "nvidia.com/gpu";
   private static final String TEMPLATE = """
       {metadata: {labels: {app: JOB}}, spec: {schedulerName: volcano, nodeSelector: {pool: POOL}, restartPolicy: Never,
         containers: [{name: pytorch, image: registry.example/pause, resources: {limits: {nvidia.com/gpu: 1}}}]}}""";
@@ -78,7 +77,7 @@ public final class OperatorChecks {
         "{apiVersion: scheduling.volcano.sh/v1beta1, kind: Queue, metadata: {name: default}, spec: {}}");
     checks.check("the manual names each field of the PodGroups of Volcano and scheduler-plugins", this::expectFieldsInManual);
 
-    start("volcano-controllers");
+    berth.startOperator(kubeconfig, "volcano-controllers");
     GangPool volcano = poolWithTwoJobs("volcano-job", "batch.volcano.sh/v1alpha1", "jobs", VOLCANO_JOB);
     checks.check("without writePhase, the PodGroup of a Volcano Job gets a warning", () -> {
       volcano.await("the warning", () -> events(volcano, "PhaseNotWritten").size() == 2);
@@ -88,7 +87,7 @@ public final class OperatorChecks {
     checks.check("two Volcano Jobs of three GPUs on four run one after the other", () -> runsInTurn(volcano));
 
     for (String scheduler : List.of("volcano", "berth")) {
-      Process operator = start("training-operator", "--gang-scheduler-name=" + scheduler);
+      Process operator = berth.startOperator(kubeconfig, "training-operator", "--gang-scheduler-name=" + scheduler);
       GangPool pool = poolWithTwoJobs("pytorch-" + scheduler, "kubeflow.org/v1", "pytorchjobs",
           PYTORCH_JOB.formatted(TEMPLATE.replace("schedulerName: volcano, ", "")));
       checks.check("two PyTorchJobs with the gang scheduler " + scheduler + " run one after the other", () -> runsInTurn(pool));
@@ -118,15 +117,6 @@ public final class OperatorChecks {
     release.stop("scheduler");
     release.helm(verb, System.getenv().getOrDefault("CHART", "charts/berth"), "--values", values.toString());
     release.roll();
-  }
-
-  private Process start(String program, String... flags) throws IOException {
-    var builder = new ProcessBuilder(Stream.concat(Stream.of(System.getenv("BIN_DIR") + "/" + program), Stream.of(flags)).toList())
-        .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(berth.folder().resolve(program + ".log").toFile()));
-    builder.environment().put("KUBECONFIG", kubeconfig.toString());
-    Process process = builder.start();
-    Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "kill-" + program));
-    return process;
   }
 
   private Stream<String> log() throws IOException {
@@ -166,12 +156,7 @@ public final class OperatorChecks {
   /** Creates four nodes of one GPU, and the jobs {@code a} and {@code b}. */
   private GangPool poolWithTwoJobs(String name, String apiVersion, String resource, String job) throws InterruptedException {
     GangPool pool = GangPool.create(world, name);
-    for (int i = 0; i < 4; i++) {
-      new NodePool(world, name).addNode(name + "-" + i, "8");
-      world.client().nodes().withName(name + "-" + i).editStatus(
-          node -> node.edit().editStatus().addToCapacity(GPU, new Quantity("1")).addToAllocatable(GPU, new Quantity("1")).endStatus()
-              .build());
-    }
+    pool.addNodesWithPlainGpu(4);
     for (String each : List.of("a", "b")) {
       post("/apis/" + apiVersion + "/namespaces/" + name + "/" + resource, job.replace("JOB", each).replace("POOL", name));
     }

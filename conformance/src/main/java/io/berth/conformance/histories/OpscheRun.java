@@ -50,7 +50,8 @@ final class OpscheRun implements ThemeRun, WorldObserver {
   @Override
   public void configure(long seed) {
     int variant = Math.floorMod(seed, 72);
-    boolean papersTimeouts = variant >= 36 && others.stream().allMatch(theme -> theme instanceof EvictionChecks || theme instanceof SharedNodesTheme.Run);
+    boolean papersTimeouts =
+        variant >= 36 && others.stream().allMatch(theme -> theme instanceof EvictionChecks || theme instanceof SharedNodesTheme.Run);
     preemption = Preemption.values()[variant / 12 % 3];
     if (preemption == Preemption.OFF && others.stream().anyMatch(PreemptionRun.class::isInstance)) {
       preemption = Preemption.LAST;

@@ -226,7 +226,8 @@ class JointDevicesScenarioTest {
         .with(first, second, slice("n0", ofModel("d0", "old"), ofModel("d1", "local")), group("g", 3))
         .with(model(deviceClass("new"), "new"), model(deviceClass("old"), "old"), model(deviceClass("link"), "fabric", "local"))
         .with(claim("head", "gpu", 1), claim("shared", "link", 1), claim("worker", "new", 1), claim("thief", "old", 1))
-        .arrives(DevicePreemptions.only("n0", member("g0", "head", "shared")), DevicePreemptions.only("n1", member("g1", "shared").cpu("2")),
+        .arrives(DevicePreemptions.only("n0", member("g0", "head", "shared")),
+            DevicePreemptions.only("n1", member("g1", "shared").cpu("2")),
             DevicePreemptions.only("n0", member("g2", "worker")))
         .after(SETTLE).arrives(meek("thief", 10, "thief")).after(DevicePreemptions.SLOW).then(bound("g", 3)).then(bound("thief", 0))
         .then(stage -> assertThat(stage.devicesAllocatedTo("shared")).containsExactly("b/d0")).run();

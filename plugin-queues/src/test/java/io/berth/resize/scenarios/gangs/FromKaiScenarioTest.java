@@ -131,7 +131,8 @@ class FromKaiScenarioTest {
   void aSharedGpuCountsOnceWithEitherLabelOfItsReservationPod(String app) {
     PodFixture half = pod("half").annotation("gpu-fraction", "0.5").label("runai-gpu-group", "a").on("n1");
 
-    cluster().running(reservation("a").label("app", app), half).arrives(pod("train").req(GPU, "1")).after(SETTLE).then(bound("train", 1)).run();
+    cluster().running(reservation("a").label("app", app), half).arrives(pod("train").req(GPU, "1")).after(SETTLE).then(bound("train", 1))
+        .run();
   }
 
   private static KaiQueue queue(Stage stage) {
