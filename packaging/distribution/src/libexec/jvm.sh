@@ -25,17 +25,18 @@ log_to_standard_error() {
 }
 
 # archive_fits JAVA ARCHIVE CLASS_PATH: whether this Java can use the class-data archive. If it were given one that it cannot use, it
-# would drop its own archive too. The trial gets only the options that decide the layout of objects, so that no agent starts twice.
+# would drop its own archive too. The trial gets only the options that an archive depends on, so that no agent starts twice.
 archive_fits() (
   [ -f "$2" ] || exit 1
-  layout=
+  relevant=
   for option in $user_options; do
     case $option in
-      -Xmx* | -XX:MaxHeapSize=* | -XX:MaxRAM* | -XX:+Use*GC | -XX:?UseComp* | -XX:ObjectAlignmentInBytes=* | -XX:+Unlock*)
-        layout="$layout $option" ;;
+      -XX:AOT*) exit 1 ;; # Java's newer cache excludes an archive
+      -Xbootclasspath/* | -Xmx* | -XX:MaxHeapSize=* | -XX:MaxRAM* | -XX:+Use*GC | -XX:?UseComp* | -XX:ObjectAlignmentInBytes=* | -XX:+Unlock*)
+        relevant="$relevant $option" ;;
     esac
   done
   unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
   # shellcheck disable=SC2086
-  "$1" $layout -XX:-UsePerfData -Xshare:on -XX:SharedArchiveFile="$2" -cp "$3" -version > /dev/null 2>&1
+  "$1" $relevant -XX:-UsePerfData -Xshare:on -XX:SharedArchiveFile="$2" -cp "$3" -version > /dev/null 2>&1
 )
