@@ -12,12 +12,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The questions, plans and recordings on inputs with volumes. */
 class VolumeCasesTest {
+
   private static final String EXAMPLE = "../examples/manifests/storage";
   private static final String NETWORK = "src/test/resources/cases/bound-volume-blocks-answer/in.yaml";
   private static final String LOCAL = "src/test/resources/cases/volume-bound-to-place/in.yaml";
 
   private static Ran run(String... args) {
     return Ran.withStdin("", args);
+  }
+
+  @Test
+  void anInlineCsiVolumeNeedsNoStorageObjects() {
+    String volume = "volumes: [{name: keys, csi: {driver: secrets-store.csi.k8s.io}}]";
+    Sample cluster = new Sample().node("n1", "a").node("n2", "a").workload("ReplicaSet", "shop", "replicas: 1", 1, volume);
+    assertThat(cluster.simulate("--fail-on=pending,guesses").status()).isZero();
+
+    cluster.pod("shop-0", 1, "ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: shop, uid: shop, controller: true}]",
+        "nodeName: n1, " + volume);
+    assertThat(cluster.run("plan", "--empty=n1").out()).contains("can be emptied with 1 move", "1 of 1 node can be drained", "comes true");
   }
 
   @Test

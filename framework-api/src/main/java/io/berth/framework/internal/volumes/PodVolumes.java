@@ -56,9 +56,6 @@ public final class PodVolumes {
     if (volume.getEphemeral() != null) {
       return "ephemeral";
     }
-    if (volume.getCsi() != null) {
-      return "csi";
-    }
     if (volume.getIscsi() != null) {
       return "iscsi";
     }

@@ -29,7 +29,6 @@ class UnsupportedVolumesTest {
     return Stream.of(
         volume("persistentVolumeClaim", v -> v.withNewPersistentVolumeClaim("data", null)),
         volume("ephemeral", v -> v.withNewEphemeral().endEphemeral()),
-        volume("csi", v -> v.withNewCsi().withDriver("d").endCsi()),
         volume("iscsi", v -> v.withNewIscsi().endIscsi()),
         volume("rbd", v -> v.withNewRbd().endRbd()),
         volume("gcePersistentDisk", v -> v.withNewGcePersistentDisk().endGcePersistentDisk()),
@@ -49,6 +48,7 @@ class UnsupportedVolumesTest {
         volume("projected", v -> v.withNewProjected().endProjected()),
         volume("hostPath", v -> v.withNewHostPath("/tmp", null)),
         volume("downwardAPI", v -> v.withNewDownwardAPI().endDownwardAPI()),
+        volume("csi", v -> v.withNewCsi().withDriver("d").endCsi()),
         volume("nfs", v -> v.withNewNfs("/", null, "server")),
         volume("image", v -> v.withNewImage().endImage()));
   }
