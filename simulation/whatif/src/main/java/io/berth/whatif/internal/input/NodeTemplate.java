@@ -2,6 +2,7 @@ package io.berth.whatif.internal.input;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
+import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.internal.AnnotationKeys;
@@ -50,15 +51,16 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
   private static final String AGENT_TAINT = "/agent-not-ready";
 
   /** Returns the template of the node, with those of the objects that belong to it. */
-  public static NodeTemplate of(Node node, List<HasMetadata> objects) {
+  public static NodeTemplate of(Node node, List<HasMetadata> objects, Problems problems) {
     String name = node.getMetadata().getName();
-    return new NodeTemplate(node, objects.stream()
+    List<HasMetadata> local = objects.stream()
         .filter(object -> (object instanceof ResourceSlice slice && name.equals(slice.getSpec().getNodeName()))
             || (object instanceof CSINode && name.equals(object.getMetadata().getName()))
             || (object instanceof CSIStorageCapacity capacity && isLocal(capacity, node))
             || (object instanceof Pod pod && isStatic(pod) && PodStates.node(pod).equals(name)))
         .map(object -> object instanceof CSIStorageCapacity capacity ? unused(capacity, node, objects) : object)
-        .toList());
+        .toList();
+    return new NodeTemplate(HealthyDevices.of(node), HealthyDevices.of(local, problems));
   }
 
   /** Returns the capacity that the node had before its own volumes were created. */

@@ -146,7 +146,8 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     Stream<HasMetadata> existing =
         Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, VolumeKinds.VOLUMES, ResourceKind.PODS)
             .flatMap(kind -> cluster.list(kind).stream());
-    return NodeTemplate.of(inquiry.single(nodes.toList(), "--nodes-needed " + name, "node"), file.isEmpty() ? existing.toList() : file);
+    Node node = inquiry.single(nodes.toList(), "--nodes-needed " + name, "node");
+    return NodeTemplate.of(node, file.isEmpty() ? existing.toList() : file, inquiry.problems());
   }
 
   /** Counts also the pods that are gone again, since a rollout deletes an old pod for each new one that gets a node. */
