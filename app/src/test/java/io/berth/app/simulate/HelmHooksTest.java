@@ -26,14 +26,57 @@ class HelmHooksTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
-    "pre-install,pre-upgrade | 4 | 0", "pre-install | 5 | 5", "post-install | 1 | 0", "post-upgrade | 2 | 5",
-    "pre-install,post-upgrade | 1 | 0", "pre-install,post-upgrade | 2 | 5"})
+    "pre-install,pre-upgrade | 4 | 0", "pre-install | 5 | 5", "post-install | 1 | 0", "post-install | 2 | 5",
+    "pre-install,post-install | 1 | 0", "pre-install,post-install | 2 | 5"})
   void hooksRunOneAtATimeBeforeOrAfterTheWorkloads(String events, int cpu, int status) throws IOException {
     chart.add(job("migrate", events, cpu)).add(job("seed", events, cpu));
 
     Ran ran = cluster.simulate("--apply", chart.writeTo(folder), "--fail-on=no");
     assertThat(ran.status()).as(ran.out()).isEqualTo(status);
     assertThat(ran.out().contains("Helm would wait for it and then fail")).isEqualTo(status != 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"post-upgrade, false, 0", "pre-upgrade, false, 0", "post-upgrade, true, 5", "pre-install, true, 0", "post-install, true, 0"})
+  void onlyTheHooksOfAnInstallationOrOfAnUpgradeRun(String event, boolean installed, int status) throws IOException {
+    if (installed) {
+      cluster.workload("Deployment", "app", "replicas: 3", 1, "");
+    }
+
+    Ran ran = cluster.simulate("--apply", chart.add(job("large", event, 5)).writeTo(folder), "--fail-on=no");
+
+    assertThat(ran.status()).as(ran.out()).isEqualTo(status);
+    assertThat(ran.out().contains("Guessed")).isEqualTo(status != 0);
+    assertThat(ran.err().contains("does not create this hook in " + (installed ? "an upgrade" : "a first"))).isEqualTo(status == 0);
+  }
+
+  @Test
+  void theReportSaysWhatItAssumedIfTheInputDoesNotShowWhetherTheChartIsInstalled() throws IOException {
+    String service = "{apiVersion: v1, kind: Service, metadata: {name: app}, spec: {selector: {app: app}}}";
+    String hook = job("reindex", "post-upgrade", 2);
+
+    assertThat(cluster.simulate("--apply", new Sample().add(hook).writeTo(folder)).out()).contains("so an upgrade is assumed");
+    assertThat(cluster.add(service).simulate("--apply", chart.add(service).add(hook).writeTo(folder)).out())
+        .contains("so a first installation is assumed");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {
+    "apiVersion: v1, kind: PersistentVolumeClaim, spec: {storageClassName: std, accessModes: [ReadWriteOnce], "
+        + "resources: {requests: {storage: 1Gi}}} | volumes: [{name: v, persistentVolumeClaim: {claimName: needed}}]",
+    "apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, value: 5 | priorityClassName: needed"})
+  void aPreInstallHookFindsEarlierHooksAndOtherFilesButNotTheRestOfItsChart(String object, String use) throws IOException {
+    cluster.add("{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: std}, provisioner: example.com/x}");
+    String rest = chart.add(job("migrate", "pre-install", 1).replace("restartPolicy", use + ", restartPolicy")).toString();
+    var plain = new Sample().add("{" + object + ", metadata: {name: needed}}");
+    var asHook = new Sample()
+        .add("{" + object + ", metadata: {name: needed, annotations: {helm.sh/hook: pre-install, helm.sh/hook-weight: '-1'}}}");
+
+    assertThat(cluster.simulate("--apply", chart.writeTo(folder), "--apply", plain.writeTo(folder), "--fail-on=no").status()).isZero();
+    assertThat(cluster.simulate("--apply", asHook.add(rest).writeTo(folder), "--fail-on=no").status()).isZero();
+    Ran together = cluster.simulate("--apply", plain.add(rest).writeTo(folder), "--fail-on=no");
+    assertThat(together.status()).isEqualTo(5);
+    assertThat(together.out()).containsPattern("Helm would wait for it and then fail \\(.*needed");
   }
 
   @Test

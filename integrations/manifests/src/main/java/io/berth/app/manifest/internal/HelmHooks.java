@@ -41,17 +41,22 @@ public final class HelmHooks {
   /** Returns whether the object is a Job or a pod whose end Helm waits for. A pod that has a node is taken to run now. */
   public static boolean isAwaited(HasMetadata object) {
     boolean toRun = object instanceof Job || (object instanceof Pod pod && isEmpty(pod.getSpec().getNodeName()));
-    return toRun && (runsBefore(object) || runsAfter(object));
+    return toRun && (runsInInstallations(object) || runsInUpgrades(object));
   }
 
-  /** Returns whether Helm creates the hook before the chart's other objects. */
-  public static boolean runsBefore(HasMetadata object) {
-    return hasEvent(object, "pre-install", "pre-upgrade");
+  /** Returns whether Helm creates the hook before the chart's other objects, in an upgrade or else in a first installation. */
+  public static boolean runsBefore(HasMetadata object, boolean upgrade) {
+    return values(object, HOOK).contains(upgrade ? "pre-upgrade" : "pre-install");
   }
 
-  /** Returns whether Helm creates the hook after the chart's other objects. */
-  public static boolean runsAfter(HasMetadata object) {
-    return hasEvent(object, "post-install", "post-upgrade");
+  /** Returns whether Helm creates the hook after the chart's other objects, in an upgrade or else in a first installation. */
+  public static boolean runsAfter(HasMetadata object, boolean upgrade) {
+    return values(object, HOOK).contains(upgrade ? "post-upgrade" : "post-install");
+  }
+
+  /** Returns whether Helm creates the hook in a first installation. */
+  public static boolean runsInInstallations(HasMetadata object) {
+    return hasEvent(object, "pre-install", "post-install");
   }
 
   /** Returns whether Helm creates the hook anew in each upgrade. */

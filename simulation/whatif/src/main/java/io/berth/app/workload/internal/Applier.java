@@ -14,7 +14,6 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -146,11 +145,10 @@ public final class Applier {
     return object.getKind() + " " + object.getMetadata().getName();
   }
 
-  /** Helm runs a hook anew in each upgrade, and does not change its earlier Job or pod. Here the new run gets a name of its own. */
+  /** Helm runs a hook anew for each event, and does not change its earlier Job or pod. Here the new run gets a name of its own. */
   private Manifest asNewRun(Manifest manifest) {
     HasMetadata object = manifest.object();
-    if (!HelmHooks.runsInUpgrades(object) || !(object instanceof Job || object instanceof Pod) || object.getMetadata().getName() == null
-        || cluster.get(object) == null) {
+    if (!HelmHooks.isAwaited(object) || object.getMetadata().getName() == null || cluster.get(object) == null) {
       return manifest;
     }
     HasMetadata unnamed =

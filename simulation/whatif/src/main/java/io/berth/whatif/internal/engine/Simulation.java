@@ -180,7 +180,7 @@ public final class Simulation {
 
   /** In a timed run the clock belongs to the script, so a hook only gets its node before the next stage, and ends later. */
   private void applyChanges(boolean timed) {
-    for (HelmStages.Stage stage : HelmStages.of(input.changes(), world.cluster())) {
+    for (HelmStages.Stage stage : HelmStages.of(input.changes(), world.cluster(), problems)) {
       if (!stage.isHook()) {
         apply(stage.manifests());
       } else if (timed) {
@@ -204,9 +204,11 @@ public final class Simulation {
       world.goTo(plane.nextPodEnd().orElseThrow());
       settle();
     }
-    if (own.get().anyMatch(pod -> !PodStates.isBound(pod))) {
-      noteStalled(hook);
-    }
+    List<Pod> pending = own.get().filter(pod -> !PodStates.isBound(pod)).limit(1).toList();
+    Stream<String> refusals = plane.shortfalls().stream()
+        .filter(each -> each.isRefusal() && each.workload().startsWith(hook.subject())).map(Shortfall::reason);
+    Stream.concat(new PendingReasons(world, progress).of(pending, false).stream().map(PendingPod::message), refusals).findFirst()
+        .ifPresent(reason -> noteStalled(hook, reason.replaceFirst("\\.? preemption: .*", "")));
   }
 
   private Stream<Pod> podsOfHooks() {
@@ -214,9 +216,10 @@ public final class Simulation {
         .filter(pod -> RunTimes.isGiven(pod) && PodStates.isActive(pod) && HelmHooks.isHook(Workloads.root(pod, world.cluster())));
   }
 
-  private void noteStalled(Manifest hook) {
+  /** Gives the reason now, because the hook may start later, when the objects of its chart exist. */
+  private void noteStalled(Manifest hook, String reason) {
     hookStalled = true;
-    String what = "this hook does not fit on the present nodes, where Helm would wait for it and then fail";
+    String what = "this hook cannot start in its turn, so Helm would wait for it and then fail (" + reason + ")";
     problems.guess("stalled hook", new Problem(hook.origin(), hook.subject(), "", what,
         "the other objects are applied all the same, so a number of nodes includes room for both at once"));
   }
