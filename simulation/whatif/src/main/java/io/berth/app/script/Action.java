@@ -18,7 +18,7 @@ sealed interface Action {
    *
    * @param kind of {@link TargetKind}
    * @param namespace {@code default} unless given; empty for cluster-scoped kinds
-   * @param watched the kind, if {@code kind} is {@link TargetKind#OTHER}
+   * @param watched the kind, if {@code kind} is {@link TargetKind#CUSTOM} or {@link TargetKind#OTHER}
    */
   record Target(TargetKind kind, String namespace, String name, @Nullable ResourceKind<?> watched) {
     Target(TargetKind kind, String namespace, String name) {
@@ -40,6 +40,8 @@ sealed interface Action {
     REPLICASET("replicaset"),
     STATEFULSET("statefulset"),
     REPLICATIONCONTROLLER("replicationcontroller"),
+    /** A kind that has a workload rule, and that no plugin watches. */
+    CUSTOM(""),
     /** Any other kind that an enabled plugin watches. */
     OTHER("");
 
@@ -54,7 +56,7 @@ sealed interface Action {
     }
 
     boolean isWorkload() {
-      return this != POD && this != NODE && this != OTHER;
+      return this != POD && this != NODE && this != CUSTOM && this != OTHER;
     }
   }
 
@@ -67,6 +69,9 @@ sealed interface Action {
 
   /** Pods, nodes or a workload's pods go at once. */
   record Delete(Target target) implements Action {}
+
+  /** The actions of a step on custom workloads, in their order. */
+  record Sequence(List<Action> parts) implements Action {}
 
   /** Pods end as a container does that exits. */
   record Finish(Target target, int exitCode) implements Action {}

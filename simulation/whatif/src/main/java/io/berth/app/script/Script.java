@@ -2,10 +2,15 @@ package io.berth.app.script;
 
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.CustomSteps;
 import io.berth.framework.cluster.ResourceKind;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +30,39 @@ public record Script(List<Step> steps) {
 
   /** The objects that steps bring, in the order of the steps. */
   public List<Manifest> brings() {
-    return steps.stream().flatMap(step -> step.action() instanceof Action.Put put ? put.manifests().stream() : Stream.of()).toList();
+    return actions().flatMap(action -> action instanceof Action.Put put ? put.manifests().stream() : Stream.of()).toList();
+  }
+
+  private Stream<Action> actions() {
+    return steps.stream().map(Step::action).flatMap(action -> action instanceof Action.Sequence all ? all.parts().stream() : Stream.of(action));
+  }
+
+  /** Returns the script in which the steps on custom workloads act on their Deployments. For Berth's own commands. */
+  public Script translatedBy(CustomSteps custom, Problems problems) {
+    return new Script(steps.stream().map(step -> new Step(step.at, step.origin, step.text, translated(step, custom, problems))).toList());
+  }
+
+  private static Action translated(Step step, CustomSteps custom, Problems problems) {
+    if (step.action instanceof Action.Put put) {
+      List<Manifest> stored = put.manifests().stream().filter(manifest -> custom.isStored(manifest.object())).toList();
+      List<Manifest> deployments = custom.put(put.manifests(), put.replace());
+      return new Action.Sequence(List.of(new Action.Put(stored, put.replace()), new Action.Put(deployments, true)));
+    }
+    if (!(step.action instanceof Action.Delete delete) || delete.target().watched() == null) {
+      return step.action;
+    }
+    Action.Target target = delete.target();
+    ResourceKind<?> kind = Objects.requireNonNull(target.watched());
+    List<HasMetadata> found = custom.find(kind, target.namespace(), target.name());
+    var endPods = new Action.Put(found.stream().flatMap(each -> custom.delete(new Manifest(each, step.origin)).stream()).toList(), true);
+    if (target.kind() != Action.TargetKind.CUSTOM) {
+      return new Action.Sequence(List.of(delete, endPods));
+    }
+    if (found.isEmpty()) {
+      String what = "there is no " + target + " of the API group " + kind.group() + " at that time";
+      problems.error(new Problem(step.origin, "", "", what, "check the name and the namespace, or create it first"));
+    }
+    return endPods;
   }
 
   /** Returns a script with further steps. Of those at one moment, this script's are first. */
@@ -35,7 +72,7 @@ public record Script(List<Step> steps) {
 
   /** Returns whether a step may change an existing object of this kind, which is that of nodes or one that a plugin watches. */
   public boolean changes(ResourceKind<?> kind) {
-    return steps.stream().map(Step::action).anyMatch(action -> changes(action, kind));
+    return actions().anyMatch(action -> changes(action, kind));
   }
 
   private static boolean changes(Action action, ResourceKind<?> kind) {

@@ -112,6 +112,8 @@ public final class ScriptPlayer {
     if (action instanceof Action.Put put) {
       List<Manifest> manifests = detached != null ? put.manifests().stream().map(Workloads::unordered).toList() : put.manifests();
       plane.apply(manifests, put.replace() ? Applier.Mode.FORCE : Applier.Mode.CREATE);
+    } else if (action instanceof Action.Sequence sequence) {
+      sequence.parts().forEach(part -> act(part, origin));
     } else if (action instanceof Action.Delete delete) {
       targets.find(delete.target(), origin).forEach(object -> delete(object, delete.target()));
     } else if (action instanceof Action.Finish finish) {

@@ -65,10 +65,13 @@ public final class ScriptReader {
   private final Path folder;
   private final Function<String, Optional<Duration>> times;
   private final Collection<ResourceKind<?>> kinds;
+  private final Collection<ResourceKind<?>> customKinds;
   private final Problems problems;
 
-  private ScriptReader(Path folder, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds, Problems problems) {
+  private ScriptReader(Path folder, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds,
+      Collection<ResourceKind<?>> customKinds, Problems problems) {
     this.kinds = kinds;
+    this.customKinds = customKinds;
     this.folder = folder;
     this.times = times;
     this.problems = problems;
@@ -91,22 +94,33 @@ public final class ScriptReader {
   /** Reads a script whose times the caller converts. Steps at a negative time happen at the start, in their order. */
   public static Script readWithTimes(Path file, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds,
       Problems problems) {
+    return readWithTimes(file, times, kinds, List.of(), problems);
+  }
+
+  /** As above, with the kinds that have workload rules. The script must be {@linkplain Script#translatedBy translated} before it is played. */
+  public static Script readWithTimes(Path file, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds,
+      Collection<ResourceKind<?>> customKinds, Problems problems) {
     if (Files.isDirectory(file)) {
       problems.error(Problem.ofFile(file.toString(), "is a directory", "name a file that has the steps"));
       return Script.EMPTY;
     }
     var parent = file.toAbsolutePath().getParent();
-    var reader = new ScriptReader(parent == null ? Path.of("") : parent, times, kinds, problems);
+    var reader = new ScriptReader(parent == null ? Path.of("") : parent, times, kinds, customKinds, problems);
     List<Source> sources = Sources.of(List.of(file.toString()), InputStream.nullInputStream(), problems);
     var steps = new ArrayList<Script.Step>();
     for (Source source : sources) {
-      for (StepReader.Step step : StepReader.read(source, Set.of("create", "apply"), "with", problems, kinds)) {
+      for (StepReader.Step step : StepReader.read(source, Set.of("create", "apply"), "with", problems, reader.readableKinds())) {
         reader.step(step).ifPresent(steps::add);
       }
     }
     steps.sort(Comparator.comparing(Script.Step::at));
     steps.replaceAll(step -> step.at().isNegative() ? new Script.Step(Duration.ZERO, step.origin(), step.text(), step.action()) : step);
     return new Script(steps);
+  }
+
+  /** A reader prefers the later of two equal kinds, and a plugin may watch a custom kind with a class of its own. */
+  private List<ResourceKind<?>> readableKinds() {
+    return Stream.concat(customKinds.stream(), kinds.stream()).toList();
   }
 
   private Optional<Script.Step> step(StepReader.Step step) {
@@ -199,7 +213,7 @@ public final class ScriptReader {
     if (problems.errorCount() > before) {
       error(field.origin(), verb, "names the file " + file + ", which cannot be read", "name a file beside the script");
     }
-    new ManifestReader(inventory, problems, (source, bytes, objects) -> {}, kinds).read(sources);
+    new ManifestReader(inventory, problems, (source, bytes, objects) -> {}, readableKinds()).read(sources);
     return new Action.Put(inventory.manifests(), verb.equals("apply"));
   }
 
@@ -233,6 +247,8 @@ public final class ScriptReader {
     }
     if (target.kind().isWorkload()) {
       error(step.origin(), "patch", target + " cannot be patched", "patch pods, nodes and what plugins read; scale workloads");
+    } else if (target.kind() == TargetKind.CUSTOM) {
+      error(step.origin(), "patch", target + " cannot be patched", "apply the changed object");
     }
     return new Action.Patch(target, with.patch());
   }
@@ -284,10 +300,17 @@ public final class ScriptReader {
     String word = parts[0].toLowerCase(Locale.ROOT);
     TargetKind kind =
         Arrays.stream(TargetKind.values())
+            .filter(each -> !each.word().isEmpty())
             .filter(each -> word.equals(each.word()) || word.equals(each.word() + "s"))
             .findFirst()
             .orElse(TargetKind.OTHER);
     List<ResourceKind<?>> named = kind == TargetKind.OTHER ? kinds.stream().filter(each -> isCalled(each, word)).toList() : List.of();
+    if (kind == TargetKind.OTHER && named.isEmpty()) {
+      kind = TargetKind.CUSTOM;
+      Map<String, ResourceKind<?>> byGroup = new LinkedHashMap<>();
+      customKinds.stream().filter(each -> isCalled(each, word)).forEach(each -> byGroup.putIfAbsent(each.group(), each));
+      named = List.copyOf(byGroup.values());
+    }
     if (named.size() > 1) {
       error(origin, verb, "\"" + word + "\" can mean " + named, "add the API group, as in " + word + "." + named.get(1).group());
       return null;
@@ -295,7 +318,7 @@ public final class ScriptReader {
     ResourceKind<?> watched = named.isEmpty() ? null : named.get(0);
     boolean clusterScoped = watched == null ? kind == TargetKind.NODE : !watched.namespaced();
     boolean namespaced = parts.length == 3 && !clusterScoped;
-    boolean unknown = kind == TargetKind.OTHER && watched == null;
+    boolean unknown = kind == TargetKind.CUSTOM && watched == null;
     if (unknown || !(parts.length == 2 || namespaced) || parts[parts.length - 1].isBlank()) {
       String advice = "write it like pod/web-0, pod/shop/web-0 or node/node-a; a star stands for any letters";
       String cause = unknown && parts.length > 1 ? "; no enabled plugin reads the kind " + word : "";

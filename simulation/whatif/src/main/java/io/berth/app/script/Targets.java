@@ -18,9 +18,7 @@ import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.List;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the objects that a step names. A name without a star is looked up, not searched for. */
@@ -69,10 +67,10 @@ final class Targets {
       HasMetadata object = pods ? plane.resolve(namespace, target.name()) : cluster.get(kind(target), namespace, target.name());
       return object == null ? List.of() : List.of(object);
     }
-    Pattern names = Pattern.compile(Stream.of(target.name().split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*")));
+    Predicate<String> names = Workloads.namesLike(target.name());
     List<? extends HasMetadata> candidates =
         pods ? plane.pods(namespace, target.name().substring(0, star)) : cluster.list(kind(target), namespace);
-    return candidates.stream().filter(object -> names.matcher(object.getMetadata().getName()).matches()).toList();
+    return candidates.stream().filter(object -> names.test(object.getMetadata().getName())).toList();
   }
 
   private static ResourceKind<?> kind(Target target) {

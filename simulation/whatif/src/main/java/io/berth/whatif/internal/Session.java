@@ -9,6 +9,7 @@ import io.berth.app.script.Script;
 import io.berth.app.script.ScriptReader;
 import io.berth.app.timeline.TimeText;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.whatif.internal.engine.ClusterReasons;
 import io.berth.whatif.internal.engine.Plan;
@@ -95,17 +96,21 @@ public final class Session {
     });
   }
 
-  private Optional<SimulationInput> read(World empty, Script script) {
-    SimulationInput input = InputReader.read(setup.request(), script.brings(), empty.watches(), setup.progress, problems);
-    if (input != null && !setup.apply.isEmpty() && input.changes().isEmpty()) {
+  private Optional<SimulationInput> read(World empty) {
+    return read(empty, customKinds -> Script.EMPTY).map(InputReader.Scripted::input);
+  }
+
+  private Optional<InputReader.Scripted> read(World empty, Function<List<ResourceKind<?>>, Script> scriptReader) {
+    InputReader.Scripted read = InputReader.read(setup.request(), scriptReader, empty.watches(), setup.progress, problems);
+    if (read != null && !setup.apply.isEmpty() && read.input().changes().isEmpty()) {
       setup.listener.nothingApplied(problems);
     }
-    return Optional.ofNullable(input);
+    return Optional.ofNullable(read);
   }
 
   /** Reads the input for a simulation that the caller assembles. */
   public Optional<SimulationInput> read() {
-    return inWorld(empty -> read(empty, Script.EMPTY));
+    return inWorld(this::read);
   }
 
   /** Applies the changes, follows the script, and reports the state at the end. */
@@ -118,10 +123,12 @@ public final class Session {
       LogRows rows = setup.jobLog == null ? null : new LogRows(setup.jobLog, setup.jobLogContent, setup.jobLogColumns, problems);
       LogDates dates = rows == null ? LogDates.NONE : rows.dates();
       Duration until = setup.untilText == null ? setup.until : until(setup.untilText, dates);
-      Script script = setup.script == null
+      Function<List<ResourceKind<?>>, Script> scriptReader = customKinds -> setup.script == null
           ? Script.EMPTY
-          : ScriptReader.readWithTimes(setup.script, text -> dates.parse(text, problems), empty.kinds(), problems);
-      return read(empty, script).filter(input -> !problems.hasErrors()).flatMap(input -> {
+          : ScriptReader.readWithTimes(setup.script, text -> dates.parse(text, problems), empty.kinds(), customKinds, problems);
+      return read(empty, scriptReader).filter(read -> !problems.hasErrors()).flatMap(read -> {
+        SimulationInput input = read.input();
+        Script script = read.script();
         try (World world = rows == null ? empty.withClockFor(input) : empty.forJobLog(StartTime.ofLog(dates.start(), input))) {
           world.reportingTo(renderer);
           Optional<RunReport> report = rows == null
@@ -178,7 +185,7 @@ public final class Session {
 
   /** Answers a capacity question. */
   public <A extends Answer> Optional<A> ask(CapacityQuestion<A> question) {
-    return inWorld(empty -> read(empty, Script.EMPTY).flatMap(input -> {
+    return inWorld(empty -> read(empty).flatMap(input -> {
       empty.close();
       doubtIfPodsAreMissing(input);
       return Inquiry.ask(question, input, empty.configuration(), setup.seed, setup.progress, problems, renderer);
@@ -223,7 +230,7 @@ public final class Session {
           problems.error(Problem.ofFile(setup.configurationName, "disables FairShare", "enable it, or leave out --config"));
           return Optional.empty();
         }
-        return read(empty, Script.EMPTY)
+        return read(empty)
             .flatMap(input -> question.answer(input, empty.configuration(), setup.progress, problems, renderer));
       }
     });

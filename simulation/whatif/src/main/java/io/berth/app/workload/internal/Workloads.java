@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -124,6 +125,11 @@ public final class Workloads {
   /** Returns the kind and the {@link #key}, as {@link Manifest#subject} does. */
   public static String subject(HasMetadata object) {
     return object.getKind() + " " + key(object);
+  }
+
+  /** Returns a test for the names that match a name in which a star stands for any letters. */
+  public static Predicate<String> namesLike(String name) {
+    return Pattern.compile(Stream.of(name.split("\\*", -1)).map(Pattern::quote).collect(Collectors.joining(".*"))).asMatchPredicate();
   }
 
   public static boolean hasUid(HasMetadata object) {

@@ -8,6 +8,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
 import io.berth.app.manifest.internal.HelmHooks;
+import io.berth.app.script.Script;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.defaults.internal.ExtendedResourceToleration;
 import io.berth.framework.cluster.ResourceKind;
@@ -25,6 +26,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,15 +43,19 @@ public final class InputReader {
     }
   }
 
+  /** An input, and a script whose steps on custom workloads can be played on it. */
+  public record Scripted(SimulationInput input, Script script) {}
+
   /**
-   * Reads the live cluster, if there is one, and then the files. Returns {@code null} after reporting errors.
+   * Reads the script, the live cluster, if there is one, and then the files. Returns {@code null} after reporting errors.
    *
-   * @param later the objects that a script will create
+   * @param scriptReader reads the script, whose steps may have objects of the given custom kinds
    */
-  public static @Nullable SimulationInput read(
-      Request request, List<Manifest> later, List<WatchScope<?>> watches, Progress progress, Problems problems) {
+  public static @Nullable Scripted read(Request request, Function<List<ResourceKind<?>>, Script> scriptReader, List<WatchScope<?>> watches,
+      Progress progress, Problems problems) {
     List<ResourceKind<?>> watched = watches.stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList();
     WorkloadRules rules = WorkloadRules.read(request.ruleFiles(), problems);
+    Script script = scriptReader.apply(rules.kindsAnd(List.of()));
     List<ResourceKind<?>> used = rules.kindsAnd(watched);
     List<ResourceKind<?>> kinds = Stream.concat(Stream.of(ComputeDomains.KIND), used.stream()).toList();
     List<Manifest> changes = new ArrayList<>();
@@ -61,14 +67,14 @@ public final class InputReader {
     }
     ComputeDomains.addTemplates(read, changes, used);
     Boolean tolerates = Optional.ofNullable(request.toleratesExtendedResources()).or(() -> showsAddedTolerations(read)).orElse(null);
-    CustomWorkloads.Expansion expansion = CustomWorkloads.expand(rules, read, changes, watched, problems);
+    CustomWorkloads.Expansion expansion = CustomWorkloads.expand(rules, read, changes, script, watched, problems);
     Inventory inventory = expansion.cluster();
     List<Manifest> applied = expansion.changes();
-    ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), later.stream()).toList());
+    ImpliedObjects.addTo(inventory, Stream.concat(applied.stream(), expansion.script().brings().stream()).toList());
     given.leftOut.addAll(expansion.leftOut());
     SimulationInput input =
         SimulationInput.of(inventory, rules, watched, tolerates, problems).withChanges(applied, given.leftOut, expansion.workloads());
-    return problems.hasErrors() ? null : input;
+    return problems.hasErrors() ? null : new Scripted(input, expansion.script());
   }
 
   private static Optional<Boolean> showsAddedTolerations(Inventory cluster) {

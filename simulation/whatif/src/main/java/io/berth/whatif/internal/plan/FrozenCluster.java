@@ -4,7 +4,7 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
-import io.berth.app.manifest.internal.HelmHooks;
+import io.berth.app.script.Script;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Workloads;
@@ -12,6 +12,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.RecordingPlayer;
+import io.berth.whatif.internal.engine.HelmStages;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.TolerationGaps;
 import io.berth.whatif.internal.engine.World;
@@ -65,8 +66,9 @@ public final class FrozenCluster implements AutoCloseable {
     }
     FrozenCluster frozen = null;
     try {
-      SimulationInput input = InputReader.read(request, List.of(), world.watches(), progress, problems);
-      if (input != null) {
+      InputReader.Scripted read = InputReader.read(request, kinds -> Script.EMPTY, world.watches(), progress, problems);
+      if (read != null) {
+        SimulationInput input = read.input();
         world = world.withClockFor(input).reportingTo(renderer); // grace periods and minimum run times count from the input's times
         frozen = load(input, world, progress, problems, renderer);
       }
@@ -83,7 +85,8 @@ public final class FrozenCluster implements AutoCloseable {
     var frozen = new FrozenCluster(input, world, progress, renderer);
     input = input.unordered(); // no pod becomes ready here
     ControlPlane plane = world.load(input, problems);
-    plane.apply(input.changes().stream().filter(change -> !HelmHooks.isAwaited(change.object())).toList(), Applier.Mode.APPLY);
+    HelmStages.of(input.changes(), world.cluster(), problems).stream().filter(stage -> !stage.isHook())
+        .forEach(stage -> plane.apply(stage.manifests(), Applier.Mode.APPLY));
     if (problems.hasErrors()) {
       return null;
     }

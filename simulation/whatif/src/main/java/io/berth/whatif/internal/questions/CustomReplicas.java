@@ -4,16 +4,17 @@ import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problems;
+import io.berth.app.script.Script;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.internal.ModelJson;
-import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.WorkloadNames;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.rules.WorkloadRules;
+import io.berth.whatif.result.PendingPod;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class CustomReplicas {
     WorkloadRules rules = inquiry.input().rules();
     var templates = new Inventory(new Problems());
     inquiry.input().customWorkloads().stream().filter(rules::isOnlyReferredTo).map(CustomReplicas::manifest).forEach(templates::accept);
-    return CustomWorkloads.expand(rules, templates, manifests, simulation.world().kinds(), problems);
+    return CustomWorkloads.expand(rules, templates, manifests, Script.EMPTY, simulation.world().kinds(), problems);
   }
 
   /** Returns the custom workload for which all of these Deployments stand, or {@code null}. */

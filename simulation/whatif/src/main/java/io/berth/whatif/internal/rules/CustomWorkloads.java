@@ -4,6 +4,8 @@ import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.script.Script;
+import io.berth.app.workload.internal.CustomSteps;
 import io.berth.app.workload.internal.IdleWorkloads;
 import io.berth.app.workload.internal.ManifestMerger;
 import io.berth.app.workload.internal.Namesakes;
@@ -28,9 +30,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -68,7 +73,7 @@ public final class CustomWorkloads {
   private final ExistingPods existing;
 
   /** The objects that rules can refer to, by {@code Kind/name}; changes come first. */
-  private final Map<String, List<HasMetadata>> withRules;
+  private final NavigableMap<String, List<HasMetadata>> withRules;
 
   /** The subjects of the objects whose missing reference has been reported. */
   private final Set<String> missing = new HashSet<>();
@@ -82,6 +87,9 @@ public final class CustomWorkloads {
   /** The objects that have been applied so far, by ID. */
   private final Map<String, Applied> applied = new HashMap<>();
 
+  /** The IDs of the objects that a script has deleted, and not created again. */
+  private final Set<String> deleted = new HashSet<>();
+
   private final Map<String, List<String>> idleByReason = new LinkedHashMap<>();
   private final List<Shortfall> leftOut = new ArrayList<>();
 
@@ -90,8 +98,9 @@ public final class CustomWorkloads {
    *
    * @param workloads the custom workloads as they are after the changes
    * @param leftOut the changes that do not fit their rules
+   * @param script the script, with Deployments for the custom workloads of its steps
    */
-  public record Expansion(Inventory cluster, List<Manifest> changes, List<HasMetadata> workloads, List<Shortfall> leftOut) {}
+  public record Expansion(Inventory cluster, List<Manifest> changes, List<HasMetadata> workloads, List<Shortfall> leftOut, Script script) {}
 
   /** An object in its latest state, and its groups by the names of their Deployments. */
   private record Applied(HasMetadata object, Map<String, Running> groups) {}
@@ -107,27 +116,96 @@ public final class CustomWorkloads {
     existing = new ExistingPods(cluster);
     withRules = Stream.concat(changes.stream(), cluster.manifests().stream()).map(Manifest::object)
         .filter(object -> rules.ruleFor(object) != null)
-        .collect(Collectors.groupingBy(object -> object.getKind() + "/" + object.getMetadata().getName()));
+        .collect(Collectors.groupingBy(CustomWorkloads::kindAndName, TreeMap::new, Collectors.toCollection(ArrayList::new)));
   }
 
-  /** Expands the cluster's objects and the changes. A change of an object that a plugin watches is kept as well. */
-  public static Expansion expand(
-      WorkloadRules rules, Inventory cluster, List<Manifest> changes, Collection<ResourceKind<?>> watched, Problems problems) {
-    if (Stream.concat(cluster.manifests().stream(), changes.stream()).allMatch(manifest -> rules.ruleFor(manifest.object()) == null)) {
-      return new Expansion(cluster, changes, List.of(), List.of());
+  private static String kindAndName(HasMetadata object) {
+    return object.getKind() + "/" + object.getMetadata().getName();
+  }
+
+  /** Expands the cluster's objects, the changes and the script. A change of an object that a plugin watches is kept as well. */
+  public static Expansion expand(WorkloadRules rules, Inventory cluster, List<Manifest> changes, Script script,
+      Collection<ResourceKind<?>> watched, Problems problems) {
+    if (script.steps().isEmpty()
+        && Stream.concat(cluster.manifests().stream(), changes.stream()).allMatch(manifest -> rules.ruleFor(manifest.object()) == null)) {
+      return new Expansion(cluster, changes, List.of(), List.of(), script);
     }
     var custom = new CustomWorkloads(rules, cluster, changes, problems);
+    Steps steps = custom.new Steps(watched);
     List<Manifest> expanded = changes.stream().flatMap(change -> {
-      boolean kept = rules.ruleFor(change.object()) == null || watched.stream().anyMatch(kind -> kind.describes(change.object()));
+      boolean kept = steps.isStored(change.object());
       return Stream.concat(kept ? Stream.of(change) : Stream.empty(), custom.guarded(change, custom::apply).stream());
     }).toList();
     List<Shortfall> leftOut = List.copyOf(custom.leftOut);
+    Script translated = script.translatedBy(steps, problems);
     Inventory inventory = custom.expandCluster();
     custom.idleByReason.forEach((reason, subjects) -> IdleWorkloads.warn(subjects, reason, problems));
     Stream<HasMetadata> unchanged = cluster.manifests().stream()
         .filter(manifest -> rules.ruleFor(manifest.object()) != null && !custom.applied.containsKey(id(manifest))).map(Manifest::object);
     Stream<HasMetadata> changed = custom.applied.values().stream().map(Applied::object);
-    return new Expansion(inventory, expanded, Stream.concat(unchanged, changed).toList(), leftOut);
+    return new Expansion(inventory, expanded, Stream.concat(unchanged, changed).toList(), leftOut, translated);
+  }
+
+  /** The steps of a script as further changes. They are expanded before the run, because the pods that they change must be adopted. */
+  private final class Steps implements CustomSteps {
+
+    private final Collection<ResourceKind<?>> watched;
+
+    Steps(Collection<ResourceKind<?>> watched) {
+      this.watched = watched;
+    }
+
+    @Override
+    public boolean isStored(HasMetadata object) {
+      return rules.ruleFor(object) == null || watched.stream().anyMatch(kind -> kind.describes(object));
+    }
+
+    @Override
+    public List<Manifest> put(List<Manifest> manifests, boolean replace) {
+      List<Manifest> custom = manifests.stream().filter(manifest -> rules.ruleFor(manifest.object()) != null).toList();
+      for (Manifest manifest : custom) {
+        if (forget(manifest) && !replace) {
+          problems.error(new Problem(manifest.origin(), "", "", manifest.subject() + " is there already", "use apply, or another name"));
+        }
+        namesakes(manifest).add(0, manifest.object());
+      }
+      return custom.stream().flatMap(manifest -> guarded(manifest, CustomWorkloads.this::apply).stream()).toList();
+    }
+
+    @Override
+    public List<HasMetadata> find(ResourceKind<?> kind, String namespace, String name) {
+      String prefix = kind.kind() + "/" + name.replaceFirst("\\*.*", "");
+      Predicate<String> matches = Workloads.namesLike(name);
+      return withRules.subMap(prefix, prefix + Character.MAX_VALUE).values().stream().flatMap(List::stream)
+          .filter(object -> object.getApiVersion().startsWith(kind.group() + "/") && matches.test(object.getMetadata().getName()))
+          .filter(object -> namespace.equals(Objects.toString(object.getMetadata().getNamespace(), "")))
+          .toList();
+    }
+
+    @Override
+    public List<Manifest> delete(Manifest workload) {
+      return forget(workload) ? guarded(workload, this::empty) : List.of();
+    }
+
+    private List<Deployment> empty(Manifest workload, Rule rule) {
+      HasMetadata object = workload.object();
+      Applied earlier = applied.get(id(workload));
+      Map<String, Running> groups = earlier != null ? earlier.groups : adopt(workload, object, podsOf(workload, object, rule), rule);
+      groups.replaceAll((name, old) -> new Running(GroupDeployments.emptied(old.deployment), 0));
+      applied.put(id(workload), new Applied(object, groups));
+      deleted.add(id(workload));
+      existing.forget(object);
+      return groups.values().stream().map(Running::deployment).toList();
+    }
+
+    /** Returns whether the object existed. */
+    private boolean forget(Manifest manifest) {
+      return namesakes(manifest).removeIf(object -> ExistingPods.id(object).equals(id(manifest)));
+    }
+
+    private List<HasMetadata> namesakes(Manifest manifest) {
+      return withRules.computeIfAbsent(kindAndName(manifest.object()), unused -> new ArrayList<>());
+    }
   }
 
   private Inventory expandCluster() {
@@ -216,7 +294,8 @@ public final class CustomWorkloads {
     HasMetadata object = change.object();
     Applied earlier = applied.get(id(change));
     HasMetadata live = earlier != null ? earlier.object : existing.find(id(change));
-    HasMetadata merged = live == null
+    boolean createdAgain = deleted.remove(id(change));
+    HasMetadata merged = live == null || createdAgain
         ? object
         : ModelJson.shared().convertValue(ManifestMerger.mergeCustom(live, object, problems), GenericKubernetesResource.class);
     Rule.Pods pods = podsOf(change, merged, rule);

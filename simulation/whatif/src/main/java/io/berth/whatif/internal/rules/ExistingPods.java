@@ -71,6 +71,11 @@ final class ExistingPods {
     return claimants.contains(id(object));
   }
 
+  /** Notes that the object was deleted with its pods. */
+  void forget(HasMetadata object) {
+    claimants.remove(id(object));
+  }
+
   private boolean isIndependent(String owner) {
     HasMetadata object = byId.get(owner);
     return object != null && Workloads.isWorkload(object) && Owner.of(object).isEmpty();
