@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * a change causes are posted after the lock has been given back, in the order of the changes.
  */
 final class ClusterCore {
+  private static final Pattern GENERATED_UID = Pattern.compile("00000000-0000-4000-8000-[0-9a-f]{12}");
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Timers timers;
   private final Executor executor;
@@ -129,6 +132,13 @@ final class ClusterCore {
   /** Under the lock: an identifier that no other object has, the same in every run. */
   String nextUid() {
     return new UUID(0x4000L, 0x8000000000000000L | ++uids).toString();
+  }
+
+  /** Skips the UID of an object that another simulated cluster has created. Two pods with one UID would be taken for the same pod. */
+  void skipUid(String given) {
+    if (GENERATED_UID.matcher(given).matches()) {
+      uids = Math.max(uids, UUID.fromString(given).getLeastSignificantBits() & Long.MAX_VALUE);
+    }
   }
 
   /** Under the lock: five letters and digits that look like chance, the same in every run, none twice within 14 million. */

@@ -81,6 +81,8 @@ final class ObjectApi {
     }
     if (isEmpty(meta.getUid())) {
       meta.setUid(core.nextUid());
+    } else {
+      core.skipUid(meta.getUid());
     }
     if (isEmpty(meta.getCreationTimestamp())) {
       meta.setCreationTimestamp(core.now());
