@@ -53,7 +53,8 @@ class CustomWorkloadStepsTest {
   @Test
   void deletingAnObjectOfADumpFreesTheRoomOfItsPods() throws IOException {
     cluster.add(ray("name: tune, uid: tune", 0)).pod("next", 8, "", "").add("""
-        {apiVersion: v1, kind: Pod, metadata: {name: head, uid: head, labels: {ray.io/cluster: tune, ray.io/node-type: head, ray.io/group: headgroup},
+        {apiVersion: v1, kind: Pod, metadata: {name: head, uid: head,
+          labels: {ray.io/cluster: tune, ray.io/node-type: head, ray.io/group: headgroup},
           ownerReferences: [{apiVersion: ray.io/v1, kind: RayCluster, name: tune, uid: tune, controller: true}]},
          spec: {nodeName: n1, containers: [{name: c, image: x, resources: {requests: {cpu: 1}}}]}}""");
     List<String> steps = List.of("delete: rayclusters.ray.io/default/tu*");

@@ -102,7 +102,7 @@ public final class Goal {
 
   /** Returns whether emptying the node serves the goal. */
   public boolean wantsEmpty(SnapshotNode node) {
-    return choosesNodes() ? node.isRemovable() : nodes.contains(node.name());
+    return choosesNodes() ? node.isRemovable() : nodes.contains(node.name()) && !node.isAwaited();
   }
 
   /** Returns whether pods may leave the node: it is usable, or it is to be emptied. */

@@ -83,7 +83,7 @@ public final class Obstacles {
     return afterPlan(trial -> {
       Map<String, List<String>> reasons = new LinkedHashMap<>();
       snapshot.nodes().stream()
-          .filter(node -> (goal.choosesNodes() || goal.wantsEmpty(node)) && !emptied.contains(node))
+          .filter(node -> (goal.choosesNodes() || goal.nodes().contains(node.name())) && !emptied.contains(node))
           .forEach(
               node -> reasons.put(node.name(), goal.wantsEmpty(node) ? ofNode(trial, node, maxMoves) : List.of("it " + node.keptBy())));
       return reasons;

@@ -34,7 +34,8 @@ public record Script(List<Step> steps) {
   }
 
   private Stream<Action> actions() {
-    return steps.stream().map(Step::action).flatMap(action -> action instanceof Action.Sequence all ? all.parts().stream() : Stream.of(action));
+    return steps.stream().map(Step::action)
+        .flatMap(action -> action instanceof Action.Sequence all ? all.parts().stream() : Stream.of(action));
   }
 
   /** Returns the script in which the steps on custom workloads act on their Deployments. For Berth's own commands. */

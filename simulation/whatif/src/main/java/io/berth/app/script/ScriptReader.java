@@ -97,7 +97,7 @@ public final class ScriptReader {
     return readWithTimes(file, times, kinds, List.of(), problems);
   }
 
-  /** As above, with the kinds that have workload rules. The script must be {@linkplain Script#translatedBy translated} before it is played. */
+  /** As above, with the kinds that have workload rules. The script must be {@linkplain Script#translatedBy translated}. */
   public static Script readWithTimes(Path file, Function<String, Optional<Duration>> times, Collection<ResourceKind<?>> kinds,
       Collection<ResourceKind<?>> customKinds, Problems problems) {
     if (Files.isDirectory(file)) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,7 +71,7 @@ public final class WorkloadExpansion {
         inventory.manifests().stream()
             .filter(each -> each.object() instanceof Node || each.object() instanceof CronJob || Workloads.isWorkload(each.object()));
     plane.load(input.map(Workloads::unordered).toList(), inventory.manifests().stream().filter(m -> m.object() instanceof Pod).toList());
-    plane.warnOfRefusals();
+    plane.warnOfRefusals(Set.of());
     return plane;
   }
 

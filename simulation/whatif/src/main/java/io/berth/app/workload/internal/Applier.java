@@ -11,12 +11,14 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
@@ -64,13 +66,21 @@ public final class Applier {
   /** Stores an object of the input. */
   public void load(Manifest manifest) {
     namespacesDumped |= manifest.object() instanceof Namespace namespace && Workloads.hasUid(namespace);
-    HasMetadata stored = create(manifest, manifest.object() instanceof Pod pod ? PodStates.withAssumedStatus(pod) : manifest.object());
+    HasMetadata stored = create(manifest, completed(manifest.object()));
     if (stored != null && Workloads.isWorkload(stored)) {
       loadedNamespaces.put(kindAndName(stored), stored.getMetadata().getNamespace());
     }
     if (stored != null && !Workloads.hasUid(manifest.object())) {
       merger.loaded(stored);
     }
+  }
+
+  /** Adds what a written object leaves out. Without a finalizer, a node with a deletion time would vanish at its next update. */
+  private static HasMetadata completed(HasMetadata object) {
+    if (object instanceof Node && object.isMarkedForDeletion() && object.getFinalizers().isEmpty()) {
+      return Fields.with(object, "metadata.finalizers", List.of(Workloads.INFERRED));
+    }
+    return object instanceof Pod pod ? PodStates.withAssumedStatus(pod) : object;
   }
 
   public Result apply(Manifest given, Mode mode) {

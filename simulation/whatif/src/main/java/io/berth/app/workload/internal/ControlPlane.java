@@ -7,6 +7,7 @@ import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.simulator.Controller;
@@ -246,6 +247,18 @@ public final class ControlPlane {
   /** Lets the pods end that were terminating when they were loaded, so that no rollout waits for them for ever. */
   public void finishTerminations() {
     cluster.list(ResourceKind.PODS).stream().filter(Pod::isMarkedForDeletion).map(PodStates::node).forEach(kubelets::finishTerminations);
+    omittedPods().stream().filter(ControlPlane::keepsOrdinalAfterItsEnd)
+        .forEach(pod -> informers.deleteIfOmitted(pod.getMetadata().getUid()));
+  }
+
+  /** A kubelet reports the final phase of a deleted pod before it removes the pod. A StatefulSet waits for that removal. */
+  private static boolean keepsOrdinalAfterItsEnd(Pod pod) {
+    return pod.isMarkedForDeletion() && PodStates.isFinished(pod) && OwnerReferences.hasControllerOfKind(pod, "StatefulSet");
+  }
+
+  /** Refuses the pods of the controllers with these UIDs, each with its message. Call it before {@link #load}. */
+  public void refusePodsOf(Map<String, String> messages) {
+    creator.refuse(messages);
   }
 
   public RefusedPods refusedPods() {
@@ -342,10 +355,10 @@ public final class ControlPlane {
         .flatMap(Collection::stream).toList();
   }
 
-  /** Reports refused pods as left out, for callers that show no {@link #shortfalls}. */
-  public void warnOfRefusals() {
+  /** Reports refused pods as left out, for callers that show no {@link #shortfalls}. It is no guess for the known workloads. */
+  public void warnOfRefusals(Set<String> known) {
     shortfalls().stream()
-        .filter(Shortfall::isRefusal)
+        .filter(shortfall -> shortfall.isRefusal() && !known.contains(shortfall.workload()))
         .forEach(shortfall -> problems.guess("refused " + shortfall.workload(),
             new Problem(null, shortfall.workload(), "", shortfall.reason(), "")));
   }

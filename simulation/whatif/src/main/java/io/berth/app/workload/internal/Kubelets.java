@@ -78,7 +78,7 @@ public final class Kubelets implements KubeletEnvironment {
     return node != null && !isUnreachable(node);
   }
 
-  static boolean isUnreachable(@Nullable Node node) {
+  public static boolean isUnreachable(@Nullable Node node) {
     return readiness(node).equals("Unknown");
   }
 
@@ -172,6 +172,12 @@ public final class Kubelets implements KubeletEnvironment {
         kubelet.recheck(pod);
       }
     }
+  }
+
+  /** Lets a loaded pod become running and ready. */
+  public void finishStart(Pod pod) {
+    starting.add(pod.getMetadata().getUid());
+    kubelet.recheck(pod);
   }
 
   private void podChanged(@Nullable Pod before, Pod pod) {

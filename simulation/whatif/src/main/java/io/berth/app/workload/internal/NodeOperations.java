@@ -112,7 +112,7 @@ public final class NodeOperations {
     return draining.contains(name) || cluster.node(name) == null || Kubelets.isUnreachable(cluster.node(name));
   }
 
-  static boolean isCordoned(@Nullable Node node) {
+  public static boolean isCordoned(@Nullable Node node) {
     return Fields.get(node, "spec.unschedulable") instanceof Boolean cordoned && cordoned;
   }
 

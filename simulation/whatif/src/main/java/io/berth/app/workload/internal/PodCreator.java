@@ -32,6 +32,7 @@ final class PodCreator {
   private final GeneratedNames names = new GeneratedNames();
   private final Map<String, String> unusedNames = new HashMap<>();
   private final Map<String, String> refusals = new HashMap<>();
+  private final Map<String, String> knownRefusals = new HashMap<>();
   private final Map<String, Integer> boundAtCreation = new HashMap<>();
 
   PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected, KubeletAdmission kubelet,
@@ -53,7 +54,7 @@ final class PodCreator {
     String prefix = draft.getMetadata().getNamespace() + "/" + draft.getMetadata().getGenerateName();
     String name = Objects.requireNonNullElseGet(draft.getMetadata().getName(), () -> unusedNames.computeIfAbsent(prefix, p -> name(draft)));
     Pod named = Fields.with(injected.addTo(draft), "metadata.name", name);
-    String refusal = PodStates.isBound(draft) ? checkNodeName(named, owner) : null;
+    String refusal = PodStates.isBound(draft) ? checkNodeName(named, owner) : knownRefusals.get(owner);
     if (refusal == null) {
       try {
         Pod pod = cluster.create(named);
@@ -88,6 +89,11 @@ final class PodCreator {
     long limit = ATTEMPTS_PER_REPLICA * Math.max(1L, Workloads.replicas(Workloads.root(pod, cluster)));
     boolean loops = boundAtCreation.getOrDefault(owner, 0) >= limit;
     return loops ? "its template names node " + node + ", from which its pods are removed again and again" : kubelet.refusal(pod);
+  }
+
+  /** Refuses all further pods of the controllers with these UIDs, each with its message. */
+  void refuse(Map<String, String> messages) {
+    knownRefusals.putAll(messages);
   }
 
   /** Returns why the workload's latest pod was refused, if it was. */

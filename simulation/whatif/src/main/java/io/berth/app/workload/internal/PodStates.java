@@ -45,7 +45,7 @@ public final class PodStates {
   }
 
   /** Returns whether a replacement of the pod would have the same name. */
-  static boolean keepsName(Pod pod) {
+  public static boolean keepsName(Pod pod) {
     OwnerReference owner = OwnerReferences.controllerOf(pod);
     return owner == null
         || owner.getKind().equals("StatefulSet")
@@ -108,6 +108,11 @@ public final class PodStates {
   static Pod withAssumedStatus(Pod pod) {
     boolean stated = phase(pod).equals("Pending") || isFinished(pod) || !condition(pod, "Ready").isEmpty();
     return stated || !isBound(pod) ? pod : running(pod, null);
+  }
+
+  /** Returns whether a pod of the input runs and is ready, by its status or for lack of one. */
+  public static boolean isReadyInInput(Pod pod) {
+    return isActive(pod) && isReady(withAssumedStatus(pod));
   }
 
   /** Returns a claim of the pod that is unbound and waits for a scheduler's choice, which a pod that names its node never gets. */

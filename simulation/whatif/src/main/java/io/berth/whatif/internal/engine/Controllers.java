@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -38,6 +39,7 @@ final class Controllers implements SimulationFeature {
   private @Nullable Kubelets kubelets;
   private boolean endsDeletedPods;
   private boolean awaitsRunTimes;
+  private Map<String, String> refusals = Map.of();
 
   Controllers(Assembly assembly, Loops loops, EvictionLoops evictionLoops) {
     this.assembly = assembly;
@@ -51,6 +53,10 @@ final class Controllers implements SimulationFeature {
   /** Lets deleted pods end after their grace period, also if no input is loaded. Call it before the start. */
   void runDepartures() {
     endsDeletedPods = true;
+  }
+
+  void refusePodsOf(Map<String, String> messages) {
+    refusals = messages;
   }
 
   void delayClaimRelease(Duration delay) {
@@ -78,6 +84,7 @@ final class Controllers implements SimulationFeature {
     assembly.cluster().extendedResourceToleration(Boolean.TRUE.equals(input.toleratesExtendedResources()));
     plane = new ControlPlane(assembly.cluster(), assembly.time(), watched, problems);
     kubelets = plane.kubelets();
+    plane.refusePodsOf(refusals);
     plane.load(input.toStore(), input.omitted());
     input.leftOut().forEach(plane::leaveOut);
     if (watched.stream().anyMatch(kind -> kind.kind().equals("PodGroup")) && !problems.hasErrors()) {

@@ -60,7 +60,8 @@ public final class HelmStages {
   }
 
   private List<Stage> stages(List<Manifest> manifests) {
-    List<Manifest> hooks = manifests.stream().filter(HelmStages::isHook).sorted(Comparator.comparing(Manifest::object, HOOK_ORDER)).toList();
+    List<Manifest> hooks =
+        manifests.stream().filter(HelmStages::isHook).sorted(Comparator.comparing(Manifest::object, HOOK_ORDER)).toList();
     List<Manifest> others = manifests.stream().filter(each -> !isHook(each)).toList();
     Map<String, List<Manifest>> othersByChart = others.stream().collect(Collectors.groupingBy(HelmStages::chartOf));
     hooks.stream().collect(Collectors.groupingBy(HelmStages::chartOf, TreeMap::new, Collectors.toList()))
@@ -92,7 +93,8 @@ public final class HelmStages {
     boolean upgrade = !hasWorkloads && (partlyThere || hooks.stream().map(Manifest::object).noneMatch(HelmHooks::runsInInstallations));
     hooks.stream().filter(hook -> dependsOnOperation(hook.object())).findFirst().ifPresent(hook -> {
       String what = "the input does not show whether its chart is installed, so " + operation(upgrade) + " is assumed";
-      problems.guess(what, new Problem(hook.origin(), hook.subject(), "", what, "it is an upgrade if the cluster has a workload of the chart"));
+      problems.guess(what,
+          new Problem(hook.origin(), hook.subject(), "", what, "it is an upgrade if the cluster has a workload of the chart"));
     });
     return upgrade;
   }

@@ -125,7 +125,7 @@ public final class Simulation {
   private boolean play(Plan plan) {
     ScriptPlayer player = ScriptPlayer.on(plane, world.kinds(), problems);
     player.resizeThrough(world.resizes());
-    start(plan);
+    start(plan, () -> {});
     JobSource log = plan.log();
     if (log != null) {
       return playLog(log, plan, player);
@@ -153,10 +153,15 @@ public final class Simulation {
 
   /** Starts the scheduler. If the input has changes, the cluster settles, is {@linkplain #mark marked}, and gets them. */
   public void start() {
-    start(Plan.simple());
+    start(() -> {});
   }
 
-  private void start(Plan plan) {
+  /** As above, with a task that runs when the pending pods have been tried once, and before the changes. */
+  public void start(Runnable first) {
+    start(Plan.simple(), first);
+  }
+
+  private void start(Plan plan, Runnable first) {
     Stream.of(input.manifests(), plan.script().brings()).forEach(this::runDevicesFor);
     Stream.of(input.changes(), plan.script().brings()).flatMap(List::stream)
         .filter(manifest -> Workloads.isWorkload(manifest.object()))
@@ -165,6 +170,7 @@ public final class Simulation {
     world.start();
     world.runDue(this::showProgress);
     initial = plane.history().toPlace();
+    first.run();
     if (!input.changes().isEmpty()) {
       plane.finishTerminations();
       if (!plan.isTimed()) {

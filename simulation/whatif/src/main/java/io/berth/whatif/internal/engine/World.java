@@ -350,6 +350,11 @@ public final class World implements AutoCloseable {
     controllers.runDevices();
   }
 
+  /** Refuses the pods of the controllers with these UIDs, each with its message. Call it before {@link #load}. */
+  public void refusePodsOf(Map<String, String> messages) {
+    controllers.refusePodsOf(messages);
+  }
+
   /** Stores the input and starts the controllers of its workloads. */
   public ControlPlane load(SimulationInput input, Problems problems) {
     ControlPlane plane = controllers.load(input, kinds(), problems);

@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  */
 final class HealthyDevices {
 
-  private static final Pattern FAULT = Pattern.compile("(?i)(.*/)?([^/]*[-_.])?(xid|lost|unhealthy|faulty?|failed|error|broken)([-_.][^/]*)?");
+  private static final Pattern FAULT =
+      Pattern.compile("(?i)(.*/)?([^/]*[-_.])?(xid|lost|unhealthy|faulty?|failed|error|broken)([-_.][^/]*)?");
 
   private HealthyDevices() {}
 

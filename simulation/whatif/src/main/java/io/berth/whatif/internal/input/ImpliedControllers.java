@@ -78,7 +78,9 @@ final class ImpliedControllers {
   }
 
   private Optional<HasMetadata> controller(Owner owner, List<Pod> all) {
-    List<Pod> pods = all.stream().filter(PodStates::isActive).toList();
+    // A terminating pod of a StatefulSet has no replacement yet, and is taken to restart.
+    boolean keepsOrdinals = owner.kind().equals("StatefulSet");
+    List<Pod> pods = all.stream().filter(pod -> PodStates.isActive(pod) || (keepsOrdinals && pod.isMarkedForDeletion())).toList();
     if (pods.isEmpty()) {
       return Optional.empty();
     }

@@ -37,18 +37,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeTemplate(Node node, List<HasMetadata> local) {
 
-  /** The beginnings of taints that are removed when a node has started. */
-  private static final List<String> STARTUP_TAINTS = List.of("node.kubernetes.io/not-ready", "node.kubernetes.io/network-unavailable",
-      "node.cloudprovider.kubernetes.io/uninitialized", "karpenter.sh/unregistered", "startup-taint.cluster-autoscaler.kubernetes.io/",
-      "ignore-taint.cluster-autoscaler.kubernetes.io/");
-
-  /** The beginnings of further taints that describe the state of one node rather than its kind. */
+  /** The beginnings of taints that describe the state of one node rather than its kind. */
   private static final List<String> STATE_TAINTS = List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
-      "ToBeDeletedByClusterAutoscaler", "DeletionCandidateOfClusterAutoscaler", "karpenter.sh/disrupt",
-      "status-taint.cluster-autoscaler.kubernetes.io/", "cloud.google.com/impending-node-termination", "NodeWithImpairedVolumes");
-
-  /** The ending of the taints that network and storage agents remove when they have started. */
-  private static final String AGENT_TAINT = "/agent-not-ready";
+      "DeletionCandidateOfClusterAutoscaler", "status-taint.cluster-autoscaler.kubernetes.io/", "NodeWithImpairedVolumes");
 
   /** Returns the template of the node, with those of the objects that belong to it. */
   public static NodeTemplate of(Node node, List<HasMetadata> objects, Problems problems) {
@@ -105,15 +96,11 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
     return pod.getMetadata().getAnnotations().containsKey(AnnotationKeys.MIRROR_POD);
   }
 
-  /** Returns whether the taint is removed when its node has started. */
-  public static boolean isStartupTaint(Taint taint) {
-    return STARTUP_TAINTS.stream().anyMatch(taint.getKey()::startsWith) || taint.getKey().endsWith(AGENT_TAINT);
-  }
-
   /** Returns the objects of a new node. */
   public List<Manifest> copy(String name) {
     List<Taint> taints = Stream.ofNullable(node.getSpec()).flatMap(spec -> spec.getTaints().stream())
-        .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith) && !isStartupTaint(taint))
+        .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith))
+        .filter(taint -> !NodeStates.isStartupTaint(taint) && !NodeStates.isRemovalTaint(taint))
         .toList();
     Node copy = new NodeBuilder()
         .withNewMetadata().withName(name).addToLabels(renamed(node.getMetadata().getLabels(), node, name))

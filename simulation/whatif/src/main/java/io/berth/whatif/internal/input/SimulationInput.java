@@ -96,9 +96,10 @@ public record SimulationInput(
         rules, toleratesExtendedResources);
   }
 
-  /** Returns the input with StatefulSets that create all their pods at once. */
-  public SimulationInput unordered() {
-    UnaryOperator<List<Manifest>> each = list -> list.stream().map(Workloads::unordered).toList();
+  /** Returns the input with StatefulSets that create all their pods at once, except those with the given subjects. */
+  public SimulationInput unorderedExcept(Set<String> subjects) {
+    UnaryOperator<List<Manifest>> each =
+        list -> list.stream().map(manifest -> subjects.contains(manifest.subject()) ? manifest : Workloads.unordered(manifest)).toList();
     return new SimulationInput(
         classes, each.apply(others), manifests, nodes, running, waiting, unknownNode, finished, each.apply(changes), leftOut, customWorkloads,
         rules, toleratesExtendedResources);
@@ -107,6 +108,11 @@ public record SimulationInput(
   /** Returns the objects of the cluster, in an order in which each finds what its admission reads. */
   public List<Manifest> toStore() {
     return Stream.of(classes, others, nodes, running, waiting).flatMap(List::stream).toList();
+  }
+
+  /** Returns the objects of a type, before the changes. */
+  <T> List<T> all(Class<T> type) {
+    return manifests.stream().map(Manifest::object).filter(type::isInstance).map(type::cast).toList();
   }
 
   /** Returns the pods that are left out of the cluster. */

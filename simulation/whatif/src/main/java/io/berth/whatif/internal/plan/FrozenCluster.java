@@ -7,13 +7,14 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.script.Script;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.Fields;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.engine.HelmStages;
-import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.TolerationGaps;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.InputGaps;
@@ -21,9 +22,11 @@ import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.UnderWay;
+import io.berth.whatif.internal.input.WorkloadsUnderWay;
+import io.berth.whatif.internal.questions.CapacityQuestion;
 import io.berth.whatif.internal.questions.DrainQuestion;
 import io.berth.whatif.internal.questions.Inquiry;
-import io.berth.whatif.internal.questions.StartingNodesQuestion;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Devices;
 import io.berth.whatif.internal.report.Renderer;
@@ -36,13 +39,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The input of a command as a cluster whose scheduler knows everything and places nothing. */
 public final class FrozenCluster implements AutoCloseable {
   private final SimulationInput input;
+  private final UnderWay underWay;
   private final World world;
   private final Progress progress;
   private final Renderer renderer;
@@ -50,6 +53,7 @@ public final class FrozenCluster implements AutoCloseable {
   private FrozenCluster(SimulationInput input, World world, Progress progress, Renderer renderer) {
     this.renderer = renderer;
     this.input = input;
+    underWay = new UnderWay(input);
     this.world = world;
     this.progress = progress;
   }
@@ -83,7 +87,9 @@ public final class FrozenCluster implements AutoCloseable {
   private static @Nullable FrozenCluster load(
       SimulationInput input, World world, Progress progress, Problems problems, Renderer renderer) {
     var frozen = new FrozenCluster(input, world, progress, renderer);
-    input = input.unordered(); // no pod becomes ready here
+    WorkloadsUnderWay workloads = frozen.underWay.workloads();
+    input = input.unorderedExcept(workloads.waitingSets()); // no pod becomes ready here
+    world.refusePodsOf(workloads.unexplainedRefusals());
     ControlPlane plane = world.load(input, problems);
     HelmStages.of(input.changes(), world.cluster(), problems).stream().filter(stage -> !stage.isHook())
         .forEach(stage -> plane.apply(stage.manifests(), Applier.Mode.APPLY));
@@ -98,7 +104,7 @@ public final class FrozenCluster implements AutoCloseable {
     world.time().advance(Duration.ofSeconds(1));
     world.check();
     frozen.restoreOrder();
-    plane.warnOfRefusals();
+    plane.warnOfRefusals(workloads.refused());
     plane.warnOfIdleWorkloads(input.manifests(), problems);
     Caveats.tellIgnoredDevices(cluster.events(), problems);
     return frozen;
@@ -131,28 +137,46 @@ public final class FrozenCluster implements AutoCloseable {
         .map(Answer::toMap).orElse(Map.of());
   }
 
-  /** Returns the starting nodes that pending pods would use, with the reason to keep each. */
-  Map<String, String> awaitedNodes(SchedulerConfiguration configuration) {
-    if (!StartingNodesQuestion.arisesIn(world.cluster())) {
-      return Map.of();
-    }
-    return Inquiry.ask(new StartingNodesQuestion(), input, configuration, RecordingPlayer.SEED, progress, new Problems(), renderer)
-        .orElseThrow();
+  /** Cordons the leaving nodes, which may have no taint, so that a plan uses none. Its steps cordon those that it is asked to empty. */
+  void closeLeavingNodes(Set<String> except) {
+    underWay.leavingNodes().stream().filter(name -> !except.contains(name))
+        .forEach(
+            name -> world.cluster().update(Fields.with(Objects.requireNonNull(world.cluster().node(name)), "spec.unschedulable", true)));
   }
 
-  /** Returns what the function finds in a new simulation of the input, in which the scheduler has done what it can despite cordons. */
-  <T> T simulate(SchedulerConfiguration configuration, Set<String> cordoned, Function<Simulation, T> function) {
-    return Inquiry.ask(inquiry -> function.apply(inquiry.start(cordoned)), input, configuration, RecordingPlayer.SEED, progress,
-        new Problems(), renderer)
-        .orElseThrow();
+  /** Returns what happens without a plan, and reports what is doubtful about it. */
+  Forecast forecast(SchedulerConfiguration configuration, Problems problems) {
+    boolean podsWait = world.cluster().list(ResourceKind.PODS).stream().anyMatch(pod -> !PodStates.isBound(pod) && PodStates.isActive(pod));
+    boolean nodesMayStart = !underWay.unstartedNodes().isEmpty() || !underWay.nodesWithoutGpus().isEmpty();
+    if (underWay.isEmpty() && !(podsWait && nodesMayStart)) {
+      return new Forecast(underWay);
+    }
+    underWay.warnOfDoubts(problems);
+    return simulate(configuration, inquiry -> new Forecast(inquiry, problems));
+  }
+
+  /** Returns what the question finds in new simulations of the input, whose warnings are dropped. */
+  <T> T simulate(SchedulerConfiguration configuration, CapacityQuestion<T> question) {
+    var findings = new Problems();
+    return Inquiry.ask(question, input, configuration, RecordingPlayer.SEED, progress, findings, renderer)
+        .orElseThrow(() -> new UnplayableException(findings.errors().get(0)));
+  }
+
+  /** An error of the input that shows only in a simulation, such as an applied pod that names a leaving node. */
+  static final class UnplayableException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    UnplayableException(String error) {
+      super(error);
+    }
   }
 
   SimulationInput input() {
     return input;
   }
 
-  List<String> doubts() {
-    return renderer.doubts();
+  List<String> premises() {
+    return renderer.premises();
   }
 
   List<Pod> givenPods() {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
  * @param given the pods of the input; all others were made up by simulated controllers
  * @param lacksPods whether the input has workloads, but no running pod of any
- * @param doubts the sentences that put the whole answer in doubt
+ * @param premises the sentences that put the whole answer in doubt, or state what it counts on
  */
 public record PlanReport(
     PlanSnapshot snapshot,
@@ -52,7 +52,7 @@ public record PlanReport(
     Map<String, Object> drain,
     List<Pod> given,
     boolean lacksPods,
-    List<String> doubts) {
+    List<String> premises) {
   static final String LACKS_PODS = "No workload of the input has a running pod, so all replicas count as pending and none can move. "
       + "Give the pods too (berth dump saves them), or ask berth simulate whether the workloads fit.";
 
@@ -153,7 +153,7 @@ public record PlanReport(
   }
 
   private List<String> notes(String hint) {
-    List<String> notes = new ArrayList<>(doubts);
+    List<String> notes = new ArrayList<>(premises);
     if (lacksPods) {
       notes.add(LACKS_PODS);
     }

@@ -12,6 +12,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Obstacles;
 import io.berth.opsche.plan.Plan;
@@ -32,6 +33,7 @@ import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.result.ByHand;
+import io.berth.whatif.result.ManualStep;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +49,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -59,6 +60,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
   /** The results of the scheduler's thread. */
   private record Found(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<String, String> pending,
       Map<String, List<String>> kept, Steering.Procedure procedure) {}
+
+  /** A search, and the rehearsal of its plan. */
+  private record Attempt(Found found, Rehearsal.Outcome played) {}
 
   /**
    * A plugin without extension points that gives the command a handle. It takes the place of the plugin that enforces plans.
@@ -88,27 +92,61 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     try (cluster) {
       inspect.accept(cluster.input());
       SchedulerConfiguration ordinary = configuration.without(SnapshotReader.PLUGIN);
-      Map<String, String> awaitedNodes = goal.choosesNodes() ? cluster.awaitedNodes(ordinary) : Map.of();
+      Forecast forecast = cluster.forecast(ordinary, problems);
       Probe probe = probes.get(probes.size() - 1); // an earlier scheduler may have served only to read the input
-      Optional<Found> found = progress.during("searching for a plan", () -> find(cluster, probe, awaitedNodes, problems));
-      return found.map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems))).orElse(null);
+      prepare(cluster, probe);
+      Function<Map<String, String>, Optional<Attempt>> attempt = keptNodes -> progress
+          .during("searching for a plan", () -> find(cluster.time(), probe, forecast, keptNodes, problems))
+          .map(found -> new Attempt(found, progress.during("playing the plan's steps", () -> play(found, forecast, cluster, ordinary))));
+      return inTwoAttempts(forecast, attempt)
+          .map(each -> progress.during("playing the plan's steps", () -> complete(each.found, each.played, cluster, ordinary, problems)))
+          .orElse(null);
+    } catch (FrozenCluster.UnplayableException e) {
+      problems.error(ofFile("the plan cannot be simulated", String.valueOf(e.getMessage()), ""));
+      return null;
     }
   }
 
-  private Optional<Found> find(FrozenCluster cluster, Probe probe, Map<String, String> awaitedNodes, Problems problems) {
-    VirtualTime time = cluster.time();
-    Executor schedulerThread = probe.handle().schedulingExecutor();
+  /**
+   * The first search leaves it to the scheduler where the pods of the forecast go, since most have a choice. If its plan does not come
+   * true, a second search leaves their nodes alone. Nodes that the user has named are given up only if the first plan fails.
+   */
+  private Optional<Attempt> inTwoAttempts(Forecast forecast, Function<Map<String, String>, Optional<Attempt>> attempt) {
+    Map<String, String> kept = new TreeMap<>(goal.choosesNodes() ? forecast.unremovableNodes() : Map.of());
+    return attempt.apply(kept).flatMap(first -> {
+      boolean fails = first.played.byHand().verdict() == ByHand.Verdict.FAILS;
+      Set<String> placedByPlan =
+          first.found.result.plan().placements().stream().map(step -> step.pod().info().key()).collect(Collectors.toSet());
+      Map<String, String> needed = forecast.neededNodes(placedByPlan);
+      if (first.played.comesTrue() || !(fails || goal.choosesNodes()) || kept.keySet().containsAll(needed.keySet())) {
+        return Optional.of(first);
+      }
+      needed.forEach(kept::putIfAbsent);
+      return attempt.apply(kept);
+    });
+  }
+
+  private void prepare(FrozenCluster cluster, Probe probe) {
+    cluster.closeLeavingNodes(goal.nodes());
+    cluster.time().run();
     CompletableFuture<Void> bound = CompletableFuture.runAsync(
-        () -> ProtectedPods.bind(probe.handle(), goal).forEach(pod -> probe.presumed().put(pod.key(), pod)), schedulerThread);
-    time.advance(Duration.ofSeconds(1));
+        () -> ProtectedPods.bind(probe.handle(), goal).forEach(pod -> probe.presumed().put(pod.key(), pod)),
+        probe.handle().schedulingExecutor());
+    cluster.time().advance(Duration.ofSeconds(1));
+    bound.join();
+  }
+
+  private Optional<Found> find(VirtualTime time, Probe probe, Forecast forecast, Map<String, String> keptNodes, Problems problems) {
     var awaited = new AwaitedSolver(solver, time);
-    CompletableFuture<Optional<Found>> found =
-        bound.thenComposeAsync(done -> search(probe, awaited, awaitedNodes, problems), schedulerThread);
+    CompletableFuture<Optional<Found>> found = CompletableFuture
+        .supplyAsync(() -> search(probe, awaited, forecast, keptNodes, problems), probe.handle().schedulingExecutor())
+        .thenCompose(Function.identity());
     awaited.runUntilDone(found);
     return found.join();
   }
 
-  private PlanReport complete(Found found, FrozenCluster cluster, SchedulerConfiguration ordinary, Problems problems) {
+  private PlanReport complete(Found found, Rehearsal.Outcome played, FrozenCluster cluster, SchedulerConfiguration ordinary,
+      Problems problems) {
     PlanSnapshot snapshot = found.snapshot;
     Plan plan = found.result.plan();
     Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), plan.victims().stream().map(Step::pod));
@@ -118,35 +156,50 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         ofFile("Pod " + pod, "is moved as if it had no volumes", "its data may not be reachable from the new node")));
     Set<String> emptied = emptied(found.goal, snapshot, plan);
     cluster.warnOfUnscheduledPods(emptied.isEmpty() ? Set.of() : found.pending.keySet(), problems);
-    Rehearsal.Outcome played = plan.isEmpty() && emptied.isEmpty()
-        ? new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of())
-        : play(found, emptied, cluster, ordinary);
-    Map<SnapshotPod, String> nodes = played.byHand().verdict() == ByHand.Verdict.COMES_TRUE
+    Map<SnapshotPod, String> nodes = played.comesTrue()
         ? played.nodes()
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods(), cluster.doubts());
+        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods(), cluster.premises());
   }
 
   /**
    * Plays the plan with the emptied nodes cordoned from the start. In a cluster that runs, the scheduler may try the pending pods before
-   * a person can cordon, so a plan is certain only if it comes true in that order too.
+   * a person can cordon, so a plan is certain only if it comes true in that order too. The changes under way may end before,
+   * between or after the steps, and must find their room in each case.
    */
-  private static Rehearsal.Outcome play(Found found, Set<String> emptied, FrozenCluster cluster, SchedulerConfiguration ordinary) {
-    Function<Simulation, Rehearsal.Outcome> play =
-        simulation -> new Rehearsal(simulation, found.snapshot, found.result.plan(), emptied).play(found.procedure);
-    Rehearsal.Outcome played = cluster.simulate(ordinary, emptied, play);
-    if (played.byHand().verdict() != ByHand.Verdict.COMES_TRUE || emptied.isEmpty() || found.snapshot.pending().isEmpty()
-        || cluster.lacksPods()) {
+  private static Rehearsal.Outcome play(Found found, Forecast forecast, FrozenCluster cluster, SchedulerConfiguration ordinary) {
+    Plan plan = found.result.plan();
+    Set<String> emptied = emptied(found.goal, found.snapshot, plan);
+    if (plan.isEmpty() && emptied.isEmpty()) {
+      return new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of());
+    }
+    Function<Simulation, Rehearsal> rehearsal = simulation -> new Rehearsal(simulation, found.snapshot, plan, emptied);
+    Function<Set<String>, Rehearsal.Outcome> afterCordonOf = nodes -> cluster.simulate(ordinary, inquiry -> {
+      Simulation simulation = inquiry.startForPlan(nodes, emptied);
+      return rehearsal.apply(simulation).play(found.procedure).harming(forecast.harmedBy(plan, simulation));
+    });
+
+    Rehearsal.Outcome played = afterCordonOf.apply(emptied);
+    List<ManualStep> steps = found.procedure.steps();
+    if (forecast.hasArrivals() && !plan.isEmpty() && played.byHand().verdict() != ByHand.Verdict.FAILS) {
+      played = played.harming(Rehearsal.interruptions(steps).stream().map(before -> cluster.simulate(ordinary, inquiry -> {
+        Simulation simulation = inquiry.startUnsettled(emptied);
+        rehearsal.apply(simulation).playInterrupted(steps, before, inquiry.underWay());
+        return forecast.harmedBy(plan, simulation);
+      })).filter(harmed -> !harmed.isEmpty()).findFirst().orElse(List.of()));
+    }
+    boolean podsArrive = forecast.hasArrivals() || !found.snapshot.pending().isEmpty();
+    if (!played.comesTrue() || emptied.isEmpty() || !podsArrive || cluster.lacksPods()) {
       return played;
     }
-    ByHand late = cluster.simulate(ordinary, Set.of(), play).byHand();
+    ByHand late = afterCordonOf.apply(Set.of()).byHand();
     if (late.verdict() == ByHand.Verdict.COMES_TRUE && found.procedure.race().isEmpty()) {
       return played;
     }
     String reason = late.reason().isEmpty() ? found.procedure.race() : "if the scheduler is quicker than the cordon, " + late.reason();
-    return new Rehearsal.Outcome(new ByHand(ByHand.Verdict.UNCERTAIN, reason, played.byHand().steps()), played.nodes());
+    return played.with(ByHand.Verdict.UNCERTAIN, reason);
   }
 
   private SchedulerConfiguration withProbe(SchedulerConfiguration given, Consumer<Probe> created) {
@@ -162,8 +215,11 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     return given.withProfiles(profiles).withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
   }
 
-  private CompletionStage<Optional<Found>> search(Probe probe, Solver awaited, Map<String, String> awaitedNodes, Problems problems) {
-    PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle())).keeping(awaitedNodes);
+  private CompletionStage<Optional<Found>> search(Probe probe, Solver awaited, Forecast forecast, Map<String, String> keptNodes,
+      Problems problems) {
+    Map<String, String> startingNodes = withWholeGangs(forecast.startingNodeByPod(), probe);
+    List<PodInfo> unserved = probe.reader().pending().stream().filter(pod -> !startingNodes.containsKey(pod.key())).toList();
+    PlanSnapshot snapshot = probe.reader().take(latestStart(probe.handle()), unserved).keeping(keptNodes);
     goal.nodes().stream().filter(name -> snapshot.node(name) == null).forEach(name -> problems
         .error(ofFile("--empty " + name, "the input has no node of this name", "use the names that kubectl get nodes prints")));
     Goal valued = savings == null
@@ -181,9 +237,23 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
           .filter(pod -> pod.getSpec().getNodeName() == null || pod.getSpec().getNodeName().isEmpty())
           .map(pod -> PodInfo.of(pod, probe.handle().effectiveRequests()))
           .forEach(pod -> whyNotPlanned(pod, snapshot, probe.handle()).ifPresent(why -> pending.put(pod.key(), "not planned: it " + why)));
+      startingNodes.forEach((pod, node) -> pending.replace(pod, "it needs no move, and waits for node " + node + " to start"));
       PlanSnapshot seen = withMembersPending(snapshot);
       return Optional.of(new Found(seen, valued, result, pending, kept(obstacles, snapshot), steer(probe, seen, result.plan())));
     });
+  }
+
+  /** A gang waits for a starting node if one of its members does. */
+  private static Map<String, String> withWholeGangs(Map<String, String> nodeByPod, Probe probe) {
+    Map<PodGroupState, String> nodeByGang = new LinkedHashMap<>();
+    for (PodInfo pod : probe.reader().pending()) {
+      if (nodeByPod.containsKey(pod.key()) && !probe.handle().podGroups().canBePlacedAlone(pod)) {
+        nodeByGang.putIfAbsent(probe.handle().podGroups().of(pod), nodeByPod.get(pod.key()));
+      }
+    }
+    Map<String, String> all = new TreeMap<>(nodeByPod);
+    nodeByGang.forEach((gang, node) -> gang.pending().forEach(member -> all.putIfAbsent(member.key(), node)));
+    return all;
   }
 
   /** Returns what keeps each node in use. A pod that only an operator's unknown reaction keeps is named with the way out. */

@@ -14,7 +14,9 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.engine.Transition;
 import io.berth.whatif.internal.input.NodeTemplate;
+import io.berth.whatif.internal.input.UnderWay;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ByHand.Verdict;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -45,8 +48,26 @@ final class Rehearsal {
   /** The beginning of the reason of a plan that would lose a pod, whoever carries it out. */
   static final String REFUSED = "admission refuses the replacement of pod ";
 
+  /** Each one costs a simulation of the whole cluster. */
+  private static final int MOST_INTERRUPTIONS = 6;
+
   /** The verdict, and the node that each of the plan's pods or its replacement got; empty if none. */
-  record Outcome(ByHand byHand, Map<SnapshotPod, String> nodes) {}
+  record Outcome(ByHand byHand, Map<SnapshotPod, String> nodes) {
+
+    boolean comesTrue() {
+      return byHand.verdict() == Verdict.COMES_TRUE;
+    }
+
+    Outcome with(Verdict verdict, String reason) {
+      return new Outcome(new ByHand(verdict, reason, byHand.steps()), nodes);
+    }
+
+    /** Returns a failure if the plan harms any of these workloads, and has not failed otherwise. */
+    Outcome harming(List<String> workloads) {
+      return workloads.isEmpty() || byHand.verdict() == Verdict.FAILS ? this
+          : with(Verdict.FAILS, "the plan and the changes under way leave too little room for " + TableReport.names(workloads));
+    }
+  }
 
   private final Simulation simulation;
   private final InMemoryCluster cluster;
@@ -81,11 +102,32 @@ final class Rehearsal {
     return outcome(failure.or(this::shortfall), endlessWait.isEmpty() ? procedure.doubt() : endlessWait, procedure.steps());
   }
 
+  /**
+   * Returns the numbers of steps after which the changes under way are tried to end, besides before the first. A pod that comes back
+   * between two evictions finds most nodes cordoned, and may take the room of a later move. Of many such moments, only a few are tried.
+   */
+  static List<Integer> interruptions(List<ManualStep> steps) {
+    List<Integer> evictions =
+        IntStream.range(0, steps.size()).filter(i -> steps.get(i).action() == ManualStep.Action.EVICT).boxed().toList();
+    int tried = Math.min(evictions.size(), MOST_INTERRUPTIONS);
+    Stream<Integer> spread = IntStream.range(0, tried).mapToObj(i -> evictions.get(i * evictions.size() / tried));
+    return Stream.concat(Stream.of(steps.size()), spread).toList();
+  }
+
+  /** Takes the steps without a verdict, and lets the changes under way end after so many of them. */
+  void playInterrupted(List<ManualStep> steps, int before, UnderWay underWay) {
+    steps.subList(0, before).forEach(this::take);
+    new Transition(underWay, simulation).finish(emptied);
+    steps.subList(before, steps.size()).forEach(this::take);
+    simulation.settle();
+  }
+
   /** Returns the reason if the step cannot be taken. */
   private Optional<String> take(ManualStep step) {
     switch (step.action()) {
       case CORDON, UNCORDON ->
-          step.nodes().forEach(node -> simulation.controlPlane().nodes().cordon(node, step.action() == ManualStep.Action.CORDON));
+          step.nodes().stream().filter(node -> cluster.node(node) != null) // a leaving node may be gone
+              .forEach(node -> simulation.controlPlane().nodes().cordon(node, step.action() == ManualStep.Action.CORDON));
       case WAIT -> simulation.settle();
       case EVICT -> {
         return evict(step.pods());

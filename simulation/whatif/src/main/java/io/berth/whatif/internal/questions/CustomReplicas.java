@@ -52,11 +52,9 @@ final class CustomReplicas {
 
   /** Adds replicas until one does not fit. The workload may refer to those of {@code given} that are templates. */
   static Count count(HasMetadata workload, List<HasMetadata> given, Inquiry inquiry, Simulation simulation, int maxPods) {
-    List<Manifest> templates = given.stream().filter(inquiry.input().rules()::isOnlyReferredTo).map(CustomReplicas::manifest).toList();
     List<String> nodes = new ArrayList<>();
     for (long pods = 0; pods < maxPods;) {
-      List<Manifest> copy = Stream.concat(templates.stream(), Stream.of(manifest(oneReplica(workload, nodes.size())))).toList();
-      List<Manifest> expanded = expand(inquiry, copy, simulation, new Problems()).changes(); // the original's findings have been reported
+      List<Manifest> expanded = replica(workload, nodes.size(), given, inquiry, simulation);
       List<HasMetadata> groups = expanded.stream().map(Manifest::object).filter(Workloads::isWorkload).toList();
       long wanted = groups.stream().mapToLong(Workloads::replicas).sum();
       if (wanted == 0) {
@@ -67,12 +65,28 @@ final class CustomReplicas {
       simulation.settle();
       List<Pod> created = groups.stream().flatMap(group -> podsOf(group, simulation.controlPlane())).toList();
       if (created.size() < wanted || !created.stream().allMatch(PodStates::isBound)) {
-        return new Count(nodes, whyNot(groups, created, inquiry, simulation));
+        String limit = whyNot(groups, created, inquiry, simulation);
+        groups.forEach(group -> simulation.controlPlane().scale(group, 0)); // a part of a replica is not in the answer
+        return new Count(nodes, limit);
       }
       nodes.add(PodStates.node(created.get(0)));
       pods += wanted;
     }
     return new Count(nodes, "counting stops at " + maxPods + " pods");
+  }
+
+  /** Adds as many replicas as {@link #count} has found to fit. */
+  static void add(HasMetadata workload, List<HasMetadata> given, Inquiry inquiry, Simulation simulation, int replicas) {
+    for (int number = 0; number < replicas; number++) {
+      simulation.apply(replica(workload, number, given, inquiry, simulation));
+      simulation.settle();
+    }
+  }
+
+  private static List<Manifest> replica(HasMetadata workload, int number, List<HasMetadata> given, Inquiry inquiry, Simulation simulation) {
+    Stream<HasMetadata> templates = given.stream().filter(inquiry.input().rules()::isOnlyReferredTo);
+    List<Manifest> copy = Stream.concat(templates, Stream.of(oneReplica(workload, number))).map(CustomReplicas::manifest).toList();
+    return expand(inquiry, copy, simulation, new Problems()).changes(); // the original's findings have been reported
   }
 
   private static HasMetadata oneReplica(HasMetadata workload, int number) {

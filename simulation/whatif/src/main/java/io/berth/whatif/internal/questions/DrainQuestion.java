@@ -57,7 +57,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Set<String> promoted = new HashSet<>();
     List<Drain> blocked = new ArrayList<>();
     List<Pod> runOnce = new ArrayList<>();
-    Simulation simulation = inquiry.start();
+    Simulation simulation = inquiry.start(Set.copyOf(order));
     inquiry.warnOfUnfinishedChanges(simulation);
     VolumeTies.warnIfIgnored(nodes, simulation.world(), inquiry.problems());
     for (Drain failure = drainAll(inquiry, simulation, order); failure != null; failure = drainAll(inquiry, simulation, order)) {
@@ -69,12 +69,23 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
         blocked.add(failure);
       }
       runOnce.addAll(simulation.controlPlane().nodes().lostRunOncePods());
-      simulation = inquiry.restart();
+      simulation = inquiry.again().start(Set.copyOf(order));
     }
     Caveats.warnOfRunOncePods(runOnce, inquiry.problems());
     simulation.warnOfGaps(true, inquiry.problems());
     var report = new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of());
+    if (!order.isEmpty()) {
+      inquiry.doubtIfTimingMatters("the drain", simulation, Set.copyOf(order), other -> {
+        order.forEach(node -> other.controlPlane().nodes().cordon(node, true));
+        order.forEach(node -> drain(node, other));
+      });
+    }
     return describe(inquiry, order, report, VolumeTies.leftOn(nodes, simulation.world().cluster()), !simulation.pending().isEmpty());
+  }
+
+  private static void drain(String node, Simulation simulation) {
+    simulation.controlPlane().nodes().drain(node);
+    simulation.settle();
   }
 
   /** Cordons the nodes and drains them in their order. Returns the first drain that fails, if any. */
@@ -89,8 +100,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Map<String, Displacement> unproven = new LinkedHashMap<>();
     for (String node : order) {
       var displaced = new Displacement(simulation, Set.of(node), inquiry.problems());
-      simulation.controlPlane().nodes().drain(node);
-      simulation.settle();
+      drain(node, simulation);
       drained.add(displaced);
       unproven.put(node, displaced);
       if (!gangWaitsFor(order.subList(drained.size(), order.size()), simulation, node, displaced)) {

@@ -25,7 +25,6 @@ import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.result.Headroom;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -39,7 +38,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,7 +57,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
 
   @Override
   public Headroom answer(Inquiry inquiry) {
-    Simulation simulation = inquiry.withoutEvictions().start();
+    Simulation simulation = inquiry.withoutEvictions().start(Set.of());
     InMemoryCluster cluster = simulation.world().cluster();
     CustomWorkloads.Expansion expansion = CustomReplicas.expand(
         inquiry, inquiry.read(name, inquiry.input().rules().kindsAnd(simulation.world().kinds())), simulation, inquiry.problems());
@@ -78,6 +79,12 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
       CustomReplicas.Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
       simulation.warnOfGaps(false, inquiry.problems());
+      if (!count.nodes().isEmpty()) {
+        inquiry.withoutEvictions().doubtIfTimingMatters("the number", simulation, Set.of(), other -> {
+          other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+          CustomReplicas.add(custom, expansion.workloads(), inquiry, other, count.nodes().size());
+        });
+      }
       return describe(inquiry, Workloads.subject(custom), count.nodes(), count.limit());
     }
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
@@ -100,9 +107,8 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       giveOwnClaims(model, set);
     }
     refuseOtherScheduler(model, simulation.world(), inquiry);
-    giveOwner(model, subject, file.isEmpty(), cluster);
     List<Pod> copies = new ArrayList<>();
-    Optional<String> refusal = fill(simulation, model, copies);
+    Optional<String> refusal = fill(simulation, withOwner(model, subject, file.isEmpty(), cluster), copies, MAX_REPLICAS);
     List<Pod> results = copies.stream().flatMap(copy -> Stream.ofNullable(cluster.get(copy))).toList();
     List<Pod> pending = results.stream().filter(pod -> !PodStates.isBound(pod)).toList();
     Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
@@ -114,6 +120,16 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
             .guess("blocked copies", new Problem(null, "A replica on another node", "", reason, "only those beside the disk are counted")));
     List<String> nodes = results.stream().filter(pod -> PodStates.isBound(pod) && !blocked.containsKey(Workloads.subject(pod)))
         .map(PodStates::node).toList();
+    if (!nodes.isEmpty()) {
+      inquiry.withoutEvictions().doubtIfTimingMatters("the number", simulation, Set.of(), other -> {
+        other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+        fill(other, withOwner(model, subject, file.isEmpty(), other.world().cluster()), new ArrayList<>(), results.size() - pending.size());
+      });
+    }
+    if (inquiry.underWay().workloads().refused().contains(Workloads.subject(subject))) {
+      inquiry.problems().guess("refused copies", new Problem(null, Workloads.subject(subject), "",
+          "the cluster refuses its new pods, whatever room there is", "see its condition ReplicaFailure"));
+    }
     return describe(inquiry, Workloads.subject(subject), nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
   }
 
@@ -180,16 +196,17 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
    * Queues and gangs depend on the labels and annotations of a pod's owner. A workload from a file is created for that, without pods. The
    * reference is not that of a controller, which would delete the copies.
    */
-  private static void giveOwner(Pod model, HasMetadata subject, boolean exists, InMemoryCluster cluster) {
+  private static Pod withOwner(Pod model, HasMetadata subject, boolean exists, InMemoryCluster cluster) {
     if (subject instanceof Pod) {
-      return;
+      return model;
     }
     try {
-      HasMetadata owner = exists ? subject : cluster.create(withoutPods(subject, cluster));
-      model.getMetadata().getOwnerReferences().add(new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion())
-          .withKind(owner.getKind()).withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).build());
+      HasMetadata owner =
+          exists ? Objects.requireNonNullElse(cluster.get(subject), subject) : cluster.create(withoutPods(subject, cluster));
+      return model.edit().editMetadata().addNewOwnerReference().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
+          .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).endOwnerReference().endMetadata().build();
     } catch (RefusedException e) {
-      // The copies show whether pods are refused as well.
+      return model; // the copies show whether pods are refused as well
     }
   }
 
@@ -213,12 +230,12 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   }
 
   /** Creates copies in growing batches until one stays pending. Returns the API server's message if it refused a copy. */
-  private static Optional<String> fill(Simulation simulation, Pod model, List<Pod> copies) {
+  private static Optional<String> fill(Simulation simulation, Pod model, List<Pod> copies, int most) {
     InMemoryCluster cluster = simulation.world().cluster();
-    for (int batch = 1; copies.size() < MAX_REPLICAS; batch = Math.min(2 * batch, MAX_BATCH)) {
+    for (int batch = 1; copies.size() < most; batch = Math.min(2 * batch, MAX_BATCH)) {
       int first = copies.size();
       try {
-        while (copies.size() < Math.min(first + batch, MAX_REPLICAS)) {
+        while (copies.size() < Math.min(first + batch, most)) {
           copies.add(cluster.create(model));
         }
       } catch (RefusedException e) {

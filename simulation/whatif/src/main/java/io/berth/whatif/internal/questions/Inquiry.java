@@ -12,12 +12,15 @@ import io.berth.opsche.Opsche;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.plugins.FairShare;
 import io.berth.whatif.internal.engine.PendingReasons;
+import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.TolerationGaps;
+import io.berth.whatif.internal.engine.Transition;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.UnderWay;
 import io.berth.whatif.internal.input.WorkloadNames;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Loop;
@@ -35,7 +38,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The input of a {@link CapacityQuestion}, from which any number of independent simulations can be started.
@@ -45,6 +50,7 @@ import java.util.stream.Collectors;
  */
 public record Inquiry(
     SimulationInput input,
+    UnderWay underWay,
     SchedulerConfiguration configuration,
     long seed,
     Progress progress,
@@ -61,7 +67,10 @@ public record Inquiry(
   public static <A> Optional<A> ask(
       CapacityQuestion<A> question, SimulationInput input, SchedulerConfiguration configuration, long seed, Progress progress,
       Problems problems, Renderer renderer) {
-    var inquiry = new Inquiry(input, configuration, seed, progress, problems, renderer, new LinkedHashMap<>(), new ArrayList<>());
+    var underWay = new UnderWay(input);
+    renderer.countOn(underWay.description());
+    underWay.warnOfDoubts(problems);
+    var inquiry = new Inquiry(input, underWay, configuration, seed, progress, problems, renderer, new LinkedHashMap<>(), new ArrayList<>());
     try {
       return Optional.of(question.answer(inquiry)).filter(answer -> !problems.hasErrors());
     } catch (UnanswerableException reported) {
@@ -85,8 +94,8 @@ public record Inquiry(
    */
   Rendering render(String headline, String details, Map<String, Object> fields) {
     Section ofLoops = Loop.section(List.copyOf(loops.values()));
-    String doubts = renderer.doubts().stream().map(line -> "\n" + line).collect(Collectors.joining());
-    String text = (Printable.line(headline) + doubts + "\n\n" + ofLoops.text() + details).stripTrailing() + "\n";
+    String premises = renderer.premises().stream().map(line -> "\n" + line).collect(Collectors.joining());
+    String text = (Printable.line(headline) + premises + "\n\n" + ofLoops.text() + details).stripTrailing() + "\n";
     Map<String, Object> tree = ReportTree.map("answer", headline);
     tree.putAll(fields);
     tree.putAll(ofLoops.fields());
@@ -94,40 +103,100 @@ public record Inquiry(
     return renderer.answer(() -> text, () -> tree);
   }
 
-  /** Returns a simulation in which the input's changes are applied and its pending pods have been tried. That state is marked. */
-  public Simulation start() {
-    World world = World.of(configuration, input, seed);
-    world.awaitTimedRefusals();
-    return start(world, Set.of());
+  /**
+   * Returns a simulation in which the changes under way have finished, the input's changes are applied, and its pending pods have been
+   * tried. That state is marked.
+   *
+   * @param spared the nodes that the question takes away; they still exist even if they are leaving
+   */
+  Simulation start(Set<String> spared) {
+    return settled(load(true, Set.of()), spared);
   }
 
-  /** Starts the simulation for a plan, which holds for the present: no minimum run time is waited for. The nodes are cordoned first. */
-  public Simulation start(Set<String> cordoned) {
-    return start(World.of(configuration, input, seed), cordoned);
+  /** As above for a plan, which holds for the present: no minimum run time is waited for. The nodes are cordoned first. */
+  public Simulation startForPlan(Set<String> cordoned, Set<String> spared) {
+    return settled(load(false, cordoned), spared);
   }
 
-  private Simulation start(World world, Set<String> cordoned) {
-    worlds.add(world.reportingTo(renderer));
-    Simulation simulation = Simulation.load(input, world, progress, problems);
-    if (simulation != null) {
-      simulation.afterSettling(() -> simulation.world().loops().forEach(loop -> loops.put(loop.subject(), loop)));
-      cordoned.forEach(node -> simulation.controlPlane().nodes().cordon(node, true));
-      simulation.start();
-      simulation.controlPlane().finishTerminations();
-      simulation.settle();
-      simulation.mark();
-      simulation.controlPlane().warnOfRefusals();
+  /** Starts a simulation for a plan, in which the changes stay under way until the caller finishes them. */
+  public Simulation startUnsettled(Set<String> cordoned) {
+    Simulation simulation = load(false, cordoned);
+    simulation.start();
+    return simulation;
+  }
+
+  /**
+   * Puts a yes in doubt if it depends on the timing of the changes under way, which a dump does not show. It tries two other timings: the
+   * action comes before their end, or the nodes are slower than the pods. For example, further replicas may fit beside the pods of a
+   * leaving node, but take their room if they are created first. Closes the earlier simulations.
+   *
+   * @param answer what is in doubt, such as {@code the drain}; a plan's report includes that answer too
+   * @param answered the simulation in which the action was taken after those changes
+   * @param spared the nodes that the action takes away
+   */
+  void doubtIfTimingMatters(String answer, Simulation answered, Set<String> spared, Consumer<Simulation> action) {
+    if (underWay.isEmpty()) {
+      return;
     }
-    if (simulation == null || problems.hasErrors()) {
+    PlacedReplicas promised = PlacedReplicas.in(answered);
+    Simulation hasty = again().load(true, Set.of());
+    hasty.start();
+    action.accept(hasty);
+    new Transition(underWay, hasty).finish(spared);
+    List<String> harmed = promised.fewerIn(hasty);
+
+    if (harmed.isEmpty() && !(underWay.leavingNodes().isEmpty() && underWay.startingNodes().isEmpty())) {
+      Simulation slow = again().load(true, Set.of());
+      slow.start(() -> new Transition(underWay, slow).finishSlowly(spared));
+      slow.settle();
+      action.accept(slow);
+      harmed = promised.fewerIn(slow);
+    }
+    if (!harmed.isEmpty()) {
+      String what = answer + " depends on when the changes under way end; there may be too little room for " + TableReport.names(harmed);
+      renderer.doubtAnswer(new Problem(null, "", "", what, "wait for them, and ask again"));
+    }
+  }
+
+  private Simulation load(boolean awaitsTimedRefusals, Set<String> cordoned) {
+    World world = World.of(configuration, input, seed);
+    worlds.add(world.reportingTo(renderer));
+    if (awaitsTimedRefusals) {
+      world.awaitTimedRefusals();
+    }
+    world.refusePodsOf(underWay.workloads().unexplainedRefusals());
+    Simulation simulation = Simulation.load(input, world, progress, problems);
+    if (simulation == null) {
+      throw new UnanswerableException();
+    }
+    simulation.afterSettling(() -> world.loops().forEach(loop -> loops.put(loop.subject(), loop)));
+    Stream.concat(cordoned.stream(), underWay.leavingNodes().stream()).filter(node -> world.cluster().node(node) != null)
+        .forEach(node -> simulation.controlPlane().nodes().cordon(node, true));
+    return simulation;
+  }
+
+  private Simulation settled(Simulation simulation, Set<String> spared) {
+    simulation.start(() -> {
+      if (!underWay.isEmpty()) {
+        var transition = new Transition(underWay, simulation);
+        transition.finish(spared);
+        transition.warnOfBlockedDrains(problems);
+      }
+    });
+    simulation.controlPlane().finishTerminations();
+    simulation.settle();
+    simulation.mark();
+    simulation.controlPlane().warnOfRefusals(underWay.workloads().refused());
+    if (problems.hasErrors()) {
       throw new UnanswerableException();
     }
     return simulation;
   }
 
-  /** Closes the earlier simulations and starts another, without repeating the warnings of the first. */
-  Simulation restart() {
+  /** Closes the earlier simulations, and returns an inquiry whose simulations do not repeat their warnings. */
+  Inquiry again() {
     closeWorlds();
-    return new Inquiry(input, configuration, seed, progress, new Problems(), renderer, loops, worlds).start();
+    return new Inquiry(input, underWay, configuration, seed, progress, new Problems(), renderer, loops, worlds);
   }
 
   /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
@@ -137,7 +206,7 @@ public record Inquiry(
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
-    return new Inquiry(input, base.withProfiles(profiles), seed, progress, problems, renderer, loops, worlds);
+    return new Inquiry(input, underWay, base.withProfiles(profiles), seed, progress, problems, renderer, loops, worlds);
   }
 
   /** Warns if the applied manifests have left workloads short of pods, which an answer about running pods would hide. */

@@ -1,9 +1,11 @@
 package io.berth.whatif.internal.questions;
 
 import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
 import io.berth.app.workload.internal.PodHistory;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Shortfall;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
@@ -26,11 +28,13 @@ import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -42,7 +46,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
 
   @Override
   public NodesNeeded answer(Inquiry inquiry) {
-    Simulation simulation = inquiry.start();
+    Simulation simulation = inquiry.start(Set.of());
     NodeTemplate template = template(inquiry, simulation);
     String kind = template.node().getMetadata().getName();
     InMemoryCluster cluster = simulation.world().cluster();
@@ -50,30 +54,42 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     int placedBefore = placed(simulation);
     int placed = placedBefore;
     int nodes = 0;
-    int added = 0;
+    List<String> added = new ArrayList<>();
     var gangs = new GangProgress(simulation.world().gangs(), () -> pods(simulation));
     while (pods(simulation).anyMatch(pod -> !PodStates.isBound(pod))) {
-      simulation.apply(template.copy(names.next()));
-      simulation.settle();
-      added++;
-      boolean mayHelpGang = gangs.mayGainFromMore(added - nodes);
+      String node = names.next();
+      add(template, node, simulation);
+      added.add(node);
+      boolean mayHelpGang = gangs.mayGainFromMore(added.size() - nodes);
       if (placed(simulation) > placed) {
         placed = placed(simulation);
-        nodes = added;
+        nodes = added.size();
       } else if (!mayHelpGang) {
         break; // the last nodes are not counted, but the reasons of the remaining pods include them
       }
     }
     List<PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
     simulation.warnOfGaps(false, inquiry.problems());
+    if (!added.isEmpty()) {
+      inquiry.underWay().doubtfulNodes().forEach(node -> inquiry.problems().guess("doubtful node", new Problem(null, "Node " + node, "",
+          "may still be starting, and what it does not offer yet is not counted", "ask again when it is ready and has its GPUs")));
+    }
     var shortfalls = new ControllerReport(null, List.of(), simulation.controlPlane().shortfalls());
     Map<String, Object> fields =
         ReportTree.map("like", kind, "nodes", nodes, "placed", placed - placedBefore, "pending", ReportTree.pending(pending));
     fields.putAll(shortfalls.tree());
     List<Preemption> victims = simulation.world().preempted();
     String headline = headline(kind, nodes, placed - placedBefore, pending.size()) + conditions(victims, shortfalls.shortfalls());
+    if (pending.isEmpty()) {
+      inquiry.doubtIfTimingMatters("the number", simulation, Set.of(), other -> added.forEach(node -> add(template, node, other)));
+    }
     Rendering rendering = inquiry.render(headline, shortfalls.text() + TableReport.pending(pending), fields);
     return new Result(nodes, placed - placedBefore, pending, rendering.wording().ofValues(shortfalls.incomplete()), victims, rendering);
+  }
+
+  private static void add(NodeTemplate template, String node, Simulation simulation) {
+    simulation.apply(template.copy(node));
+    simulation.settle();
   }
 
   /** The number of members that fit, for the gangs that wait below their minimum, and the room that groups find for {@code minResources}. */
@@ -140,8 +156,15 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
   private NodeTemplate template(Inquiry inquiry, Simulation simulation) {
     List<HasMetadata> file = inquiry.read(name, simulation.world().kinds()).stream().map(Manifest::object).toList();
     InMemoryCluster cluster = simulation.world().cluster();
+    String wanted = DrainQuestion.nodeName(name.name());
+    if (!name.isFile() && inquiry.underWay().leavingNodes().contains(wanted)) { // the simulation has removed it
+      List<HasMetadata> input = inquiry.input().toStore().stream().map(Manifest::object).toList();
+      HasMetadata leaving =
+          input.stream().filter(each -> each instanceof Node && Workloads.key(each).equals(wanted)).findFirst().orElseThrow();
+      return NodeTemplate.of((Node) leaving, input, inquiry.problems());
+    }
     Stream<Node> nodes = !name.isFile()
-        ? Stream.ofNullable(cluster.node(DrainQuestion.nodeName(name.name())))
+        ? Stream.ofNullable(cluster.node(wanted))
         : file.stream().filter(Node.class::isInstance).map(Node.class::cast);
     Stream<HasMetadata> existing =
         Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, VolumeKinds.VOLUMES, ResourceKind.PODS)

@@ -16,6 +16,7 @@ import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.PodChange;
 import io.berth.whatif.result.ZoneLoss;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -39,7 +40,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
 
   @Override
   public ZoneLoss answer(Inquiry inquiry) {
-    Simulation simulation = inquiry.start();
+    Simulation simulation = inquiry.start(nodesInInput(inquiry));
     inquiry.warnOfUnfinishedChanges(simulation);
     ControlPlane plane = simulation.controlPlane();
     Set<String> lost = new TreeSet<>();
@@ -47,12 +48,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     VolumeTies.warnIfIgnored(lost, simulation.world(), inquiry.problems());
     Map<String, List<String>> lostVolumes = VolumeTies.lostWith(lost, plane.cluster());
     var displacement = new Displacement(simulation, lost, inquiry.problems());
-    lost.forEach(plane.nodes()::lose);
-    simulation.settle();
-    if (!plane.shortfalls().isEmpty()) {
-      simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
-      simulation.settle();
-    }
+    lose(lost, simulation);
     Displacement.Outcome displaced = displacement.outcome();
     List<PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
@@ -72,12 +68,24 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     }
     Section left = VolumeTies.leftOn(lost, plane.cluster());
     fields.putAll(left.fields());
+    if (pending.isEmpty() && notReplaced.isEmpty()) {
+      inquiry.doubtIfTimingMatters("the answer", simulation, lost, other -> lose(lost, other));
+    }
     String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
         + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
     String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
     Rendering rendering = inquiry.render(headline, changes.text() + data + left.text() + gone + TableReport.pending(pending), fields);
     return new Result(List.copyOf(lost), displaced.moved(), List.copyOf(pending), notReplaced, Collections.unmodifiableMap(lostVolumes),
         changes.changes(), rendering);
+  }
+
+  private static void lose(Set<String> nodes, Simulation simulation) {
+    nodes.forEach(simulation.controlPlane().nodes()::lose);
+    simulation.settle();
+    if (!simulation.controlPlane().shortfalls().isEmpty()) {
+      simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
+      simulation.settle();
+    }
   }
 
   private record Result(List<String> nodes, int moved, List<PendingPod> pending, List<String> notReplaced,
@@ -98,13 +106,26 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     }
   }
 
+  private Set<String> nodesInInput(Inquiry inquiry) {
+    return inquiry.input().nodes().stream().map(node -> node.object().getMetadata())
+        .filter(node -> zones.stream().anyMatch(zone -> valueOf(zone).equals(node.getLabels().get(labelOf(zone)))))
+        .map(ObjectMeta::getName).collect(Collectors.toSet());
+  }
+
+  private static String labelOf(String zone) {
+    return zone.contains("=") ? zone.substring(0, zone.indexOf('=')) : ZONE;
+  }
+
+  private static String valueOf(String zone) {
+    return zone.substring(zone.indexOf('=') + 1);
+  }
+
   private static Set<String> nodes(String zone, Inquiry inquiry, List<Node> all) {
-    int equals = zone.indexOf('=');
-    String label = equals < 0 ? ZONE : zone.substring(0, equals);
+    String label = labelOf(zone);
     Map<String, Set<String>> byValue = new TreeMap<>();
     all.stream().map(Node::getMetadata).filter(node -> node.getLabels().containsKey(label))
         .forEach(node -> byValue.computeIfAbsent(node.getLabels().get(label), unused -> new TreeSet<>()).add(node.getName()));
-    Set<String> nodes = byValue.get(zone.substring(equals + 1));
+    Set<String> nodes = byValue.get(valueOf(zone));
     if (nodes == null) {
       String values = TableReport.names(List.copyOf(byValue.keySet()));
       String advice = byValue.isEmpty() ? "select the nodes by another label, as LABEL=VALUE" : "the values are " + values;

@@ -5,18 +5,21 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.internal.PluginExceptions;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** Gives one question's answer its forms: in the caller's terms, and with the exceptions that plugins threw in any of its simulations. */
 public final class Renderer {
   private final Wording wording;
   private final Problems problems;
   private final Map<String, Throwable> firstByPlugin = new LinkedHashMap<>();
-  private @Nullable Problem doubt;
+  private final Set<String> doubts = new LinkedHashSet<>();
+  private List<String> underWay = List.of();
 
   public Renderer(Wording wording, Problems problems) {
     this.wording = wording;
@@ -27,17 +30,22 @@ public final class Renderer {
     return wording;
   }
 
-  /** Records a guess that puts the whole answer in doubt, so that it also follows the answer's first line. Only the first one counts. */
+  /** Records a guess that puts the whole answer in doubt, so that it also follows the answer's first line. */
   public void doubtAnswer(Problem guess) {
-    if (doubt == null) {
-      doubt = guess;
-      problems.guess("doubtful answer", guess);
+    if (doubts.add("In doubt: " + guess.what() + ".")) {
+      problems.guess(guess.what(), guess);
     }
   }
 
-  /** Returns the lines that follow an answer's first line. */
-  public List<String> doubts() {
-    return doubt == null ? List.of() : List.of(Printable.line("In doubt: " + doubt.what() + "."));
+  /** Records the changes under way that the answer counts on: clauses with the names of their objects. */
+  public void countOn(Map<String, List<String>> changes) {
+    underWay = changes.entrySet().stream().map(change -> change.getKey() + " (" + TableReport.names(change.getValue()) + ")").toList();
+  }
+
+  /** Returns the lines that follow an answer's first line: its doubts, and what it counts on. */
+  public List<String> premises() {
+    Stream<String> changes = underWay.isEmpty() ? Stream.empty() : Stream.of("Counted on: " + String.join("; ", underWay) + ".");
+    return Stream.concat(doubts.stream(), changes).map(Printable::line).toList();
   }
 
   /** Records the exception of a plugin, whose name is empty if it is unknown. */
@@ -74,6 +82,9 @@ public final class Renderer {
     List<String> warnings = wording.of(problems.warnings());
     Supplier<Map<String, Object>> withGuesses = () -> {
       Map<String, Object> fields = new Guesses(guesses).addTo(tree.get());
+      if (!underWay.isEmpty()) {
+        fields.put("countedOn", underWay);
+      }
       fields.replace("warnings", warnings);
       return fields;
     };

@@ -73,7 +73,7 @@ public final class CustomWorkloads {
   private final ExistingPods existing;
 
   /** The objects that rules can refer to, by {@code Kind/name}; changes come first. */
-  private final NavigableMap<String, List<HasMetadata>> withRules;
+  private final NavigableMap<String, List<HasMetadata>> withRules = new TreeMap<>();
 
   /** The subjects of the objects whose missing reference has been reported. */
   private final Set<String> missing = new HashSet<>();
@@ -114,13 +114,18 @@ public final class CustomWorkloads {
     this.problems = problems;
     deployments = new GroupDeployments(cluster);
     existing = new ExistingPods(cluster);
-    withRules = Stream.concat(changes.stream(), cluster.manifests().stream()).map(Manifest::object)
-        .filter(object -> rules.ruleFor(object) != null)
-        .collect(Collectors.groupingBy(CustomWorkloads::kindAndName, TreeMap::new, Collectors.toCollection(ArrayList::new)));
+    indexObjects(changes);
   }
 
-  private static String kindAndName(HasMetadata object) {
-    return object.getKind() + "/" + object.getMetadata().getName();
+  private void indexObjects(List<Manifest> changes) {
+    withRules.clear();
+    Stream.concat(changes.stream(), cluster.manifests().stream()).filter(manifest -> rules.ruleFor(manifest.object()) != null)
+        .forEach(manifest -> namesakes(manifest).add(manifest.object()));
+  }
+
+  private List<HasMetadata> namesakes(Manifest manifest) {
+    HasMetadata object = manifest.object();
+    return withRules.computeIfAbsent(object.getKind() + "/" + object.getMetadata().getName(), unused -> new ArrayList<>());
   }
 
   /** Expands the cluster's objects, the changes and the script. A change of an object that a plugin watches is kept as well. */
@@ -138,6 +143,7 @@ public final class CustomWorkloads {
     }).toList();
     List<Shortfall> leftOut = List.copyOf(custom.leftOut);
     Script translated = script.translatedBy(steps, problems);
+    custom.indexObjects(changes); // the objects of the input refer to templates as they are before the script
     Inventory inventory = custom.expandCluster();
     custom.idleByReason.forEach((reason, subjects) -> IdleWorkloads.warn(subjects, reason, problems));
     Stream<HasMetadata> unchanged = cluster.manifests().stream()
@@ -201,10 +207,6 @@ public final class CustomWorkloads {
     /** Returns whether the object existed. */
     private boolean forget(Manifest manifest) {
       return namesakes(manifest).removeIf(object -> ExistingPods.id(object).equals(id(manifest)));
-    }
-
-    private List<HasMetadata> namesakes(Manifest manifest) {
-      return withRules.computeIfAbsent(kindAndName(manifest.object()), unused -> new ArrayList<>());
     }
   }
 

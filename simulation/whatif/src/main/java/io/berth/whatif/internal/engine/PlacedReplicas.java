@@ -1,0 +1,54 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.input.NodeTemplate;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The number of pods with a node that each workload has. Two simulations of one input are compared by it, since their pods differ. */
+public record PlacedReplicas(Map<String, Integer> byWorkload) {
+
+  /**
+   * Counts the pods that run or have succeeded, except node agents. A pending pod counts against its workload's replicas, so a rollout
+   * that is stuck with three old pods and a pending new one has two.
+   */
+  public static PlacedReplicas in(Simulation simulation) {
+    InMemoryCluster cluster = simulation.world().cluster();
+    Map<String, List<Pod>> podsByWorkload = cluster.list(ResourceKind.PODS).stream()
+        .filter(pod -> !NodeTemplate.isNodeAgent(pod) && (PodStates.isActive(pod) || PodStates.phase(pod).equals("Succeeded")))
+        .collect(Collectors.groupingBy(pod -> workloadOf(pod, cluster)));
+    Map<String, Integer> counts = new TreeMap<>();
+    podsByWorkload.forEach((workload, pods) -> {
+      int pending = (int) pods.stream().filter(pod -> !PodStates.isBound(pod)).count();
+      HasMetadata root = Workloads.root(pods.get(0), cluster);
+      counts.put(workload, Math.min(pods.size(), Workloads.isWorkload(root) ? Workloads.replicas(root) : pods.size()) - pending);
+    });
+    return new PlacedReplicas(counts);
+  }
+
+  /** Returns the subject under which the pod is counted. Pods without a controller count together if their names were generated alike. */
+  public static String workloadOf(Pod pod, InMemoryCluster cluster) {
+    HasMetadata root = Workloads.root(pod, cluster);
+    if (Workloads.isWorkload(root)) {
+      return Workloads.subject(root);
+    }
+    String prefix = pod.getMetadata().getGenerateName();
+    return Owner.of(pod).map(Owner::toString)
+        .orElseGet(() -> prefix == null ? Workloads.subject(pod) : "Pod " + pod.getMetadata().getNamespace() + "/" + prefix + "*");
+  }
+
+  /** Returns the workloads that have fewer pods with a node in the other simulation. */
+  public List<String> fewerIn(Simulation other) {
+    Map<String, Integer> there = in(other).byWorkload;
+    return byWorkload.entrySet().stream().filter(here -> there.getOrDefault(here.getKey(), 0) < here.getValue()).map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,186 @@
+package io.berth.whatif.internal.input;
+
+import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.Kubelets;
+import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.internal.OwnerReferences;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that were under way when a cluster was saved. Plans and capacity questions all take them from here. It only recognises them:
+ * what follows from them, such as the replacement of a terminating pod, is left to the simulated controllers.
+ *
+ * <p>A node or pod that is not ready is starting only while it is young. For example, a node that joined 20 s ago is counted on, and one
+ * that has not been ready for a week is not.
+ */
+public final class UnderWay {
+
+  /** The time that the cluster autoscaler gives a registered node to become ready. Pods get the same. */
+  private static final Duration LONGEST_START = Duration.ofMinutes(15);
+
+  /** The time after its grace period from which a pod hangs, as for the scheduler's evictions. */
+  private static final Duration OVERRUN = Duration.ofSeconds(30);
+
+  private final Instant now;
+  private final Set<String> leavingNodes;
+  private final Set<String> unstartedNodes;
+  private final Set<String> startingNodes;
+  private final Set<String> nodesWithoutGpus;
+  private final Set<String> doubtfulNodes;
+  private final Set<String> failedNodes;
+  private final List<Pod> terminatingPods;
+  private final List<Pod> startingPods;
+  private final List<Pod> podsOfUnknownFate;
+  private final WorkloadsUnderWay workloads;
+
+  /** Reads the input. A node that a manifest changes counts as staying the way that the manifest leaves it. */
+  public UnderWay(SimulationInput input) {
+    now = StartTime.of(input.manifests());
+    Set<String> changed = input.changes().stream().map(Manifest::subject).collect(Collectors.toSet());
+    workloads = new WorkloadsUnderWay(input, changed);
+
+    List<Node> nodes = input.all(Node.class).stream().filter(node -> !changed.contains(Workloads.subject(node))).toList();
+    List<Node> staying = nodes.stream().filter(node -> !NodeStates.isLeaving(node)).toList();
+    List<Node> unstarted = staying.stream().filter(NodeStates::hasNotStarted).toList();
+    List<Node> withoutGpus = NodeStates.awaitingGpus(staying, input.all(ResourceSlice.class));
+    leavingNodes = names(nodes.stream().filter(NodeStates::isLeaving));
+    unstartedNodes = names(unstarted.stream());
+    startingNodes = names(unstarted.stream().filter(this::isYoung));
+    nodesWithoutGpus = names(withoutGpus.stream());
+    doubtfulNodes = names(Stream.concat(
+        withoutGpus.stream().filter(this::isYoung), unstarted.stream().filter(node -> node.getMetadata().getCreationTimestamp() == null)));
+    failedNodes = names(staying.stream().filter(node -> NodeStates.hasFailed(node) && !startingNodes.contains(Workloads.key(node))));
+
+    Set<String> reachable = names(input.all(Node.class).stream().filter(node -> !Kubelets.isUnreachable(node)));
+    List<Pod> pods = input.all(Pod.class).stream().filter(pod -> reachable.contains(PodStates.node(pod))).toList();
+    terminatingPods = pods.stream().filter(UnderWay::isTerminating).toList();
+    startingPods = pods.stream().filter(this::isStarting).toList();
+    Set<String> withRules = input.customWorkloads().stream().map(Workloads::subject).collect(Collectors.toSet());
+    podsOfUnknownFate = terminatingPods.stream().filter(pod -> mayComeBackUnforeseen(pod, withRules)).toList();
+  }
+
+  /** A deleted pod that has ended takes no room, and matters only if its StatefulSet waits for the name. */
+  private static boolean isTerminating(Pod pod) {
+    return pod.isMarkedForDeletion() && (!PodStates.isFinished(pod) || OwnerReferences.hasControllerOfKind(pod, "StatefulSet"));
+  }
+
+  private boolean isStarting(Pod pod) {
+    if (!PodStates.isActive(pod) || PodStates.isReadyInInput(pod)) {
+      return false;
+    }
+    PodStatus status = pod.getStatus();
+    return (isYoung(pod) || isWithin(LONGEST_START, status.getStartTime()))
+        && Stream.concat(status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
+            .allMatch(container -> Objects.requireNonNullElse(container.getRestartCount(), 0) == 0);
+  }
+
+  /** An operator that names its pods replaces one only when it is gone. A simulation does so if the pod was evicted, or by a rule. */
+  private static boolean mayComeBackUnforeseen(Pod pod, Set<String> ownersWithRules) {
+    return PodStates.keepsName(pod) && !NodeTemplate.isNodeAgent(pod) && !PodStates.condition(pod, "DisruptionTarget").equals("True")
+        && Owner.of(pod).filter(owner -> Workloads.kind(owner.kind()).isEmpty() && !ownersWithRules.contains(owner.toString())).isPresent();
+  }
+
+  private boolean isYoung(HasMetadata object) {
+    return isWithin(LONGEST_START, object.getMetadata().getCreationTimestamp());
+  }
+
+  private boolean isWithin(Duration past, @Nullable String time) {
+    try {
+      return time != null && Instant.parse(time).isAfter(now.minus(past));
+    } catch (DateTimeParseException e) {
+      return false; // RFC 3339 allows larger offsets than Java does
+    }
+  }
+
+  private static Set<String> names(Stream<? extends HasMetadata> objects) {
+    return Collections.unmodifiableSet(new TreeSet<>(objects.map(Workloads::key).toList()));
+  }
+
+  /** Returns whether nothing is under way that an answer counts on. */
+  public boolean isEmpty() {
+    return description().isEmpty();
+  }
+
+  /** Returns what an answer counts on: a clause for each kind of change, with the names of its objects. */
+  public Map<String, List<String>> description() {
+    Map<String, List<String>> clauses = new LinkedHashMap<>();
+    BiConsumer<String, Collection<String>> add = (clause, names) -> clauses.put(clause, List.copyOf(names));
+    add.accept("terminating pods end, and are replaced if their controllers want them", names(terminatingPods.stream()));
+    add.accept("starting pods become ready", names(startingPods.stream()));
+    workloads.describe(add);
+    add.accept("starting nodes become ready", startingNodes);
+    add.accept("nodes are removed, and their pods need room elsewhere", leavingNodes);
+    add.accept("failed nodes stay down", failedNodes);
+    clauses.values().removeIf(List::isEmpty);
+    return clauses;
+  }
+
+  /** Reports the terminating pods whose end or replacement is in doubt. */
+  public void warnOfDoubts(Problems problems) {
+    for (Pod pod : terminatingPods) {
+      if (!isWithin(OVERRUN, pod.getMetadata().getDeletionTimestamp())) {
+        problems.guess("hanging pod", new Problem(null, Workloads.subject(pod), "",
+            "is still terminating after its grace period, and is assumed to end", "check its finalizers and its node"));
+      }
+    }
+    podsOfUnknownFate.forEach(pod -> problems.guess("unknown replacement", new Problem(null, Workloads.subject(pod), "",
+        "is terminating, and no room is kept for a replacement, since its controller is not simulated", "ask again when it is gone")));
+  }
+
+  /** Returns the nodes that an autoscaler is removing, or that have a deletion time. */
+  public Set<String> leavingNodes() {
+    return leavingNodes;
+  }
+
+  /** Returns the nodes that are not ready or have a startup taint, whatever their age. */
+  public Set<String> unstartedNodes() {
+    return unstartedNodes;
+  }
+
+  /** Returns the young ones of the {@link #unstartedNodes}, which are counted on. */
+  public Set<String> startingNodes() {
+    return startingNodes;
+  }
+
+  /** Returns the nodes that are marked for GPUs and offer none. */
+  public Set<String> nodesWithoutGpus() {
+    return nodesWithoutGpus;
+  }
+
+  /** Returns the nodes that may soon offer more than is counted on, because their age or their number of GPUs is unknown. */
+  public Set<String> doubtfulNodes() {
+    return doubtfulNodes;
+  }
+
+  /** Returns the young pods that have a node, are not ready, and have not restarted. */
+  public List<Pod> startingPods() {
+    return startingPods;
+  }
+
+  public WorkloadsUnderWay workloads() {
+    return workloads;
+  }
+}
