@@ -14,10 +14,8 @@ import io.berth.whatif.result.PlanResult;
 import io.berth.whatif.result.ZoneLoss;
 import io.fabric8.kubernetes.api.model.Node;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -27,8 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Saves a {@link LivingCluster}, asks each question of the saved state, and carries each yes out in the cluster that runs on. No app may
- * end with more pending pods than if nothing had been done. A yes is carried out at once. If its report advises to wait and ask
- * again, the test does that instead.
+ * end with more pending pods than if nothing had been done. Every yes is carried out at once, whatever assumptions it lists.
  */
 class SavedMidChangePropertyTest {
 
@@ -37,41 +34,25 @@ class SavedMidChangePropertyTest {
 
   /**
    * These always run: a yes to each question, a UID that is given twice, a node that leaves after a restart, a rollout that a drain stalls,
-   * and a pod that returns between two moves.
+   * a pod that returns between two moves, a node that starts between the ends of two pods, and a choice between equally good nodes.
    */
-  private static final List<Integer> FIXED_SEEDS = List.of(52, 30, 45, 69, 100);
+  private static final List<Integer> FIXED_SEEDS = List.of(52, 30, 45, 69, 100, 13, 73);
 
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
-  private final Set<Integer> advisedToWait = new HashSet<>();
-
-  private record Moment(int seed, boolean atRest) {
-
-    LivingCluster reach() {
-      var cluster = new LivingCluster(seed);
-      if (atRest) {
-        cluster.comeToRest();
-      }
-      return cluster;
-    }
-  }
 
   @Test
   void noPodStaysPendingBecauseOfAYes() {
     for (int seed : Stream.concat(FIXED_SEEDS.stream(), IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).boxed()).distinct().toList()) {
-      askAndCarryOut(new Moment(seed, false));
-      if (advisedToWait.contains(seed)) {
-        askAndCarryOut(new Moment(seed, true));
-      }
+      askAndCarryOut(seed);
     }
 
     assertThat(failures).as("among the yeses %s", counts).isEmpty();
     assertThat(counts).containsKeys("drain", "zone", "headroom", "nodes", "fewest-nodes", "empty-nodes");
   }
 
-  private void askAndCarryOut(Moment moment) {
-    int seed = moment.seed;
-    try (var untouched = moment.reach()) {
+  private void askAndCarryOut(int seed) {
+    try (var untouched = new LivingCluster(seed)) {
       WhatIf saved = WhatIf.of(untouched.save());
       String name = untouched.nodes().get(seed % untouched.nodes().size());
       Node node = untouched.node(name);
@@ -80,43 +61,38 @@ class SavedMidChangePropertyTest {
 
       DrainResult drain = saved.drain(name);
       if (drain.drainable()) {
-        check(moment, "drain", drain, anyway, cluster -> cluster.drain(drain.order()));
+        check(seed, "drain", drain, anyway, cluster -> cluster.drain(drain.order()));
       }
       ZoneLoss loss = saved.loseZone(node.getMetadata().getLabels().get("topology.kubernetes.io/zone"));
       if (loss.survives()) {
-        check(moment, "zone", loss, anyway, cluster -> cluster.lose(loss.nodes()));
+        check(seed, "zone", loss, anyway, cluster -> cluster.lose(loss.nodes()));
       }
       IntFunction<Sample> extra = replicas -> new Sample().workload("Deployment", "extra", "replicas: " + replicas, 1 + seed % 3, "");
       Headroom room = saved.headroom(LivingCluster.read(extra.apply(1)).get(0).object());
       if (room.replicas() > 0) {
-        check(moment, "headroom", room, anyway, cluster -> cluster.apply(extra.apply(room.replicas())));
+        check(seed, "headroom", room, anyway, cluster -> cluster.apply(extra.apply(room.replicas())));
       }
       NodesNeeded needed = saved.nodesNeeded(name);
       if (needed.pending().isEmpty()) {
-        check(moment, "nodes", needed, Map.of(), cluster -> cluster.buy(needed.nodes(), node));
+        check(seed, "nodes", needed, Map.of(), cluster -> cluster.buy(needed.nodes(), node));
       }
       for (Goal goal : List.of(Goal.FEWEST_NODES, Goal.empty(List.of(name)), Goal.PLACE_PENDING)) {
         PlanResult plan = saved.plan(PlanRequest.of(goal));
         if (plan.byHand().verdict() == ByHand.Verdict.COMES_TRUE && !(plan.plan().isEmpty() && plan.emptiedNodes().isEmpty())) {
-          check(moment, goal.name(), plan, anyway, cluster -> cluster.carryOut(plan));
+          check(seed, goal.name(), plan, anyway, cluster -> cluster.carryOut(plan));
         }
       }
     }
   }
 
-  private void check(Moment moment, String question, Answer answer, Map<String, Long> allowed, Consumer<LivingCluster> action) {
-    if (!moment.atRest && answer.guesses().stream().anyMatch(guess -> guess.endsWith("wait for them, and ask again"))) {
-      advisedToWait.add(moment.seed);
-      counts.merge(question + " in doubt", 1, Integer::sum);
-      return;
-    }
-    counts.merge(moment.atRest ? "at rest" : question, 1, Integer::sum);
-    try (var cluster = moment.reach()) {
+  private void check(int seed, String question, Answer answer, Map<String, Long> allowed, Consumer<LivingCluster> action) {
+    counts.merge(question, 1, Integer::sum);
+    try (var cluster = new LivingCluster(seed)) {
       action.accept(cluster);
       cluster.comeToRest();
       Map<String, Long> pending = cluster.pending();
       if (pending.entrySet().stream().anyMatch(app -> app.getValue() > allowed.getOrDefault(app.getKey(), 0L))) {
-        failures.add("%s (%s), %s: pending %s instead of %s%n%s".formatted(moment, cluster, question, pending, allowed, answer));
+        failures.add("seed %s (%s), %s: pending %s instead of %s%n%s".formatted(seed, cluster, question, pending, allowed, answer));
       }
     }
   }

@@ -134,13 +134,67 @@ class UnderWayTest {
   }
 
   @Test
-  void headroomThatWouldTakeTheRoomOfALeavingPodFirstIsInDoubt() {
+  void headroomCountsOnlyTheReplicasThatAreSafeBeforeANodeHasLeft() {
     node("n3", "", LEAVING);
     replicas("large", 4, "n3");
-    replicas("small", 2);
+    replicas("small", 1);
 
-    assertThat(cluster.simulate("--headroom=small").out()).startsWith("There is room for 2 more")
-        .containsPattern("In doubt: .*ReplicaSet default/large").contains("wait for them, and ask again");
+    assertThat(cluster.simulate("--headroom=small").out()).startsWith("There is room for 1 more")
+        .contains("too little room for ReplicaSet default/large; 4 may fit").doesNotContain("In doubt", "Guessed");
+  }
+
+  @Test
+  void aDrainOrALostZoneThatMayTakeTheRoomOfALeavingPodGetsANo() {
+    cluster.node("n3", "c", 2, "").node("idle", "d", 0, "");
+    node("n4", "", LEAVING);
+    replicas("large", 4, "n4");
+    replicas("small", 1, "n3", "n3");
+
+    assertThat(cluster.simulate("--drain=n3,idle").out()).startsWith("1 of 2 nodes can be drained: idle")
+        .contains("pods of ReplicaSet default/large may be pending").doesNotContain("Guessed");
+    assertThat(cluster.simulate("--lose-zone=c").out()).contains("1 pending", "harms ReplicaSet default/large");
+  }
+
+  @Test
+  void aZoneThatFailsWhileAStatefulPodTerminatesThereKeepsItFromReturning() {
+    cluster.node("small", "c", 2, "").workload("StatefulSet", "db", "replicas: 1", 2, "");
+    pod("StatefulSet", "db-0", 2, "small", TERMINATING, "");
+
+    assertThat(cluster.simulate("--lose-zone=c").out()).contains("1 not replaced", "harms StatefulSet default/db");
+  }
+
+  @Test
+  void theNodesNeededAreEnoughAlsoIfAStartingNodeIsLate() {
+    node("fresh", YOUNG, NOT_READY);
+    cluster.node("n3", "c", 5, "").workload("StatefulSet", "db", "replicas: 0", 5, "");
+    pod("StatefulSet", "db-0", 5, "n3", TERMINATING, "");
+    cluster.node("n4", "c", 5, "taints: [{key: " + LEAVING + ", effect: NoSchedule}]");
+    replicas("full", 4, "n1", "n2");
+    replicas("large", 5, "n4");
+    replicas("web", 4, "");
+
+    assertThat(cluster.simulate("--nodes-needed=n3").out()).startsWith("1 more node").contains("0 may be enough").doesNotContain("Guessed");
+    assertThat(cluster.simulate("--nodes-needed=n1").out()).containsPattern("In doubt: .*default/large may lack room");
+  }
+
+  @Test
+  void theDevicesThatThePodOfALeavingNodeWillClaimAreNoHeadroom() {
+    node("n3", "", LEAVING);
+    cluster.devices("requests: [{name: r, exactly: {deviceClassName: gpu}}]")
+        .workload("ReplicaSet", "model", "replicas: 1", 1, Sample.claiming()).owned("ReplicaSet", "model-0", 1, "n3")
+        .workload("ReplicaSet", "other", "replicas: 0", 1, Sample.claiming());
+
+    assertThat(cluster.simulate("--headroom=other").out()).startsWith("There is room for 1 more");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ContainerCreating, 1", "ImagePullBackOff, 0", "CreateContainerConfigError, 0"})
+  void aBudgetCountsOnAYoungPodOnlyIfItHasMetNoError(String reason, int drainable) {
+    cluster.workload("ReplicaSet", "web", "replicas: 2", 1, "").owned("ReplicaSet", "web-0", 1, "n1").budget("web", "minAvailable: 1");
+    pod("ReplicaSet", "web-1", 1, "n2", YOUNG, "phase: Pending, conditions: [{type: Ready, status: 'False'}], "
+        + "containerStatuses: [{name: c, ready: false, restartCount: 0, state: {waiting: {reason: " + reason + "}}}]");
+
+    assertThat(cluster.simulate("--drain=n1").out()).startsWith(drainable + " of 1");
   }
 
   @Test

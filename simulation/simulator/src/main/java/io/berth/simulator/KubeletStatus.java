@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 final class KubeletStatus {
   static final String RESIZE_PENDING = "PodResizePending";
   static final String RESIZE_IN_PROGRESS = "PodResizeInProgress";
-
-  /** The reasons for which the containers of a healthy pod wait. */
-  private static final Set<String> STARTING = Set.of("ContainerCreating", "PodInitializing");
 
   private KubeletStatus() {}
 
@@ -65,7 +61,7 @@ final class KubeletStatus {
     if (state == null || Boolean.TRUE.equals(container.getReady())) {
       return false;
     }
-    return podRuns || (state.getWaiting() != null && !STARTING.contains(String.valueOf(state.getWaiting().getReason())));
+    return podRuns || PodRules.waitsAfterError(container);
   }
 
   /** It is ready, or not yet. */

@@ -1,5 +1,6 @@
 package io.berth.app.manifest;
 
+import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
 import io.fabric8.kubernetes.api.model.resource.v1.Counter;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassSpec;
@@ -25,7 +26,9 @@ final class Schema {
       Map.of(
           "ObjectMeta", Set.of("managedFields", "selfLink"),
           "ContainerStatus",
-              Set.of("allocatedResourcesStatus", "containerID", "image", "imageID", "lastState", "state", "user", "volumeMounts"),
+              Set.of("allocatedResourcesStatus", "containerID", "image", "imageID", "lastState", "user", "volumeMounts"),
+          "ContainerState", Set.of("running", "terminated"),
+          "ContainerStateWaiting", Set.of("message"),
           "NodeStatus", Set.of("addresses", "config", "daemonEndpoints", "volumesAttached", "volumesInUse"));
 
   /** Fields that only the kubelet reads. Pods drop them; pod templates keep them, since changing one starts a rollout. */
@@ -74,6 +77,9 @@ final class Schema {
     }
 
     void set(Object bean, @Nullable Object value) {
+      if (value instanceof ContainerState state && state.getWaiting() == null) {
+        return; // only the reason for a wait is read, and an empty state would not count as unknown
+      }
       try {
         if (setter != null) {
           setter.invoke(bean, value);

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,16 @@ public final class PodRules {
   /** The exit code of a container that was killed at the end of its grace period. */
   public static final int KILLED = 137;
 
+  /** The reasons for which the containers of a healthy pod wait. */
+  private static final Set<String> STARTING = Set.of("ContainerCreating", "PodInitializing");
+
   private PodRules() {}
+
+  /** Returns whether the container waits for a reason such as {@code ImagePullBackOff}, rather than for its ordinary start. */
+  public static boolean waitsAfterError(ContainerStatus container) {
+    ContainerState state = container.getState();
+    return state != null && state.getWaiting() != null && !STARTING.contains(String.valueOf(state.getWaiting().getReason()));
+  }
 
   /** Completes a new pod, which is ours alone: a phase, and the condition that tells of scheduling gates. */
   public static void prepareForCreate(Pod pod, String now) {

@@ -165,7 +165,7 @@ public final class Kubelets implements KubeletEnvironment {
   }
 
   /** Lets the node's terminating pods end, also those that were loaded in that state. */
-  void finishTerminations(String node) {
+  public void finishTerminations(String node) {
     for (Pod pod : podsOn(node)) {
       if (pod.isMarkedForDeletion()) {
         departures.begin(pod);

@@ -10,11 +10,20 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The number of pods with a node that each workload has. Two simulations of one input are compared by it, since their pods differ. */
-public record PlacedReplicas(Map<String, Integer> byWorkload) {
+/**
+ * The number of pods with a node that each workload has. Two simulations of one input are compared by it, since their pods differ.
+ *
+ * @param waiting the workloads that have a pending pod
+ */
+public record PlacedReplicas(Map<String, Integer> byWorkload, Set<String> waiting) {
+
+  public static final PlacedReplicas NONE = new PlacedReplicas(Map.of(), Set.of());
 
   /**
    * Counts the pods that run or have succeeded, except node agents. A pending pod counts against its workload's replicas, so a rollout
@@ -26,12 +35,16 @@ public record PlacedReplicas(Map<String, Integer> byWorkload) {
         .filter(pod -> !NodeTemplate.isNodeAgent(pod) && (PodStates.isActive(pod) || PodStates.phase(pod).equals("Succeeded")))
         .collect(Collectors.groupingBy(pod -> workloadOf(pod, cluster)));
     Map<String, Integer> counts = new TreeMap<>();
+    Set<String> waiting = new TreeSet<>();
     podsByWorkload.forEach((workload, pods) -> {
       int pending = (int) pods.stream().filter(pod -> !PodStates.isBound(pod)).count();
       HasMetadata root = Workloads.root(pods.get(0), cluster);
       counts.put(workload, Math.min(pods.size(), Workloads.isWorkload(root) ? Workloads.replicas(root) : pods.size()) - pending);
+      if (pending > 0) {
+        waiting.add(workload);
+      }
     });
-    return new PlacedReplicas(counts);
+    return new PlacedReplicas(counts, waiting);
   }
 
   /** Returns the subject under which the pod is counted. Pods without a controller count together if their names were generated alike. */
@@ -45,10 +58,10 @@ public record PlacedReplicas(Map<String, Integer> byWorkload) {
         .orElseGet(() -> prefix == null ? Workloads.subject(pod) : "Pod " + pod.getMetadata().getNamespace() + "/" + prefix + "*");
   }
 
-  /** Returns the workloads that have fewer pods with a node in the other simulation. */
-  public List<String> fewerIn(Simulation other) {
-    Map<String, Integer> there = in(other).byWorkload;
-    return byWorkload.entrySet().stream().filter(here -> there.getOrDefault(here.getKey(), 0) < here.getValue()).map(Map.Entry::getKey)
-        .toList();
+  /** Returns the workloads that have fewer pods with a node than in the other state, or that are new and have a pending pod. */
+  public List<String> worseThan(PlacedReplicas other) {
+    Stream<String> shrunk = other.byWorkload.entrySet().stream()
+        .filter(there -> byWorkload.getOrDefault(there.getKey(), 0) < there.getValue()).map(Map.Entry::getKey);
+    return Stream.concat(shrunk, waiting.stream().filter(workload -> !other.byWorkload.containsKey(workload))).toList();
   }
 }

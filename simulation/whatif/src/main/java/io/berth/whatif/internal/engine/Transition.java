@@ -5,8 +5,11 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Drain;
 import io.berth.app.workload.internal.NodeOperations;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.whatif.internal.input.NodeStates;
 import io.berth.whatif.internal.input.UnderWay;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -43,6 +46,15 @@ public final class Transition {
     removeNodesAndSettle(spared);
     start(underWay.startingNodes());
     simulation.settle();
+  }
+
+  /** Does the same, but the nodes start and leave when the earlier half of the terminating pods has ended. */
+  public void finishInterleaved(Set<String> spared) {
+    List<Pod> terminating = underWay.terminatingPods();
+    terminating.stream().sorted(Comparator.comparing(pod -> pod.getMetadata().getDeletionTimestamp())).limit(terminating.size() / 2)
+        .map(PodStates::node).distinct().forEach(plane.kubelets()::finishTerminations);
+    simulation.settle();
+    finish(spared);
   }
 
   private void finishPods() {

@@ -8,6 +8,8 @@ import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.simulator.internal.PodRules;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -94,7 +96,11 @@ public final class UnderWay {
     PodStatus status = pod.getStatus();
     return (isYoung(pod) || isWithin(LONGEST_START, status.getStartTime()))
         && Stream.concat(status.getInitContainerStatuses().stream(), status.getContainerStatuses().stream())
-            .allMatch(container -> Objects.requireNonNullElse(container.getRestartCount(), 0) == 0);
+            .noneMatch(UnderWay::hasFailed);
+  }
+
+  private static boolean hasFailed(ContainerStatus container) {
+    return Objects.requireNonNullElse(container.getRestartCount(), 0) > 0 || PodRules.waitsAfterError(container);
   }
 
   /** An operator that names its pods replaces one only when it is gone. A simulation does so if the pod was evicted, or by a rule. */
@@ -122,6 +128,11 @@ public final class UnderWay {
   /** Returns whether nothing is under way that an answer counts on. */
   public boolean isEmpty() {
     return description().isEmpty();
+  }
+
+  /** Returns whether pods may yet end, start or be evicted. A workload that is stuck changes none. */
+  public boolean changesPods() {
+    return !terminatingPods.isEmpty() || !startingPods.isEmpty() || !failedNodes.isEmpty() || workloads.hasRollouts();
   }
 
   /** Returns what an answer counts on: a clause for each kind of change, with the names of its objects. */
@@ -175,7 +186,12 @@ public final class UnderWay {
     return doubtfulNodes;
   }
 
-  /** Returns the young pods that have a node, are not ready, and have not restarted. */
+  /** Returns the terminating pods on reachable nodes. */
+  public List<Pod> terminatingPods() {
+    return terminatingPods;
+  }
+
+  /** Returns the young pods that have a node, are not ready, and have neither restarted nor met an error. */
   public List<Pod> startingPods() {
     return startingPods;
   }

@@ -111,6 +111,10 @@ public final class WorkloadsUnderWay {
     return Collections.unmodifiableMap(unexplainedRefusals);
   }
 
+  boolean hasRollouts() {
+    return !rollouts.isEmpty();
+  }
+
   void describe(BiConsumer<String, Collection<String>> out) {
     out.accept("rollouts go on if they can", rollouts);
     out.accept("missing pods wait for an earlier one", lackingPods.stream().map(set -> set + " for " + awaitedPods.get(set)).toList());

@@ -52,7 +52,7 @@ final class Forecast {
   Forecast(UnderWay underWay) {
     this.underWay = underWay;
     arrivals = List.of();
-    placed = new PlacedReplicas(Map.of());
+    placed = PlacedReplicas.NONE;
   }
 
   /** Simulates the inquiry's input, and reports the changes whose end is in doubt. */
@@ -157,6 +157,6 @@ final class Forecast {
     Set<String> evicted =
         plan.evictions().stream().map(step -> PlacedReplicas.workloadOf(step.pod().info().pod(), played.world().cluster()))
             .collect(Collectors.toSet());
-    return placed.fewerIn(played).stream().filter(workload -> !evicted.contains(workload)).toList();
+    return PlacedReplicas.in(played).worseThan(placed).stream().filter(workload -> !evicted.contains(workload)).toList();
   }
 }

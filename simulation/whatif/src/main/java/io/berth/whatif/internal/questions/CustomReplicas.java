@@ -65,9 +65,7 @@ final class CustomReplicas {
       simulation.settle();
       List<Pod> created = groups.stream().flatMap(group -> podsOf(group, simulation.controlPlane())).toList();
       if (created.size() < wanted || !created.stream().allMatch(PodStates::isBound)) {
-        String limit = whyNot(groups, created, inquiry, simulation);
-        groups.forEach(group -> simulation.controlPlane().scale(group, 0)); // a part of a replica is not in the answer
-        return new Count(nodes, limit);
+        return new Count(nodes, whyNot(groups, created, inquiry, simulation));
       }
       nodes.add(PodStates.node(created.get(0)));
       pods += wanted;
@@ -75,7 +73,7 @@ final class CustomReplicas {
     return new Count(nodes, "counting stops at " + maxPods + " pods");
   }
 
-  /** Adds as many replicas as {@link #count} has found to fit. */
+  /** Adds this many replicas, whether they fit or not. */
   static void add(HasMetadata workload, List<HasMetadata> given, Inquiry inquiry, Simulation simulation, int replicas) {
     for (int number = 0; number < replicas; number++) {
       simulation.apply(replica(workload, number, given, inquiry, simulation));

@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether nodes can be drained so that every pod runs again, and in which order. All are cordoned first, so that no pod moves twice. A
  * node that fails is moved to the front once; if it fails again, it stays in service. Each attempt is a new simulation, at most two for
- * each node, and the last one proves the order. {@code berth plan --empty} asks this question as well.
+ * each node, and the last one proves the order. It must also work with the other {@link Timings}.
+ * {@code berth plan --empty} asks this question as well.
  */
 public record DrainQuestion(List<String> nodes) implements CapacityQuestion<DrainResult> {
   private static final String PENDING = "be pending: ";
@@ -60,7 +63,14 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Simulation simulation = inquiry.start(Set.copyOf(order));
     inquiry.warnOfUnfinishedChanges(simulation);
     VolumeTies.warnIfIgnored(nodes, simulation.world(), inquiry.problems());
-    for (Drain failure = drainAll(inquiry, simulation, order); failure != null; failure = drainAll(inquiry, simulation, order)) {
+    while (true) {
+      Drain failure = drainAll(inquiry, simulation, order);
+      if (failure == null) {
+        failure = drainDuringChanges(inquiry, simulation, order);
+      }
+      if (failure == null) {
+        break;
+      }
       boolean wasFirst = order.get(0).equals(failure.node());
       order.remove(failure.node());
       if (!wasFirst && promoted.add(failure.node())) {
@@ -74,13 +84,37 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     Caveats.warnOfRunOncePods(runOnce, inquiry.problems());
     simulation.warnOfGaps(true, inquiry.problems());
     var report = new ControllerReport(order.isEmpty() ? null : simulation.differences(), blocked, List.of());
-    if (!order.isEmpty()) {
-      inquiry.doubtIfTimingMatters("the drain", simulation, Set.copyOf(order), other -> {
-        order.forEach(node -> other.controlPlane().nodes().cordon(node, true));
-        order.forEach(node -> drain(node, other));
-      });
-    }
     return describe(inquiry, order, report, VolumeTies.leftOn(nodes, simulation.world().cluster()), !simulation.pending().isEmpty());
+  }
+
+  /** Repeats the drains with the other timings. If a workload then lacks pods, returns the first drain that causes it. */
+  private static @Nullable Drain drainDuringChanges(Inquiry inquiry, Simulation drained, List<String> order) {
+    var timings = new Timings(inquiry, Set.copyOf(order));
+    PlacedReplicas promised = timings.promisedBy(drained);
+    IntFunction<Optional<Timings.Harm>> harmOfFirst = count -> timings.harmOf(other -> {
+      order.subList(0, count).forEach(node -> other.controlPlane().nodes().cordon(node, true));
+      order.subList(0, count).forEach(node -> drain(node, other));
+    }, promised);
+    Optional<Timings.Harm> ofAll = order.isEmpty() ? Optional.empty() : harmOfFirst.apply(order.size());
+    if (ofAll.isEmpty()) {
+      return null;
+    }
+    Timings.Harm harm = ofAll.get();
+    int safe = 0;
+    int unsafe = order.size();
+    while (unsafe - safe > 1) {
+      int middle = (safe + unsafe) / 2;
+      Optional<Timings.Harm> found = harmOfFirst.apply(middle);
+      if (found.isPresent()) {
+        harm = found.get();
+        unsafe = middle;
+      } else {
+        safe = middle;
+      }
+    }
+    String obstacle = "pods of " + TableReport.names(harm.workloads()) + " may " + PENDING
+        + "it depends on when and where pods start, so ask again after the changes under way";
+    return new Drain(order.get(unsafe - 1), false, List.of(obstacle));
   }
 
   private static void drain(String node, Simulation simulation) {

@@ -19,6 +19,7 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.PodTemplates;
 import io.berth.whatif.internal.input.WorkloadNames;
+import io.berth.whatif.internal.questions.CustomReplicas.Count;
 import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TableReport;
@@ -77,15 +78,13 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       candidates.forEach(group -> refuseFixedPlacement(group, inquiry));
       candidates.forEach(group -> refuseOtherScheduler(podOf(group, Workloads.template(group)), simulation.world(), inquiry));
       simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-      CustomReplicas.Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
+      var safe = new SafeReplicas(inquiry, simulation);
+      Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
       simulation.warnOfGaps(false, inquiry.problems());
-      if (!count.nodes().isEmpty()) {
-        inquiry.withoutEvictions().doubtIfTimingMatters("the number", simulation, Set.of(), other -> {
-          other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-          CustomReplicas.add(custom, expansion.workloads(), inquiry, other, count.nodes().size());
-        });
-      }
-      return describe(inquiry, Workloads.subject(custom), count.nodes(), count.limit());
+      return describe(inquiry, Workloads.subject(custom), safe.among(count, (other, replicas) -> {
+        other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+        CustomReplicas.add(custom, expansion.workloads(), inquiry, other, replicas);
+      }));
     }
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
     if (custom != null && !name.isFile() && WorkloadNames.find(WorkloadNames.of(custom), cluster).size() > 1) {
@@ -107,8 +106,9 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       giveOwnClaims(model, set);
     }
     refuseOtherScheduler(model, simulation.world(), inquiry);
+    var safe = new SafeReplicas(inquiry, simulation);
     List<Pod> copies = new ArrayList<>();
-    Optional<String> refusal = fill(simulation, withOwner(model, subject, file.isEmpty(), cluster), copies, MAX_REPLICAS);
+    Optional<String> refusal = fill(simulation, withOwner(model, subject, file.isEmpty(), cluster), copies);
     List<Pod> results = copies.stream().flatMap(copy -> Stream.ofNullable(cluster.get(copy))).toList();
     List<Pod> pending = results.stream().filter(pod -> !PodStates.isBound(pod)).toList();
     Optional<String> limit = pending.stream().findFirst().map(pod -> inquiry.reasons(simulation, List.of(pod)).get(0).message());
@@ -120,17 +120,15 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
             .guess("blocked copies", new Problem(null, "A replica on another node", "", reason, "only those beside the disk are counted")));
     List<String> nodes = results.stream().filter(pod -> PodStates.isBound(pod) && !blocked.containsKey(Workloads.subject(pod)))
         .map(PodStates::node).toList();
-    if (!nodes.isEmpty()) {
-      inquiry.withoutEvictions().doubtIfTimingMatters("the number", simulation, Set.of(), other -> {
-        other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-        fill(other, withOwner(model, subject, file.isEmpty(), other.world().cluster()), new ArrayList<>(), results.size() - pending.size());
-      });
-    }
     if (inquiry.underWay().workloads().refused().contains(Workloads.subject(subject))) {
       inquiry.problems().guess("refused copies", new Problem(null, Workloads.subject(subject), "",
           "the cluster refuses its new pods, whatever room there is", "see its condition ReplicaFailure"));
     }
-    return describe(inquiry, Workloads.subject(subject), nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
+    var count = new Count(nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
+    return describe(inquiry, Workloads.subject(subject), safe.among(count, (other, replicas) -> {
+      other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+      createAtOnce(other, withOwner(model, subject, file.isEmpty(), other.world().cluster()), replicas);
+    }));
   }
 
   private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {
@@ -230,12 +228,12 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
   }
 
   /** Creates copies in growing batches until one stays pending. Returns the API server's message if it refused a copy. */
-  private static Optional<String> fill(Simulation simulation, Pod model, List<Pod> copies, int most) {
+  private static Optional<String> fill(Simulation simulation, Pod model, List<Pod> copies) {
     InMemoryCluster cluster = simulation.world().cluster();
-    for (int batch = 1; copies.size() < most; batch = Math.min(2 * batch, MAX_BATCH)) {
+    for (int batch = 1; copies.size() < MAX_REPLICAS; batch = Math.min(2 * batch, MAX_BATCH)) {
       int first = copies.size();
       try {
-        while (copies.size() < Math.min(first + batch, most)) {
+        while (copies.size() < Math.min(first + batch, MAX_REPLICAS)) {
           copies.add(cluster.create(model));
         }
       } catch (RefusedException e) {
@@ -251,13 +249,27 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     return Optional.empty();
   }
 
+  /** Creates all the copies, also if some have to wait for a node that starts or a pod that ends. */
+  private static void createAtOnce(Simulation simulation, Pod model, int copies) {
+    try {
+      for (int i = 0; i < copies; i++) {
+        simulation.world().cluster().create(model);
+      }
+    } catch (RefusedException ignored) {
+      // A quota still charges terminating pods. A controller would create the other copies later, when they are known to fit.
+    }
+    simulation.settle();
+  }
+
   /** The copies of a gang's member wait until there are enough of them. */
   private static boolean lacksQuorum(Simulation simulation, Pod copy) {
     return simulation.world().gangs().of(copy).filter(gang -> !gang.hasMinimum() && gang.missingCore().isEmpty())
         .filter(gang -> gang.pending().size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
   }
 
-  private static Headroom describe(Inquiry inquiry, String subject, List<String> nodes, String limit) {
+  private static Headroom describe(Inquiry inquiry, String subject, Count count) {
+    List<String> nodes = count.nodes();
+    String limit = count.limit();
     Map<String, Integer> perNode = nodes.stream().collect(Collectors.toMap(node -> node, node -> 1, Integer::sum, TreeMap::new));
     List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
     Rendering rendering = inquiry.render(

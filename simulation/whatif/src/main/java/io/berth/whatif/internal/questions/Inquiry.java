@@ -12,7 +12,6 @@ import io.berth.opsche.Opsche;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.plugins.FairShare;
 import io.berth.whatif.internal.engine.PendingReasons;
-import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.TolerationGaps;
 import io.berth.whatif.internal.engine.Transition;
@@ -38,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -125,40 +123,8 @@ public record Inquiry(
     return simulation;
   }
 
-  /**
-   * Puts a yes in doubt if it depends on the timing of the changes under way, which a dump does not show. It tries two other timings: the
-   * action comes before their end, or the nodes are slower than the pods. For example, further replicas may fit beside the pods of a
-   * leaving node, but take their room if they are created first. Closes the earlier simulations.
-   *
-   * @param answer what is in doubt, such as {@code the drain}; a plan's report includes that answer too
-   * @param answered the simulation in which the action was taken after those changes
-   * @param spared the nodes that the action takes away
-   */
-  void doubtIfTimingMatters(String answer, Simulation answered, Set<String> spared, Consumer<Simulation> action) {
-    if (underWay.isEmpty()) {
-      return;
-    }
-    PlacedReplicas promised = PlacedReplicas.in(answered);
-    Simulation hasty = again().load(true, Set.of());
-    hasty.start();
-    action.accept(hasty);
-    new Transition(underWay, hasty).finish(spared);
-    List<String> harmed = promised.fewerIn(hasty);
-
-    if (harmed.isEmpty() && !(underWay.leavingNodes().isEmpty() && underWay.startingNodes().isEmpty())) {
-      Simulation slow = again().load(true, Set.of());
-      slow.start(() -> new Transition(underWay, slow).finishSlowly(spared));
-      slow.settle();
-      action.accept(slow);
-      harmed = promised.fewerIn(slow);
-    }
-    if (!harmed.isEmpty()) {
-      String what = answer + " depends on when the changes under way end; there may be too little room for " + TableReport.names(harmed);
-      renderer.doubtAnswer(new Problem(null, "", "", what, "wait for them, and ask again"));
-    }
-  }
-
-  private Simulation load(boolean awaitsTimedRefusals, Set<String> cordoned) {
+  /** Returns a simulation that has not started, in which these nodes and the leaving ones are cordoned. */
+  Simulation load(boolean awaitsTimedRefusals, Set<String> cordoned) {
     World world = World.of(configuration, input, seed);
     worlds.add(world.reportingTo(renderer));
     if (awaitsTimedRefusals) {
@@ -197,6 +163,14 @@ public record Inquiry(
   Inquiry again() {
     closeWorlds();
     return new Inquiry(input, underWay, configuration, seed, progress, new Problems(), renderer, loops, worlds);
+  }
+
+  /** Like {@link #again}, but keeps the oldest open simulation, from which the answer is read. */
+  Inquiry besideFirst(long otherSeed) {
+    while (worlds.size() > 1) {
+      worlds.remove(worlds.size() - 1).close();
+    }
+    return new Inquiry(input, underWay, configuration, otherSeed, progress, new Problems(), renderer, new LinkedHashMap<>(), worlds);
   }
 
   /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */

@@ -12,6 +12,7 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.scheduler.Explanation;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
@@ -28,13 +29,13 @@ import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -49,42 +50,74 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     Simulation simulation = inquiry.start(Set.of());
     NodeTemplate template = template(inquiry, simulation);
     String kind = template.node().getMetadata().getName();
-    InMemoryCluster cluster = simulation.world().cluster();
-    Iterator<String> names = Stream.iterate(1, i -> i + 1).map(i -> "new-node-" + i).filter(node -> cluster.node(node) == null).iterator();
-    int placedBefore = placed(simulation);
-    int placed = placedBefore;
-    int nodes = 0;
-    List<String> added = new ArrayList<>();
-    var gangs = new GangProgress(simulation.world().gangs(), () -> pods(simulation));
-    while (pods(simulation).anyMatch(pod -> !PodStates.isBound(pod))) {
-      String node = names.next();
-      add(template, node, simulation);
-      added.add(node);
-      boolean mayHelpGang = gangs.mayGainFromMore(added.size() - nodes);
-      if (placed(simulation) > placed) {
-        placed = placed(simulation);
-        nodes = added.size();
-      } else if (!mayHelpGang) {
-        break; // the last nodes are not counted, but the reasons of the remaining pods include them
-      }
-    }
+    Growth settled = grow(template, simulation);
     List<PendingPod> pending = withCurrentMessages(inquiry.reasons(simulation, simulation.pending()), simulation.world());
     simulation.warnOfGaps(false, inquiry.problems());
-    if (!added.isEmpty()) {
+    if (settled.nodes > 0 || !pending.isEmpty()) {
       inquiry.underWay().doubtfulNodes().forEach(node -> inquiry.problems().guess("doubtful node", new Problem(null, "Node " + node, "",
           "may still be starting, and what it does not offer yet is not counted", "ask again when it is ready and has its GPUs")));
     }
     var shortfalls = new ControllerReport(null, List.of(), simulation.controlPlane().shortfalls());
-    Map<String, Object> fields =
-        ReportTree.map("like", kind, "nodes", nodes, "placed", placed - placedBefore, "pending", ReportTree.pending(pending));
+    Growth reserve = reserve(inquiry, template, settled.nodes, simulation);
+    int nodes = settled.nodes + reserve.nodes;
+    int placed = Math.max(settled.placed, reserve.placed);
+    Map<String, Object> fields = ReportTree.map("like", kind, "nodes", nodes, "placed", placed, "pending", ReportTree.pending(pending));
     fields.putAll(shortfalls.tree());
     List<Preemption> victims = simulation.world().preempted();
-    String headline = headline(kind, nodes, placed - placedBefore, pending.size()) + conditions(victims, shortfalls.shortfalls());
-    if (pending.isEmpty()) {
-      inquiry.doubtIfTimingMatters("the number", simulation, Set.of(), other -> added.forEach(node -> add(template, node, other)));
-    }
+    String headline = headline(kind, nodes, placed, pending.size()) + conditions(victims, shortfalls.shortfalls())
+        + (reserve.nodes == 0 ? "" : " Depending on when the changes under way end, " + settled.nodes + " may be enough.");
     Rendering rendering = inquiry.render(headline, shortfalls.text() + TableReport.pending(pending), fields);
-    return new Result(nodes, placed - placedBefore, pending, rendering.wording().ofValues(shortfalls.incomplete()), victims, rendering);
+    return new Result(nodes, placed, pending, rendering.wording().ofValues(shortfalls.incomplete()), victims, rendering);
+  }
+
+  /** A number of new nodes, and of the pods that get a node because of them. */
+  private record Growth(int nodes, int placed) {}
+
+  private static Growth grow(NodeTemplate template, Simulation simulation) {
+    Iterator<String> names = freeNames(simulation).iterator();
+    int placedBefore = placed(simulation);
+    int placed = placedBefore;
+    int nodes = 0;
+    int added = 0;
+    var gangs = new GangProgress(simulation.world().gangs(), () -> pods(simulation));
+    while (pods(simulation).anyMatch(pod -> !PodStates.isBound(pod))) {
+      add(template, names.next(), simulation);
+      added++;
+      boolean mayHelpGang = gangs.mayGainFromMore(added - nodes);
+      if (placed(simulation) > placed) {
+        placed = placed(simulation);
+        nodes = added;
+      } else if (!mayHelpGang) {
+        break; // the last nodes are not counted, but the reasons of the remaining pods include them
+      }
+    }
+    return new Growth(nodes, placed - placedBefore);
+  }
+
+  /** Returns the most that any of the other timings needs beyond these nodes. Doubts the answer if no number of nodes is enough there. */
+  private static Growth reserve(Inquiry inquiry, NodeTemplate template, int nodes, Simulation settled) {
+    var timings = new Timings(inquiry, Set.of());
+    PlacedReplicas promised = timings.promisedBy(settled);
+    var most = new Growth(0, 0);
+    Set<String> unhelped = new TreeSet<>();
+    for (Timings.Timing timing : timings.toTry()) {
+      Simulation other = timings.play(timing, each -> freeNames(each).limit(nodes).forEach(node -> add(template, node, each)));
+      Growth more = grow(template, other);
+      if (more.nodes > most.nodes) {
+        most = more;
+      }
+      unhelped.addAll(PlacedReplicas.in(other).worseThan(promised));
+    }
+    if (!unhelped.isEmpty()) {
+      String what = "depending on when the changes under way end, " + TableReport.names(List.copyOf(unhelped))
+          + " may lack room that such nodes do not give";
+      inquiry.renderer().doubtAnswer(new Problem(null, "", "", what, "wait for them, and ask again"));
+    }
+    return most;
+  }
+
+  private static Stream<String> freeNames(Simulation simulation) {
+    return Stream.iterate(1, i -> i + 1).map(i -> "new-node-" + i).filter(node -> simulation.world().cluster().node(node) == null);
   }
 
   private static void add(NodeTemplate template, String node, Simulation simulation) {

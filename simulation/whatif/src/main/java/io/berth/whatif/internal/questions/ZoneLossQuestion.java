@@ -1,9 +1,14 @@
 package io.berth.whatif.internal.questions;
 
 import io.berth.app.manifest.Printable;
+import io.berth.app.manifest.Problem;
+import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
 import io.berth.whatif.internal.report.Caveats;
@@ -17,10 +22,12 @@ import io.berth.whatif.result.PodChange;
 import io.berth.whatif.result.ZoneLoss;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,6 +57,43 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     var displacement = new Displacement(simulation, lost, inquiry.problems());
     lose(lost, simulation);
     Displacement.Outcome displaced = displacement.outcome();
+    if (displaced.pending().isEmpty() && displaced.notReplaced().isEmpty()) {
+      var timings = new Timings(inquiry, lost);
+      Optional<Timings.Harm> harm = timings.harmOf(other -> lose(lost, other), timings.promisedBy(simulation));
+      if (harm.isPresent()) {
+        return describeHarm(inquiry, timings, harm.get(), lost, lostVolumes);
+      }
+    }
+    return describe(inquiry, simulation, displacement, displaced, lost, lostVolumes);
+  }
+
+  /** A zone does not wait for the changes under way before it fails, so the report shows the timing that does harm. */
+  private ZoneLoss describeHarm(Inquiry inquiry, Timings timings, Timings.Harm harm, Set<String> lost,
+      Map<String, List<String>> lostVolumes) {
+    Simulation simulation = timings.before(harm.timing());
+    simulation.mark();
+    var displacement = new Displacement(simulation, lost, new Problems());
+    lose(lost, simulation);
+    timings.finish(harm.timing(), simulation);
+
+    InMemoryCluster cluster = simulation.world().cluster();
+    Set<String> harmed = Set.copyOf(harm.workloads());
+    List<Pod> pods =
+        cluster.list(ResourceKind.PODS).stream().filter(pod -> harmed.contains(PlacedReplicas.workloadOf(pod, cluster))).toList();
+    List<Pod> pending = pods.stream().filter(pod -> PodStates.isActive(pod) && !PodStates.isBound(pod)).toList();
+    Set<String> waiting = PlacedReplicas.in(simulation).waiting();
+    List<Pod> stuck = pods.stream()
+        .filter(pod -> lost.contains(PodStates.node(pod)) && !waiting.contains(PlacedReplicas.workloadOf(pod, cluster))).toList();
+    String what =
+        "the answer depends on when and where pods start; this is one outcome, which harms " + TableReport.names(harm.workloads());
+    inquiry.renderer().doubtAnswer(new Problem(null, "", "", what, "ask again after the changes under way"));
+    var displaced = new Displacement.Outcome(displacement.outcome().moved(), pending, stuck);
+    return describe(inquiry, simulation, displacement, displaced, lost, lostVolumes);
+  }
+
+  private ZoneLoss describe(Inquiry inquiry, Simulation simulation, Displacement displacement, Displacement.Outcome displaced,
+      Set<String> lost, Map<String, List<String>> lostVolumes) {
+    ControlPlane plane = simulation.controlPlane();
     List<PendingPod> pending = inquiry.reasons(simulation, displaced.pending());
     List<String> notReplaced = displaced.notReplaced().stream().map(Workloads::key).toList();
     Caveats.warnOfRunOncePods(plane.nodes().lostRunOncePods(), inquiry.problems());
@@ -68,9 +112,6 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     }
     Section left = VolumeTies.leftOn(lost, plane.cluster());
     fields.putAll(left.fields());
-    if (pending.isEmpty() && notReplaced.isEmpty()) {
-      inquiry.doubtIfTimingMatters("the answer", simulation, lost, other -> lose(lost, other));
-    }
     String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
         + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
     String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
@@ -81,6 +122,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
 
   private static void lose(Set<String> nodes, Simulation simulation) {
     nodes.forEach(simulation.controlPlane().nodes()::lose);
+    simulation.controlPlane().finishTerminations(); // grace periods on other nodes run while the lost pods tolerate the failure
     simulation.settle();
     if (!simulation.controlPlane().shortfalls().isEmpty()) {
       simulation.world().goTo(simulation.world().time().now().plus(QUOTA_RELEASE));
