@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In a long queue of different jobs, freed room costs a cycle only for the jobs that can use it, and no job waits longer for that. */
+@ExtendWith(CheckedShortcuts.class)
 class LongQueueScenarioTest {
   private static final int MANY = 104;
 
@@ -273,5 +275,32 @@ class LongQueueScenarioTest {
         .at("0s", job("x", "a", 5).on("n0"), job("z", "a", 3).on("n0").runs("3m"), job("far", "b", 8).on("n1")).at("1m", different(8));
 
     assertThat(GpuOutcome.of(story, "4m", folder).message("w")).contains("Queue a uses 5 GPUs, and 8 more would exceed its fair share");
+  }
+
+  @Test
+  void aJobStartsWhenAPodOnAnotherNodeReleasesADeviceThatNodesShare() throws IOException {
+    GpuStory story = cluster(0, true).node(0, "").node(0, "").queue("a", 8).add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: fabric}, spec: {driver: gpu.example.com, allNodes: true,
+          pool: {name: fabric, generation: 1, resourceSliceCount: 1}, devices: [{name: gpu, bindsToNode: true}]}}""")
+        .at("0s", job("z", "a", 1).on("n0").runs("3m")).at("30s", different(8)).at("1m", job("me", "a", 1).on("n1").priority("polite"));
+
+    assertThat(GpuOutcome.of(story, "4m", folder).starts("me")).containsExactly(3);
+  }
+
+  @Test
+  void theGpusOfANodeAreCountedAgainWhenAPodWithoutAQueueGetsItsClaim() throws IOException {
+    GpuStory story = cluster(4, true).queue("a", 32)
+        .at("0s", job("x", "a", 8).on("n0").runs("2m"), job("v", "a", 8).on("n1").runs("3m"), job("z", "a", 8).on("n2").runs("4m"),
+            job("small", "a", 1).on("n3"))
+        .step("10s", """
+            create: {apiVersion: v1, kind: Pod, metadata: {name: agent}, spec: {nodeName: n3,
+              resourceClaims: [{name: gpu, resourceClaimName: late}], containers: [{name: main, image: app}]}}""")
+        .at("30s", job("me", "a", 8).gang(3))
+        .at("1m", IntStream.range(0, MANY / 3).mapToObj(i -> job("w-" + i, "a", 8).cpus(2).gang(3)).toArray(Work[]::new))
+        .step("150s", """
+            create: {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: late},
+              spec: {devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu}}]}}}""");
+
+    assertThat(GpuOutcome.of(story, "5m", folder).starts("me")).containsExactly(4, 4, 4);
   }
 }

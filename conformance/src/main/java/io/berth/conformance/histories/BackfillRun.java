@@ -1,7 +1,10 @@
 package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.JobHold;
@@ -57,7 +60,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private final Set<String> unchecked = new HashSet<>();
   private List<ThemeRun> others = List.of();
   private @Nullable World world;
-  private @Nullable Followers followers;
+  private @Nullable Handle plugin;
   private boolean enabled;
   private Instant changedAt = Instant.MIN;
   private Instant unreviewedUntil = Instant.MIN;
@@ -77,8 +80,8 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   public void complete(Profile.Builder profile) {
     if (enabled) {
       profile.enable(Backfill.NAME, handle -> {
-        followers = Followers.of(handle);
-        followers.enableFrom(1); // the queue of a history is never long
+        plugin = handle;
+        Followers.of(handle).enableFrom(1); // the queue of a history is never long
         return Backfill.factory(ARGS).create(handle);
       });
     }
@@ -366,7 +369,13 @@ final class BackfillRun implements ThemeRun, WorldObserver {
 
   @Override
   public @Nullable PodInfo leaderOf(PodInfo pod) {
-    return followers == null ? null : followers.leaderOf(pod);
+    return plugin == null ? null : Followers.of(plugin).leaderOf(pod);
+  }
+
+  @Override
+  public boolean awaitsFreedRoom(PodInfo pod) {
+    PodWait wait = plugin == null ? null : plugin.podWait(requireNonNullElse(leaderOf(pod), pod).uid());
+    return wait != null && wait.stage() == PodWait.Stage.ACTIVE;
   }
 
   private void count(String name) {

@@ -10,7 +10,9 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -18,7 +20,6 @@ import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -536,16 +537,39 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return hasQueues() && held().stream().anyMatch(promise -> withoutNode(promise)
         .filter(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))
         .filter(winner -> winner.priority() >= priority || promise.room.victims().stream().anyMatch(pod -> pod.priority() >= priority))
-        .anyMatch(winner -> !winner.requiredAffinityTerms().isEmpty() || sharesDomainOfRule(winner, question)));
+        .anyMatch(winner -> wouldDrawAway(winner, question) || sharesDomainOfRule(winner, question)));
+  }
+
+  /** A winner with an affinity to its own kind would have to follow such a pod into another domain. */
+  private static boolean wouldDrawAway(PodInfo winner, Question question) {
+    PodInfo pod = PodInfo.of(question.pod(), EffectiveRequests.perContainer());
+    List<AffinityTerm> terms = winner.requiredAffinityTerms();
+    return terms.stream().allMatch(term -> selects(term, winner) && selects(term, pod))
+        && terms.stream().anyMatch(term -> !sharesDomain(term.topologyKey(), winner, question));
   }
 
   private static boolean sharesDomainOfRule(PodInfo winner, Question question) {
-    Map<String, String> here = question.node().getMetadata().getLabels();
-    List<String> keys = Stream.of(PodRules.hardSpread(winner.pod()).map(TopologySpreadConstraint::getTopologyKey),
-        PodRules.antiAffinityKeys(winner.pod()), PodRules.antiAffinityKeys(question.pod())).flatMap(each -> each).toList();
-    return question.seen().all(ResourceKind.NODES).stream().filter(node -> node.getMetadata().getName().equals(winner.nodeName()))
-        .map(node -> node.getMetadata().getLabels())
-        .anyMatch(there -> keys.stream().anyMatch(key -> here.containsKey(key) && here.get(key).equals(there.get(key))));
+    PodInfo pod = PodInfo.of(question.pod(), EffectiveRequests.perContainer());
+    Stream<String> spread = winner.topologySpreadConstraints().stream()
+        .filter(rule -> winner.namespace().equals(pod.namespace()) && rule.mergedSelector().matches(pod.labels()))
+        .map(SpreadConstraint::topologyKey)
+        .filter(key -> PodRules.hardSpread(winner.pod()).anyMatch(hard -> hard.getTopologyKey().equals(key)));
+    return Stream.of(spread, repellingKeys(winner, pod), repellingKeys(pod, winner)).flatMap(keys -> keys)
+        .anyMatch(key -> sharesDomain(key, winner, question));
+  }
+
+  private static Stream<String> repellingKeys(PodInfo owner, PodInfo other) {
+    return owner.requiredAntiAffinityTerms().stream().filter(term -> selects(term, other)).map(AffinityTerm::topologyKey);
+  }
+
+  private static boolean selects(AffinityTerm term, PodInfo pod) {
+    return term.matches(pod, Map.of("kubernetes.io/metadata.name", pod.namespace()));
+  }
+
+  private static boolean sharesDomain(String key, PodInfo winner, Question question) {
+    String here = question.node().getMetadata().getLabels().get(key);
+    return here != null && question.seen().all(ResourceKind.NODES).stream().map(node -> node.getMetadata())
+        .anyMatch(there -> there.getName().equals(winner.nodeName()) && here.equals(there.getLabels().get(key)));
   }
 
   private boolean hasQueues() {

@@ -165,6 +165,11 @@ final class GroupsRun implements ThemeRun, WorldObserver {
   }
 
   @Override
+  public boolean lacksGroup(Pod pod) {
+    return known().isBlocked(pod);
+  }
+
+  @Override
   public boolean isOfBrokenGang(Pod pod, Predicate<Pod> stays) {
     NaiveGang gang = known().of(pod);
     return gang != null && gang.running().stream().anyMatch(member -> PodStates.hasNode(member.pod()))

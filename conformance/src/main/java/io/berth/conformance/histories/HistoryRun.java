@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,11 @@ final class HistoryRun {
   }
 
   static Result of(History history) {
+    return of(history, comparison -> {});
+  }
+
+  /** Runs a history with an observer of its {@link ShortcutCheck}. */
+  static Result of(History history, Consumer<Object> comparisons) {
     List<ThemeRun> themes = new ArrayList<>(history.themes().stream().map(Theme::run).toList());
     if (themes.stream().anyMatch(ThemeRun::evicts)) {
       themes.add(new EvictionChecks());
@@ -79,6 +85,7 @@ final class HistoryRun {
       @Override
       public void schedulerStarted(World here, Scheduler scheduler) {
         ShortcutCheck.set(scheduler.room(), true);
+        ShortcutCheck.observe(scheduler.room(), comparisons);
       }
     });
     world.observe(naive);

@@ -42,15 +42,16 @@ final class NaiveShares {
    *
    * @param running the pods that count as allocated
    */
-  NaiveShares(Seen seen, QueueReader reader, List<Pod> running, Predicate<Pod> isInGang, Collection<QueueShare> ofScheduler) {
+  NaiveShares(Seen seen, QueueReader reader, List<Pod> running, List<ThemeRun> themes, Collection<QueueShare> ofScheduler) {
     this.tree = new NaiveQueues(seen, List.copyOf(seen.chosen()), reader);
     this.reader = reader;
     seen.all(KaiQueue.KIND).forEach(queue -> queues.put(queue.getMetadata().getName(), queue));
     List<Pod> requesting = seen.all(ResourceKind.PODS).stream()
         .filter(pod -> !pod.isMarkedForDeletion() && (PodStates.hasNode(pod) || pod.getSpec().getSchedulingGates().isEmpty())).toList();
     Predicate<Pod> isJudged = pod -> reader.savesWork && nodeOf(seen, pod) == null;
-    Predicate<Pod> isDoubtful = isJudged.and(isInGang.or(pod -> hasDevicesOrVolumes(seen, pod)));
-    List<Pod> counted = requesting.stream().filter(pod -> !isJudged.test(pod) || couldRun(seen, pod)).toList();
+    Predicate<Pod> isDoubtful = isJudged.and(pod -> ThemeRun.gangOf(themes, pod) != null || hasDevicesOrVolumes(seen, pod));
+    Predicate<Pod> isHopeless = pod -> !couldRun(seen, pod) || themes.stream().anyMatch(theme -> theme.lacksGroup(pod));
+    List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).negate()).toList();
     Map<String, Long> totals = RESOURCES.stream().collect(Collectors.toMap(resource -> resource, resource -> total(seen, resource)));
     for (Map<String, Long> requests : possibleRequests(counted, counted.stream().filter(isDoubtful).toList())) {
       requested.putAll(requests);

@@ -23,10 +23,4 @@ public final class PodRules {
   static Stream<TopologySpreadConstraint> hardSpread(Pod pod) {
     return pod.getSpec().getTopologySpreadConstraints().stream().filter(rule -> rule.getWhenUnsatisfiable().equals("DoNotSchedule"));
   }
-
-  /** Returns the topology keys of the pod's required anti-affinity. */
-  static Stream<String> antiAffinityKeys(Pod pod) {
-    return Stream.ofNullable(pod.getSpec().getAffinity()).flatMap(affinity -> Stream.ofNullable(affinity.getPodAntiAffinity()))
-        .flatMap(anti -> anti.getRequiredDuringSchedulingIgnoredDuringExecution().stream()).map(term -> term.getTopologyKey());
-  }
 }

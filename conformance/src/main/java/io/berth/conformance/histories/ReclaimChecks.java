@@ -373,7 +373,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   }
 
   private NaiveShares divide(Seen seen, List<Pod> running) {
-    return new NaiveShares(seen, reader, running, pod -> ThemeRun.gangOf(others, pod) != null, shares.values());
+    return new NaiveShares(seen, reader, running, others, shares.values());
   }
 
   private void checkShares(NaiveShares naive) {

@@ -186,6 +186,16 @@ public interface ThemeRun {
     return List.of();
   }
 
+  /** Returns whether the pod rests only until freed room is offered to it, before one of the next cycles. */
+  default boolean awaitsFreedRoom(PodInfo pod) {
+    return false;
+  }
+
+  /** Returns whether the pod names a group that the scheduler has not seen. */
+  default boolean lacksGroup(Pod pod) {
+    return false;
+  }
+
   /** Returns the equal pod that is retried in the place of this one, or {@code null}. */
   default @Nullable PodInfo leaderOf(PodInfo pod) {
     return null;

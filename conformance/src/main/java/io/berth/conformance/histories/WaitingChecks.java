@@ -119,7 +119,9 @@ final class WaitingChecks implements WorldObserver {
           pod.rejectedBy().contains("InterPodAffinity") && nodeGone > triedAt.getOrDefault(pod.pod().uid(), 0L);
       if (alone && !keptAwayFromThere && isAsleep(world, pod) && UnrelatedRetries.knowsAll(pod.rejectedBy())) {
         String node = fit.nodeFor(Asked.surely(world, Seen.by(known)), expected(seen, read), read);
-        if (node != null) {
+        if (node != null && themes.stream().anyMatch(theme -> theme.awaitsFreedRoom(pod.pod()))) {
+          freed = true; // it is judged when it has had the offer
+        } else if (node != null) {
           world.violated("sleeps", "pod " + pod.key() + " was not woken when room became free, and fits on node " + node);
         }
       }

@@ -27,6 +27,7 @@ public final class ShortcutCheck {
 
   private final List<Runnable> audits = new ArrayList<>();
   private boolean isOn = Boolean.getBoolean(PROPERTY);
+  private Consumer<Object> observer = comparison -> {};
   private Consumer<String> faults = message -> {
     throw new AssertionError(message);
   };
@@ -48,6 +49,11 @@ public final class ShortcutCheck {
     ((RoomTracker) room).held().shortcutCheck().isOn = on;
   }
 
+  /** Passes the code of each comparison to an observer before it runs, so that a test can find those that never do. */
+  public static void observe(RoomService room, Consumer<Object> observer) {
+    ((RoomTracker) room).held().shortcutCheck().observer = observer;
+  }
+
   /** Returns false inside a check too, whose own trials are not checked again. */
   public boolean isOn() {
     return isOn;
@@ -55,7 +61,12 @@ public final class ShortcutCheck {
 
   /** Runs a check, which calls {@link #fail} for each fault. */
   public void run(Runnable check) {
+    run(check, check);
+  }
+
+  private void run(Object comparison, Runnable check) {
     if (isOn) {
+      observer.accept(comparison);
       unchecked(() -> {
         check.run();
         return true;
@@ -80,7 +91,7 @@ public final class ShortcutCheck {
 
   /** Checks an answer that was kept, or that a plugin has just given, against a new one. */
   public void expectSame(String what, @Nullable Object known, Supplier<?> fresh) {
-    run(() -> {
+    run(fresh, () -> {
       Object again = fresh.get();
       if (!Objects.equals(known, again)) {
         fail(what + " was " + known + ", but asking again gives " + again);
@@ -95,7 +106,7 @@ public final class ShortcutCheck {
 
   public void audit() {
     if (isOn) {
-      run(() -> audits.forEach(Runnable::run));
+      audits.forEach(this::run);
     }
   }
 }

@@ -311,6 +311,16 @@ final class VictimSearchScenarioTest {
   }
 
   @Test
+  void aSearchThatHasGivenUpIsRepeatedAtOnceWithANewCandidate() {
+    submitGangWhoseSearchGivesUp(176);
+    assertThat(nodes.victims()).isEmpty();
+    nodes.addNodes(1);
+    nodes.add(nodes.running("new", "a", 40, 8, 1).obj());
+    nodes.time.advance(Duration.ofSeconds(3));
+    assertThat(nodes.podsOf("urgent")).allMatch(pod -> pod.getStatus().getNominatedNodeName() != null);
+  }
+
+  @Test
   void aLaterJobDoesNotTakeTheQuotaOfOneWhoseSearchPauses() {
     submitGangWhoseSearchGivesUp(40);
     assertThat(nodes.victims()).isEmpty();
@@ -417,5 +427,15 @@ final class VictimSearchScenarioTest {
     nodes.add(nodes.running("first", queue, 0, 8, 0).annotation(KaiPodGroup.ANNOTATION, "first").obj());
     nodes.submit(1, 1);
     assertThat(nodes.victimsOfStart()).containsOnlyKeys(victim);
+  }
+
+  @Test
+  void aSearchCountsOnAllPodsThatAreLeavingANode() {
+    String borrower = nodes.prepare(BusyNodes.Remedy.RECLAIM, 1);
+    nodes.runEach("leaving", borrower, range(0, 1), 2, 2, 1);
+    nodes.runEach("staying", borrower, range(0, 1), 1, 4, 1);
+    nodes.podsOf("leaving").forEach(nodes.cluster::delete);
+    nodes.submit(1, 8);
+    assertThat(nodes.victims()).containsKey("staying");
   }
 }

@@ -86,8 +86,10 @@ public final class Dependents {
     }
     changed = later;
     ShortcutCheck check = ShortcutCheck.of(handle);
-    check.run(() -> ownersByKey.keySet().stream().filter(key -> !queues.isAssumedGone(counted(key)))
-        .forEach(key -> check.expectSame("the owners of " + key, ownersByKey.get(key), () -> ownersOf(key))));
+    if (check.isOn()) {
+      ownersByKey.keySet().stream().filter(key -> !queues.isAssumedGone(counted(key)))
+          .forEach(key -> check.expectSame("the owners of " + key, ownersByKey.get(key), () -> ownersOf(key)));
+    }
   }
 
   private void file(String key) {

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,8 +21,6 @@ public final class PlacedPods {
   private final QueueAccounting accounting;
   private final Map<Section, NavigableMap<Integer, Set<String>>> keys = new HashMap<>();
   private final Map<String, Place> places = new HashMap<>();
-  /** By queue and priority, until a placed pod of that queue changes. */
-  private final Map<String, Map<Integer, QueueAmounts>> chargesBelow = new HashMap<>();
   private Consumer<String> onReclassified = queue -> {};
 
   private record Section(String queue, boolean preemptible) {}
@@ -40,9 +37,6 @@ public final class PlacedPods {
     PodJob job = pod == null || !pod.placed() ? null : accounting.job(pod);
     Place after = job == null ? null : new Place(new Section(job.membership().queue(), job.membership().preemptible()), job.priority());
     Place before = after == null ? places.remove(key) : places.put(key, after);
-    if (!chargesBelow.isEmpty()) {
-      Stream.of(before, after).filter(Objects::nonNull).forEach(place -> chargesBelow.remove(place.section.queue));
-    }
     if (before != null && !before.equals(after)) {
       NavigableMap<Integer, Set<String>> section = requireNonNull(keys.get(before.section));
       section.computeIfPresent(before.priority, (priority, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
@@ -83,9 +77,7 @@ public final class PlacedPods {
 
   /** Returns the sum of the charges of {@linkplain #below those pods}. */
   public QueueAmounts chargesBelow(String queue, int priority) {
-    return !hasBelow(queue, priority) ? QueueAmounts.ZERO
-        : chargesBelow.computeIfAbsent(queue, unused -> new HashMap<>()).computeIfAbsent(priority,
-            unused -> below(queue, priority).map(pod -> accounting.demand(pod, pod.node())).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    return below(queue, priority).map(pod -> accounting.demand(pod, pod.node())).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Returns the queue's own pods that are preemptible, or those that are not. */

@@ -255,16 +255,9 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     return fits.test(asInCycle.without(gone)) || (!gone.isEmpty() && fits.test(asInCycle)); // the pod may need one of them as company
   }
 
-  /** Another event may have woken a member that does not follow this pod. The gang then has its cycle anyway. */
-  private boolean isSiblingWoken(PendingJob job, PodInfo pod) {
-    return Followers.of(handle).orTheirLeaders(job.members()).stream().filter(other -> !other.uid().equals(pod.uid()))
-        .flatMap(other -> Stream.ofNullable(handle.podWait(other.uid())))
-        .anyMatch(wait -> wait.stage() == PodWait.Stage.ACTIVE || wait.stage() == PodWait.Stage.BACKOFF);
-  }
-
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || isSiblingWoken(pending, pod)) {
+    if (job == null) {
       return;
     }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);

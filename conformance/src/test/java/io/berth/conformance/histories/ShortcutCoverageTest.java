@@ -1,0 +1,63 @@
+package io.berth.conformance.histories;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** A comparison of the checking mode finds nothing unless it runs. So histories are played until they have reached each one. */
+final class ShortcutCoverageTest {
+  private static final List<String> THEMES =
+      List.of("backfill,queues,sharing", "backfill,queues,sharing,groups,workloads,preemption,quotas");
+  private static final int LAST_SEED = 200;
+
+  private final Set<String> unreached = comparisons();
+  private final Set<Class<?>> seen = new HashSet<>();
+
+  @Test
+  void theHistoriesRunEachComparisonOfTheProduct() {
+    assertThat(unreached).anyMatch(place -> place.contains("FreedRoomRule"));
+
+    for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
+      if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
+        play(seed);
+      }
+    }
+
+    assertThat(unreached).as("comparisons that never ran").isEmpty();
+  }
+
+  private void play(int seed) {
+    String themes = THEMES.get(seed % THEMES.size());
+    History history = HistoryGenerator.of(seed, CommandLine.parse(List.of("--with", themes)).options());
+    HistoryRun.Result result = HistoryRun.of(history, this::ran);
+    assertThat(result.passed()).as("--with %s --seed %d: %s", themes, seed, result.message()).isTrue();
+  }
+
+  /** Returns the class and line of each call that makes a comparison. An audit runs later, so only its class is known then. */
+  private static Set<String> comparisons() {
+    return new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
+        .importPackages("io.berth.framework", "io.berth.scheduler", "io.berth.resize", "io.berth.preemption", "io.berth.dynamicresources",
+            "io.berth.opsche")
+        .get(ShortcutCheck.class).getMethodCallsToSelf().stream()
+        .filter(call -> Set.of("run", "expectSame", "addAudit").contains(call.getName()))
+        .filter(call -> !call.getOriginOwner().isEquivalentTo(ShortcutCheck.class))
+        .map(call -> call.getOriginOwner().getName() + (call.getName().equals("addAudit") ? "" : ":" + call.getLineNumber()))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Each lambda in the source has a class of its own, so the stack is read only once for it. */
+  private void ran(Object comparison) {
+    if (seen.add(comparison.getClass())) {
+      StackWalker.getInstance().forEach(frame -> unreached.remove(frame.getClassName() + ":" + frame.getLineNumber()));
+      unreached.remove(comparison.getClass().getNestHost().getName());
+    }
+  }
+}
