@@ -21,11 +21,13 @@ config:
             writeQueueStatus: true # for kubectl get queues; false where KAI's queue controller runs
             queueStatusInterval: 10s # a busy queue costs six requests a minute
             foldReports: true # a waiting pod gets one event for each cause
+            resizesCountNominatedPods: true # a resize leaves a preemptor its part of the limit
         - name: FairShare
           args:
             reclaimPolicy: leastLostWork # a loan evicts no long-running job
             defaultReclaimMinRuntime: 2m # a job runs at least this long before it can be evicted
             defaultPreemptMinRuntime: 2m
+            serversOverrideProtection: true # a service that scales up within its quota waits only for that time
         - name: StaleGangEviction
           args:
             stalenessGracePeriod: 5m # a gang that stays below its minimum gives its GPUs back

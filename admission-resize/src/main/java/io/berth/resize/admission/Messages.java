@@ -6,20 +6,24 @@ import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Breach;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** The texts of a decision. A refusal has the parts, order and units of KAI's, followed by the largest request that passes. */
 final class Messages {
   private Messages() {}
 
-  static String refusal(Resize resize, Membership member, List<Breach> breaches, boolean strict) {
+  static String refusal(Resize resize, Membership member, List<Breach> breaches, boolean strict, Function<QueueInfo, QueueUsage> nominated) {
     return "resize refused for pod " + resize.pod().key() + (member.podGroup().isEmpty() ? ": " : " (PodGroup " + member.podGroup() + "): ")
-        + breaches.stream().map(breach -> strict ? bounded(breach) : exceeded(breach)).collect(joining("; "))
+        + breaches.stream().map(breach -> strict ? bounded(breach) : exceeded(breach, nominated.apply(breach.queue())))
+            .collect(joining("; "))
         + (strict ? ". blockUpsizeOnBoundedQueues is on" : "")
         + (resize.wasInfeasible() ? ". The previous resize was infeasible, so all that the pod does not hold yet counts as growth" : "")
         + (countsShrinkingContainer(resize, breaches) ? ". A shrinking container counts at its old size until it is resized" : "")
@@ -32,9 +36,11 @@ final class Messages {
         + " " + resource.format(bound.used()) + " of " + resource.format(bound.max()) + "); growth is blocked until usage falls";
   }
 
-  private static String exceeded(Breach breach) {
+  private static String exceeded(Breach breach, QueueUsage nominated) {
     QueueResource resource = breach.resource();
-    return resource + " of queue " + breach.queue().name() + ": " + breach.bound().usageName() + " " + resource.format(breach.used())
+    BigDecimal kept = breach.bound().used(nominated).get(resource);
+    return resource + " of queue " + breach.queue().name() + ": " + breach.bound().usageName() + " "
+        + resource.format(breach.used().subtract(kept)) + (kept.signum() == 0 ? "" : " + nominated pods " + resource.format(kept))
         + " + delta " + resource.format(breach.added()) + " = " + resource.format(breach.used().add(breach.added()))
         + " exceeds " + breach.bound() + " " + resource.format(breach.max());
   }

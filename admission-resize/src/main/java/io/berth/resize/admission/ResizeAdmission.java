@@ -55,7 +55,7 @@ public final class ResizeAdmission {
   }
 
   /**
-   * Decides on a resize in O(depth of the queue).
+   * Decides on a resize in O(depth of the queue), times the number of nominated pods if the rules count those.
    *
    * @param old the stored pod
    * @param proposed the pod with the new requests and, as the API server sends it, the old status
@@ -113,7 +113,7 @@ public final class ResizeAdmission {
       List<Breach> bounds = finiteBounds(queue, used, delta, member.preemptible());
       breaches.addAll(strict
           ? bounds.stream().filter(bound -> bound.added().signum() > 0).toList()
-          : Breach.ofResize(queue, used, delta, member.preemptible()));
+          : Breach.ofResize(queue, used.plus(accounting.keptFromResizes(queue)), delta, member.preemptible()));
       for (Breach bound : bounds) {
         if (bound.used().compareTo(bound.max()) > 0) {
           warnings.add(Messages.violation(bound));
@@ -139,7 +139,7 @@ public final class ResizeAdmission {
       return allow(defect == null ? "Fits" : "QueueUnknown", resize, warnings);
     }
     String exceeded = breaches.get(0).bound() == Bound.LIMIT ? "OverLimit" : "NonPreemptibleOverQuota";
-    String message = Messages.refusal(resize, member, breaches, strict);
+    String message = Messages.refusal(resize, member, breaches, strict, accounting::keptFromResizes);
     return new ResizeDecision(strict ? "BoundedQueue" : exceeded, message, delta, breaches, warnings);
   }
 

@@ -33,11 +33,12 @@ public final class JobRules {
   private final @Nullable Unlabelled otherSchedulers;
 
   /** The settings that all profiles must agree on. */
-  private record Shared(String queueLabel, GpuNames gpuNames, String nodePoolLabel) {
+  private record Shared(String queueLabel, GpuNames gpuNames, String nodePoolLabel, boolean resizesCountNominatedPods) {
     void requireSame(Shared other) {
       requireSame("queueLabel", queueLabel, other.queueLabel);
       requireSame("extraResources", new TreeSet<>(gpuNames.extra()), new TreeSet<>(other.gpuNames.extra()));
       requireSame("nodePoolLabel", Finding.quote(nodePoolLabel), Finding.quote(other.nodePoolLabel));
+      requireSame("resizesCountNominatedPods", resizesCountNominatedPods, other.resizesCountNominatedPods);
     }
 
     private static void requireSame(String argument, Object own, Object other) {
@@ -82,7 +83,8 @@ public final class JobRules {
     if (!QUEUE_NAME.matcher(defaultQueue).matches()) {
       throw new IllegalArgumentException("invalid queue name " + Finding.quote(defaultQueue) + "; use the metadata.name of a Queue");
     }
-    return new JobRules(new Shared(queueLabel, GpuNames.USUAL, ""), Map.of(), new Unlabelled(defaultQueue, requireQueue, Set.of()));
+    return new JobRules(new Shared(queueLabel, GpuNames.USUAL, "", false), Map.of(),
+        new Unlabelled(defaultQueue, requireQueue, Set.of()));
   }
 
   /** Returns a copy in which {@code requireQueue} exempts no pod of these namespaces. */
@@ -95,7 +97,8 @@ public final class JobRules {
 
   /** Returns a copy in which these extended resources and DRA drivers count as GPUs too, such as {@code google.com/tpu}. */
   public JobRules withExtraResources(Collection<String> names) {
-    return new JobRules(new Shared(shared.queueLabel, GpuNames.checked(names), shared.nodePoolLabel), byScheduler, otherSchedulers);
+    return new JobRules(new Shared(shared.queueLabel, GpuNames.checked(names), shared.nodePoolLabel, shared.resizesCountNominatedPods),
+        byScheduler, otherSchedulers);
   }
 
   /**
@@ -107,7 +110,13 @@ public final class JobRules {
     if (!key.isEmpty() && !LABEL_KEY.matcher(key).matches()) {
       throw new IllegalArgumentException("invalid label key " + Finding.quote(key) + "; use one such as kai.scheduler/node-pool");
     }
-    return new JobRules(new Shared(shared.queueLabel, shared.gpuNames, key), byScheduler, otherSchedulers);
+    return new JobRules(new Shared(shared.queueLabel, shared.gpuNames, key, shared.resizesCountNominatedPods), byScheduler,
+        otherSchedulers);
+  }
+
+  /** Returns a copy in which a resize must, or need not, leave each nominated pod its part of the limits and non-preemptible quotas. */
+  public JobRules withResizesCountNominatedPods(boolean count) {
+    return new JobRules(new Shared(shared.queueLabel, shared.gpuNames, shared.nodePoolLabel, count), byScheduler, otherSchedulers);
   }
 
   /** Returns a copy that covers only these schedulers. */
@@ -141,6 +150,10 @@ public final class JobRules {
 
   String nodePoolLabel() {
     return shared.nodePoolLabel;
+  }
+
+  boolean resizesCountNominatedPods() {
+    return shared.resizesCountNominatedPods;
   }
 
   GpuNames gpuNames() {

@@ -65,6 +65,7 @@ public final class QueueAccounting {
   private final PodIndex byProject = new PodIndex();
   private final PodIndex byClaim = new PodIndex();
   private final PodIndex byGpuNode = new PodIndex();
+  private final PodIndex nominatedByQueue = new PodIndex();
   private final ClaimPayers payers = new ClaimPayers();
   private int placedFractions;
   private boolean gangsWhole;
@@ -73,6 +74,10 @@ public final class QueueAccounting {
   private record Charge(QueuePod pod, PodJob job, QueueUsage usage, Inputs inputs) {
     String queue() {
       return job.membership().queue();
+    }
+
+    static List<String> queueIfNominated(@Nullable Charge charge) {
+      return charge != null && charge.pod.isNominated() ? List.of(charge.queue()) : List.of();
     }
 
     boolean isPlacedFraction() {
@@ -286,6 +291,21 @@ public final class QueueAccounting {
     pods.forEach(pod -> pod.gpus().claims().forEach(claim -> counts.put(claim, gpus.claimed(claim, pod.node()))));
     return Stream.concat(counts.values().stream(), pods.stream().map(pod -> beyondRequests(pod, pod.node())))
         .reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  /**
+   * Returns the room that a resize must leave to the nominated pods of a queue and its descendants, if the rules ask for that.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public QueueUsage keptFromResizes(QueueInfo queue) {
+    if (!rules.resizesCountNominatedPods()) {
+      return QueueUsage.ZERO;
+    }
+    return nominatedByQueue.keys().stream().filter(leaf -> tree.path(leaf).contains(queue))
+        .flatMap(leaf -> pods(nominatedByQueue.get(leaf)).stream())
+        .map(pod -> QueueUsage.placed(pod.requests(), membership(pod).preemptible())).reduce(QueueUsage.ZERO, QueueUsage::plus);
   }
 
   NodePools pools() {
@@ -593,6 +613,7 @@ public final class QueueAccounting {
     byProject.move(key, old.project, now.project);
     byClaim.move(key, old.claims, now.claims);
     byGpuNode.move(key, old.node, now.node);
+    nominatedByQueue.move(key, Charge.queueIfNominated(before), Charge.queueIfNominated(after));
     // Within one queue only the difference is applied, so that growth is never reported as a release.
     boolean sameQueue = before != null && after != null && before.queue().equals(after.queue());
     if (before != null && !sameQueue) {

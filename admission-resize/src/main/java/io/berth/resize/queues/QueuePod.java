@@ -31,6 +31,7 @@ public final class QueuePod {
   private final String uid;
   private final String node;
   private final boolean ended;
+  private final boolean nominated;
   private final QueueAmounts requests;
   private final List<ResourceName> extendedResources;
   private final @Nullable Resources infeasibleTarget;
@@ -46,7 +47,7 @@ public final class QueuePod {
     }
   }
 
-  private QueuePod(Pod pod, String key, String node, PodResources resources) {
+  private QueuePod(Pod pod, String key, String node, PodResources resources, boolean nominated) {
     ObjectMeta meta = pod.getMetadata();
     String namespace = requireNonNullElse(meta.getNamespace(), "");
     String phase = pod.getStatus() == null ? null : pod.getStatus().getPhase();
@@ -55,6 +56,7 @@ public final class QueuePod {
     this.uid = meta.getUid() == null || meta.getUid().isEmpty() ? key : meta.getUid();
     this.node = node;
     this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
+    this.nominated = nominated;
     this.requests = QueueAmounts.of(resources.onNode());
     this.extendedResources = resources.onNode().names().stream().filter(ResourceName::isDraExtended).toList();
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
@@ -71,6 +73,7 @@ public final class QueuePod {
     this.uid = pod.uid;
     this.node = node;
     this.ended = pod.ended;
+    this.nominated = pod.nominated;
     this.requests = requests;
     this.extendedResources = requests.isZero() ? List.of() : pod.extendedResources;
     this.infeasibleTarget = pod.infeasibleTarget;
@@ -91,7 +94,7 @@ public final class QueuePod {
 
   /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
   public static QueuePod of(PodInfo pod) {
-    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources());
+    return new QueuePod(pod.pod(), pod.key(), pod.nodeName(), pod.resources(), false);
   }
 
   /**
@@ -101,7 +104,8 @@ public final class QueuePod {
    */
   public static QueuePod of(Pod pod, EffectiveRequests rule) {
     String node = pod.getSpec() == null ? "" : requireNonNullElse(pod.getSpec().getNodeName(), "");
-    return new QueuePod(pod, keyOf(pod), node, rule.of(pod));
+    String nominatedNode = pod.getStatus() == null ? "" : requireNonNullElse(pod.getStatus().getNominatedNodeName(), "");
+    return new QueuePod(pod, keyOf(pod), node, rule.of(pod), !nominatedNode.isEmpty() && !pod.isMarkedForDeletion());
   }
 
   /**
@@ -173,6 +177,11 @@ public final class QueuePod {
     return (job.priority() >= SYSTEM_CRITICAL_PRIORITY || (owner != null && owner.groupKind().equals("apps/DaemonSet")))
         && extendedResources.stream().noneMatch(name -> !name.isExtended() || names.isResource(name))
         && gpus.equals(GpuRequest.NONE) && !declaresClaims;
+  }
+
+  /** Returns whether the pod waits for a node that its status names. A scheduler has its own record of that, and does not read it here. */
+  boolean isNominated() {
+    return nominated && node.isEmpty();
   }
 
   boolean ended() {

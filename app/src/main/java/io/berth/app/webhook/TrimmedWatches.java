@@ -89,6 +89,7 @@ final class TrimmedWatches implements ClusterEvents {
   private static PodStatus status(PodStatus whole) {
     var status = new PodStatus();
     status.setPhase(whole.getPhase());
+    status.setNominatedNodeName(whole.getNominatedNodeName());
     status.setConditions(stream(whole.getConditions()).filter(condition -> "PodResizePending".equals(condition.getType())).toList());
     status.setResources(requests(whole.getResources()));
     status.setAllocatedResources(whole.getAllocatedResources());

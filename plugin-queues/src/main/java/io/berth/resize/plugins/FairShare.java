@@ -123,7 +123,8 @@ public final class FairShare
   /**
    * Returns the plugin's factory. The arguments are {@code reclaim}, {@code reclaimPolicy}, {@code defaultReclaimMinRuntime},
    * {@code defaultPreemptMinRuntime}, {@code queuePriorityInQuotaReclaim}, {@code reclaimerSaturationMultiplier}, {@code usageWindow},
-   * {@code kValue}, {@code reclaimForResizes}, {@code respectBudgets}, {@code maxEvictionsPerMinute} and {@code reportOnly}.
+   * {@code kValue}, {@code reclaimForResizes}, {@code serversOverrideProtection}, {@code respectBudgets},
+   * {@code maxEvictionsPerMinute} and {@code reportOnly}.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */

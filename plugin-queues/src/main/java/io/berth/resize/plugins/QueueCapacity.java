@@ -191,6 +191,7 @@ public final class QueueCapacity
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
    * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code extraResources} (see
    * {@link JobRules#withExtraResources}), {@code nodePoolLabel} (see {@link JobRules#withNodePoolLabel}), {@code preemptAtLimit},
+   * {@code resizesCountNominatedPods} (see {@link JobRules#withResizesCountNominatedPods}),
    * {@code foldReports} (fewer events and conditions for waiting pods), {@code queueStatusInterval} (the least time between two writes of a
    * queue's status), and {@code writeQueueStatus}. The last is false by default because KAI's own controller writes the same fields.
    *
@@ -219,6 +220,7 @@ public final class QueueCapacity
     List<String> tenants = reader.strings("tenantNamespaces");
     Set<String> extraResources = GpuNames.read(reader).extra();
     String nodePoolLabel = requireNonNullElse(reader.string("nodePoolLabel"), "");
+    boolean countsNominated = reader.bool("resizesCountNominatedPods", false);
     String field = "queueLabel";
     try {
       JobRules.of(label, "", false);
@@ -226,7 +228,7 @@ public final class QueueCapacity
       JobRules.defaults().withNodePoolLabel(nodePoolLabel);
       field = "defaultQueue";
       return JobRules.of(label, defaultQueue, requireQueue).withTenantNamespaces(tenants).withExtraResources(extraResources)
-          .withNodePoolLabel(nodePoolLabel);
+          .withNodePoolLabel(nodePoolLabel).withResizesCountNominatedPods(countsNominated);
     } catch (IllegalArgumentException e) {
       reader.problems().add(reader.path(field), String.valueOf(e.getMessage()));
       return JobRules.defaults();

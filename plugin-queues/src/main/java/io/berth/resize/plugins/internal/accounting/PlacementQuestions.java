@@ -52,7 +52,12 @@ public final class PlacementQuestions {
         .get(QueueResource.GPU).movePointRight(6).longValue());
   }
 
-  /** Returns whether the job would start in a view without its victims, and has its request await all other pods that it counts on. */
+  /** Returns whether the job would start in a view without its victims. */
+  public boolean wouldStart(Handle profile, List<PodInfo> job, TrialView view) {
+    return StartCheck.wouldStartAfterLeaving(profile, job, view.without(queues.ended().onNodesOf(job)), awaited -> {}).isSuccess();
+  }
+
+  /** Returns the same with its reason, and has its request await all other pods that it counts on. */
   public Status wouldStart(Handle profile, List<PodInfo> job, TrialView view, RoomRequest.Builder request) {
     List<PodInfo> releasing = queues.ended().onNodesOf(job);
     releasing.forEach(request::await);

@@ -14,6 +14,7 @@ import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.ProtectionEnds;
@@ -22,6 +23,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.resize.plugins.QueueCapacity;
@@ -147,8 +149,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Uses up the result of the pod's check. A reclaim that has yet to answer refuses the preemption by itself. */
   private PreemptionEligibility decideForCycle(PodInfo pod) {
-    if (!hasVictims(pod) || awaitsReclaim(pod) || cleared.remove(pod.key()) || WaitingJob.of(pod, handle) == null
-        || (!mayFitWithoutLeavingPods(pod) && !mayMeetObjection(pod))) {
+    if (!hasVictims(pod) || awaitsReclaim(pod) || cleared.remove(pod.key()) || !needsCheck(pod)) {
       uncleared.remove(pod.key());
       refusals.withdraw(pod, Remedy.PREEMPTION_CHECK);
       if (!awaitsReclaim(pod)) {
@@ -162,6 +163,21 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
     checkLater(pod);
     return new PreemptionEligibility.NotEligible((objection == null ? CHECK_FIRST : objection.clause()) + ".", QueueCapacity.NAME);
+  }
+
+  private boolean needsCheck(PodInfo pod) {
+    if (isWaitingResize(pod)) {
+      return !leavingBeside(pod).isEmpty();
+    }
+    return WaitingJob.of(pod, handle) != null && (mayFitWithoutLeavingPods(pod) || mayMeetObjection(pod));
+  }
+
+  private boolean isWaitingResize(PodInfo pod) {
+    return ResizeEvaluation.isPending(pod) && handle.room().reservationOf(pod) == null;
+  }
+
+  private List<PodInfo> leavingBeside(PodInfo pod) {
+    return leavingSoon(handle).stream().filter(other -> other.nodeName().equals(pod.nodeName()) && !other.uid().equals(pod.uid())).toList();
   }
 
   private void checkLater(PodInfo pod) {
@@ -234,6 +250,10 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
     boolean isFirstAnswer = refusals.isAsked(pod, Remedy.PREEMPTION_CHECK);
     refusals.withdraw(pod, Remedy.PREEMPTION_CHECK);
+    if (handle.planning().isRunning() && isWaitingResize(pod)) {
+      checkResize(pod, steps);
+      return;
+    }
     WaitingJob job = handle.planning().isRunning() ? WaitingJob.of(pod, handle) : null;
     if (job == null) {
       return;
@@ -258,6 +278,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (isFirstAnswer || objection == null) {
       handle.activate(pod);
     }
+  }
+
+  /** Has a resize await the pods that are leaving its node, if they free enough. Otherwise it preempts in its next cycle. */
+  private void checkResize(PodInfo pod, StepBudget steps) {
+    TrialView view = TrialView.PREEMPTING.without(leavingBeside(pod)).chargedTo(steps);
+    RoomRequest request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.RESIZE).place(pod, pod.nodeName()).build();
+    boolean waits = StartCheck.wouldStart(handle, List.of(pod), view).isSuccess()
+        && handle.room().open(request, new RoomListener() {}) instanceof RoomService.Opening.Opened;
+    if (!waits) {
+      cleared.add(pod.key());
+    }
+    handle.activate(pod);
   }
 
   private boolean needsOnlyRoomComingFree(WaitingJob job, StepBudget steps) {

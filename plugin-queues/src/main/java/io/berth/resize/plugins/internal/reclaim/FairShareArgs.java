@@ -13,6 +13,7 @@ import java.util.Map;
  * The arguments of {@code FairShare}. A zero {@code usageWindow} turns time-based weights off.
  *
  * @param savesWork whether loans evict only pods that lose little, and the victims are those that lose least; see {@link LostWork}
+ * @param serversOverrideProtection whether an earned protection yields to a server without other victims; see {@link ReclaimOffer}
  */
 public record FairShareArgs(
     boolean reclaim,
@@ -24,6 +25,7 @@ public record FairShareArgs(
     Duration usageWindow,
     BigDecimal kValue,
     boolean reclaimForResizes,
+    boolean serversOverrideProtection,
     boolean respectBudgets,
     EvictionLimits limits) {
   private static final String LEAST_LOST_WORK = "leastLostWork";
@@ -40,6 +42,7 @@ public record FairShareArgs(
         duration(reader, "usageWindow", Duration.ZERO),
         factor(reader, "kValue", 0),
         reader.bool("reclaimForResizes", false),
+        reader.bool("serversOverrideProtection", false),
         reader.bool("respectBudgets", false),
         EvictionLimits.read(reader));
     if (reader.has("kValue") && !reader.has("usageWindow")) {

@@ -80,8 +80,9 @@ final class ReclaimAttempt {
    * A choice, with each member's part of it.
    *
    * @param metProtection whether a protection that ends by time has kept any unit out of the search
+   * @param borrowed the requests whose room the choice may need
    */
-  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection) implements Outcome {}
+  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed) implements Outcome {}
 
   /**
    * The reasons why there is no reclaim alone, and none together with a preemption.
@@ -268,7 +269,9 @@ final class ReclaimAttempt {
     List<PricedUnit> units = offer.units();
     steps.read(units.size());
     List<PodInfo> leaving = queues.planned().leaving();
-    if ((leaving.isEmpty() || entitlement.preempts()) && units.stream().noneMatch(rule::mayEvict)) {
+    BorrowedRoom borrowed = entitlement.preempts() ? BorrowedRoom.NONE : BorrowedRoom.yieldingTo(job, shared);
+    boolean mayNeedNoVictims = !entitlement.preempts() && !(leaving.isEmpty() && borrowed.requests().isEmpty());
+    if (!mayNeedNoVictims && !offer.hasLastResort() && units.stream().noneMatch(rule::mayEvict)) {
       return noRoom(offer);
     }
     WaitingJob waiting = job.asWaiting();
@@ -284,17 +287,39 @@ final class ReclaimAttempt {
     if (standing != null) {
       return standing;
     }
-    VictimSearch.Result result = VictimSearch.find(givers.inventory, waiting, units, rule, trials, steps);
+    VictimSearch.Result result = choose(units, offer, rule, trials);
     Choice choice = result.choice();
+    if (!borrowed.requests().isEmpty() && (choice == null || !choice.victims().isEmpty())) {
+      var withoutBorrowers = new PlanningTrials(givers.inventory, waiting, borrowed.view(), leaving, refusers, steps);
+      Choice other = choose(units, offer, rule, withoutBorrowers).choice();
+      if (other != null && !mayBeLimited(other) && (choice == null || other.price().isBelow(choice.price()))) {
+        return new Found(other, ReclaimChoice.divide(other, job, rule.explain(other)), offer.firstEnd().isPresent(), borrowed);
+      }
+    }
     if (choice == null) {
       return result.gaveUp() ? gaveUp(entitlement, offer, units) : noRoom(offer);
     }
-    if (hasCheaperUnit(offer.yielding(), choice)) {
-      units.addAll(offer.yielding());
-      choice = cheaperOf(choice, VictimSearch.find(givers.inventory, waiting, units, rule, trials, steps).choice());
-    }
     return entitlement.preempts() && choice.units().stream().allMatch(rule::isPreempted) ? new Refused(Refusal.NOT_NEEDED)
-        : new Found(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)), offer.firstEnd().isPresent() || !own.isEmpty());
+        : new Found(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)), offer.firstEnd().isPresent() || !own.isEmpty(),
+            BorrowedRoom.NONE);
+  }
+
+  /** A borrower would lose its room for nothing, in each round, if the limits on evictions then refused the request. */
+  private boolean mayBeLimited(Choice choice) {
+    return !choice.victims().isEmpty() && (shared.args.limits().reportOnly() || shared.args.limits().maxPerMinute() > 0);
+  }
+
+  /** Searches among these units, and then also among those whose earned protection may yield. */
+  private VictimSearch.Result choose(List<PricedUnit> units, ReclaimOffer offer, ReclaimRule rule, PlanningTrials trials) {
+    VictimSearch.Result respecting = VictimSearch.find(givers.inventory, job.asWaiting(), units, rule, trials, steps);
+    Choice choice = respecting.choice();
+    boolean mayYield = choice == null ? offer.hasLastResort() : hasCheaperUnit(offer.yielding(), choice);
+    if (!mayYield) {
+      return respecting;
+    }
+    List<PricedUnit> all = Stream.concat(units.stream(), offer.yielding().stream()).toList();
+    VictimSearch.Result yielding = VictimSearch.find(givers.inventory, job.asWaiting(), all, rule, trials, steps);
+    return choice == null || losesLess(yielding.choice(), choice) ? yielding : respecting;
   }
 
   private static boolean hasCheaperUnit(List<PricedUnit> units, Choice choice) {
@@ -302,9 +327,9 @@ final class ReclaimAttempt {
   }
 
   /** An earned protection yields to a greater loss, and not to a higher priority. */
-  private static Choice cheaperOf(Choice respecting, @Nullable Choice yielding) {
+  private static boolean losesLess(@Nullable Choice yielding, Choice respecting) {
     return yielding != null && yielding.price().isBelow(respecting.price())
-        && yielding.price().loss().compareTo(respecting.price().loss()) < 0 ? yielding : respecting;
+        && yielding.price().loss().compareTo(respecting.price().loss()) < 0;
   }
 
   private void retryAt(Instant end) {

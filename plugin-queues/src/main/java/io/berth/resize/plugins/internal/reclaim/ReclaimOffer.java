@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.internal.LongRunning;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -26,7 +27,7 @@ import java.util.function.Predicate;
 /**
  * The units of other queues that one job may reclaim, at the prices that they have for it. A configured minimum run time keeps a job out of
  * the offer. The protection that a job has earned by being reclaimed yields if the other victims would lose far more. If there are no
- * other victims, it holds.
+ * other victims, it holds, unless {@code serversOverrideProtection} lets a non-preemptible server within its quota pass.
  *
  * <p>For example, a job of eight GPUs was first reclaimed an hour ago, and has just started again. It costs twice those eight GPU-hours. So it
  * is evicted again instead of a job that would lose 160, but after ten hours that other job goes.
@@ -38,6 +39,7 @@ final class ReclaimOffer {
   private final Givers givers;
   private final AskingJob job;
   private final Instant horizon;
+  private final boolean overridesProtection;
   private final ChainedReclaims chains;
   private final Set<Obstacle> obstacles = new LinkedHashSet<>();
   private final Map<QueueShare, List<PricedUnit>> unprotected = new LinkedHashMap<>();
@@ -55,8 +57,14 @@ final class ReclaimOffer {
     this.givers = givers;
     this.job = job;
     this.horizon = horizon;
+    overridesProtection = shared.args.serversOverrideProtection() && isServerWithinQuota();
     chains = new ChainedReclaims(shared, givers, unprotected);
     givers.allowedBy(check).forEach(queue -> unprotected.put(queue, unprotectedIn(queue, check)));
+  }
+
+  private boolean isServerWithinQuota() {
+    return !job.preemptible() && job.core().stream().allMatch(LongRunning::isPlainServer)
+        && !shared.limits.gangs().standingOf(job.head()).borrowing().contains(job.queue().name());
   }
 
   private List<PricedUnit> unprotectedIn(QueueShare queue, ReclaimCheck check) {
@@ -91,16 +99,20 @@ final class ReclaimOffer {
         : Collections.max(entry.unit().queues().stream().map(givers::shareOf).map(this::minRuntimeIn).toList());
     Instant configuredEnd = running.protectedUntil(entry.started(), configured, horizon);
     Instant earnedEnd = entry.earned().compareTo(configured) > 0 ? running.protectedUntil(entry.started(), entry.earned(), horizon) : null;
-    Instant end = earnedEnd != null ? earnedEnd : configuredEnd;
-    if (end == null) {
-      return false;
+    if (earnedEnd != null && !overridesProtection) {
+      addObstacle(Obstacle.earnedProtection(earnedEnd), earnedEnd);
+    } else if (configuredEnd != null) {
+      addObstacle(Obstacle.minRuntime(configuredEnd), configuredEnd);
     }
-    obstacles.add(earnedEnd != null ? Obstacle.earnedProtection(end) : Obstacle.minRuntime(end));
-    firstEnd = end.isBefore(firstEnd) ? end : firstEnd;
-    if (configuredEnd == null) {
+    if (earnedEnd != null && configuredEnd == null) {
       yielding.add(atPriceOfProtection(entry));
     }
-    return true;
+    return earnedEnd != null || configuredEnd != null;
+  }
+
+  private void addObstacle(Obstacle obstacle, Instant end) {
+    obstacles.add(obstacle);
+    firstEnd = end.isBefore(firstEnd) ? end : firstEnd;
   }
 
   private PricedUnit atPriceOfProtection(Givers.Entry entry) {
@@ -137,6 +149,11 @@ final class ReclaimOffer {
   /** Returns the units that only an earned protection keeps. */
   List<PricedUnit> yielding() {
     return yielding;
+  }
+
+  /** Returns whether the job may take some of those units if no others make room. */
+  boolean hasLastResort() {
+    return overridesProtection && !yielding.isEmpty();
   }
 
   /** Returns the units without any protection. */

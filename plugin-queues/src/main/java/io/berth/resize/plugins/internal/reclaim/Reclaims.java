@@ -71,7 +71,8 @@ public final class Reclaims {
    *
    * @param overBudget the UIDs of the victims that a disruption budget protects
    */
-  @Nullable Refusal open(List<ReclaimChoice> reclaims, Set<String> overBudget, Handle handle, StepBudget steps) {
+  @Nullable Refusal open(ReclaimAttempt.Found found, Set<String> overBudget, Handle handle, StepBudget steps) {
+    List<ReclaimChoice> reclaims = found.reclaims();
     RoomRequest.Builder request =
         RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
             .respectBudgets(shared.args.respectBudgets()).allOrNothing(reclaims.size() > 1);
@@ -85,12 +86,17 @@ public final class Reclaims {
     }
     List<PodInfo> job = ReclaimChoice.placed(reclaims);
     List<PodInfo> victims = reclaims.stream().flatMap(reclaim -> reclaim.victims().stream()).map(ReclaimChoice.Victim::pod).toList();
-    Status verdict = queues.questions().wouldStart(handle, job, TrialView.REAL.without(victims).chargedTo(steps), request);
+    BorrowedRoom borrowed =
+        found.borrowed().neededFor(view -> queues.questions().wouldStart(handle, job, view.without(victims).chargedTo(steps)));
+    Status verdict = queues.questions().wouldStart(handle, job, borrowed.view().without(victims).chargedTo(steps), request);
     Refusal objection = verdict.isSuccess()
         ? shared.owners.objectionTo(job, job, victims, steps)
         : ReclaimRefusals.wouldNotStart(verdict);
     if (objection != null) {
       return objection;
+    }
+    if (!handle.planning().isInTrial()) { // a fit check only rehearses its request
+      borrowed.giveUpFor(reclaims.get(0).queue());
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {

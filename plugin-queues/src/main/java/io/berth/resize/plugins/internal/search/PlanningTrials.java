@@ -48,7 +48,7 @@ public final class PlanningTrials implements Trials {
   private final Map<String, PodInfo> unspread = new HashMap<>();
   private final Map<String, Map<String, Status>> statuses = new HashMap<>();
 
-  /** Creates the trials of a job. The view says which holds count, and has no pods that are gone. */
+  /** Creates the trials of a job. The view says which holds count, and has no running pods that are gone. */
   public PlanningTrials(Inventory inventory, WaitingJob job, TrialView view, List<PodInfo> leaving, Refusers refusers, StepBudget steps) {
     this.inventory = inventory;
     this.handle = inventory.handle;
@@ -92,7 +92,8 @@ public final class PlanningTrials implements Trials {
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
     boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, job.head());
-    return !job.head().isSystemCritical() && !yields;
+    boolean hasEnded = view.endedWinners().stream().anyMatch(ended -> ended.uid().equals(winner.uid()));
+    return !job.head().isSystemCritical() && !yields && !hasEnded;
   }
 
   /** A resize allocates no devices, so its node is never undecided. */
