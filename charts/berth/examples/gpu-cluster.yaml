@@ -28,6 +28,9 @@ config:
             defaultReclaimMinRuntime: 2m # a job runs at least this long before it can be evicted
             defaultPreemptMinRuntime: 2m
             serversOverrideProtection: true # a service that scales up within its quota waits only for that time
+        - name: Backfill
+          args:
+            replicaHold: 2m # a replica keeps its GPUs and its quota through a rollout
         - name: StaleGangEviction
           args:
             stalenessGracePeriod: 5m # a gang that stays below its minimum gives its GPUs back

@@ -221,4 +221,20 @@ final class LiveResizeAdmissionTest {
 
     assertThat(admits(labelled, "3")).isFalse();
   }
+
+  @Test
+  void aNominatedPodKeepsItsPartOfAnAncestorsQuotaUntilItLosesItsNomination() {
+    admission.setRules(JobRules.defaults().withResizesCountNominatedPods(true).withNodePoolLabel("pool").withExtraResources(List.of()));
+    List.of(KaiQueue.of("top", "").withQuota("cpu", 5000), KaiQueue.of("left", "top").withQuota("cpu", -1),
+        KaiQueue.of("right", "top").withQuota("cpu", -1)).forEach(admission::put);
+    List.of("left", "right").forEach(queue -> admission.put(KaiPodGroup.of("ns", queue, queue).withPreemptibility("non-preemptible")));
+    Pod web = running("web", "left", "2");
+    Pod pending = running("next", "right", "2").edit().editSpec().withNodeName(null).endSpec().build();
+    admission.put(web);
+
+    admission.put(pending.edit().editStatus().withNominatedNodeName("n1").endStatus().build());
+    assertThat(List.of(admits(web, "4"), admits(web, "3"))).containsExactly(false, true);
+    admission.put(pending);
+    assertThat(admits(web, "5")).isTrue();
+  }
 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -17,6 +18,7 @@ final class GpuStory {
   private final StringBuilder script = new StringBuilder();
   private final List<String> options = new ArrayList<>();
   private String fairShareArg = "";
+  private UnaryOperator<String> editOfConfig = text -> text;
   private boolean claims;
   private int nodes;
 
@@ -113,6 +115,16 @@ final class GpuStory {
     return this;
   }
 
+  GpuStory apply(String time, Work changed) {
+    return step(time, "apply: " + changed.yaml(claims));
+  }
+
+  /** Replaces a part of the shipped configuration. */
+  GpuStory withConfig(String shipped, String instead) {
+    editOfConfig = text -> text.replace(shipped, instead);
+    return this;
+  }
+
   GpuStory withPlans() {
     options.addAll(List.of("--opsche", "scheduling-failure"));
     return this;
@@ -134,7 +146,7 @@ final class GpuStory {
 
   /** Runs a command with the files {@code config.yaml} and {@code script.yaml}, which it writes to the folder. */
   String run(String command, Path folder, String... more) throws IOException {
-    String shipped = Files.readString(Path.of("../examples/config/gpu-cluster.yaml"));
+    String shipped = editOfConfig.apply(Files.readString(Path.of("../examples/config/gpu-cluster.yaml")));
     Path config = Files.writeString(folder.resolve("config.yaml"), shipped.replaceFirst("( +)reclaimPolicy", "$1" + fairShareArg + "\n$0"));
     Path steps = Files.writeString(folder.resolve("script.yaml"), script);
     List<String> files = List.of("--config", config.toString(), "--script", steps.toString(), "--feature-gates=DRAPreemption=true");
@@ -150,6 +162,10 @@ final class GpuStory {
 
   static Work deployment(String name, String queue, int gpus) {
     return new Work("Deployment", name, queue, gpus);
+  }
+
+  static Work statefulSet(String name, String queue, int gpus) {
+    return new Work("StatefulSet", name, queue, gpus);
   }
 
   static Work notebook(String name, String queue, int gpus) {
@@ -171,6 +187,7 @@ final class GpuStory {
     private String annotations = "";
     private String podAnnotations = "";
     private String podSpec = "";
+    private String strategy = "";
     private String priority = "train";
     private int pods = 1;
     private int cpus = 1;
@@ -209,6 +226,11 @@ final class GpuStory {
 
     Work spec(String field) {
       podSpec += field + ", ";
+      return this;
+    }
+
+    Work strategy(String fields) {
+      strategy = ", strategy: {" + fields + "}";
       return this;
     }
 
@@ -260,7 +282,7 @@ final class GpuStory {
       boolean isJob = kind.equals("Job");
       String size = isJob
           ? "completionMode: Indexed, completions: %1$d, parallelism: %1$d, backoffLimitPerIndex: 20, maxFailedIndexes: 0".formatted(pods)
-          : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name);
+          : "replicas: %d, selector: {matchLabels: {app: %s}}".formatted(pods, name) + strategy;
       List<String> all = Stream.concat(Stream.of("gpu-" + gpus).filter(any -> claims && gpus > 0), templates.stream()).toList();
       String claim = "resourceClaims: " + Stream.concat(all.stream().map("{name: %1$s, resourceClaimTemplateName: %1$s}"::formatted),
           sharedClaims.stream().map("{name: %1$s, resourceClaimName: %1$s}"::formatted)).toList() + ", ";

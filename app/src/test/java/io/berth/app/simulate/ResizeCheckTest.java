@@ -148,4 +148,14 @@ class ResizeCheckTest {
     assertThat(check(input, "--html", input).status()).isEqualTo(2);
     assertThat(Path.of(input)).hasContent(POD.formatted(1, 1));
   }
+
+  @ParameterizedTest
+  @CsvSource({"gpu-cluster, + nominated pods 500m + delta 1000m", "queues, resize allowed"})
+  void theConfigurationDecidesWhetherNominatedPodsCount(String config, String message) throws IOException {
+    String nominee = POD.formatted("250m", "250m").replace("  nodeName: elsewhere\n", "") + "status: {nominatedNodeName: ml-1}";
+
+    Ran ran = check(file("nominee.yaml", nominee), "--config=../examples/config/" + config + ".yaml", "--pod=train", "--requests=cpu=4");
+
+    assertThat(ran.out() + ran.err()).contains(message);
+  }
 }

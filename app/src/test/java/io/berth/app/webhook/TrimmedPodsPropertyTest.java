@@ -14,12 +14,14 @@ import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.ResizeReviewHandler;
 import io.berth.webhook.WebhookScope;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -69,5 +71,12 @@ final class TrimmedPodsPropertyTest {
             : "{\"cpu\": \"%dm\", \"memory\": \"%dMi\"}".formatted(random.nextInt(999), random.nextInt(999)))
         .replace("PHASE", random.nextInt(10) == 0 ? "Failed" : "Running")
         .replace("REASON", random.nextBoolean() ? "Infeasible" : "Deferred");
+  }
+
+  @Test
+  void aWatchKeepsTheNominationOfAPod() {
+    Pod pod = new PodBuilder().withNewMetadata().endMetadata().withNewStatus().withNominatedNodeName("n1").endStatus().build();
+
+    assertThat(TrimmedWatches.trim(pod, JobRules.defaults()).getStatus().getNominatedNodeName()).isEqualTo("n1");
   }
 }

@@ -7,6 +7,8 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
@@ -18,6 +20,7 @@ import io.berth.resize.plugins.internal.backfill.Turns;
 import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -44,8 +47,8 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   }
 
   /**
-   * Returns the plugin's factory. The arguments are the durations {@code holdAfter} (5m), {@code progressDeadline} (4h) and
-   * {@code lostMemberHold} (2m).
+   * Returns the plugin's factory. The arguments are the durations {@code holdAfter} (5m), {@code progressDeadline} (4h),
+   * {@code lostMemberHold} (2m) and {@code replicaHold} (0s). The last keeps the room of a replica through a rollout, and needs queues.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
@@ -62,6 +65,11 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   @Override
   public RejectionKind rejectionKind() {
     return RejectionKind.PRECEDENCE;
+  }
+
+  @Override
+  public Set<ResourceKind<?>> optionalKinds() {
+    return PodControllers.KINDS;
   }
 
   /** Does nothing: a turn begins outside of cycles, and the engine publishes it. */

@@ -29,6 +29,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.MinRuntimeRule;
+import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -253,10 +254,16 @@ public final class FairShare
   private PostFilterResult ask(List<PodInfo> pods) {
     if (!handle.planning().isInTrial()) {
       pods.stream().filter(this::mayAsk).forEach(shared.backlog::add);
-      return PostFilterResult.unschedulable();
+      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(QueueCapacity.SURGE_ADVICE + ".") : PostFilterResult.unschedulable();
     }
     Refusal refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : Refusal.NOT_NEEDED;
     return refusal.isNeeded() ? PostFilterResult.unschedulable("reclaim: " + refusal.clause()) : PostFilterResult.unschedulable();
+  }
+
+  /** The message of a pod that its queue holds has the advice already. */
+  private boolean isRefusedSurge(PodInfo pod) {
+    return pending(pod) != null && PodControllers.of(handle).isSurge(pod) && !shared.backlog.hasYetToRefuse(pod)
+        && !shared.backlog.awaitsRoom(pod) && !shared.limits.held().contains(pod);
   }
 
   /** Keeps a borrower off a node for up to a second, while a job within its quota waits for its first round of reclaims. */

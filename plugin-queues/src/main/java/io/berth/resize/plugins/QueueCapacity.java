@@ -29,6 +29,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
@@ -118,6 +119,9 @@ public final class QueueCapacity
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
 
+  static final String SURGE_ADVICE = "the rollout cannot go on until this surge pod has room, because it deletes no old pod first; "
+      + "to roll out without further room, set maxSurge: 0 and maxUnavailable: 1 in the Deployment";
+
   private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
   private static final Status NO_GPU = Status.unresolvable(NO_GPU_LEFT.message());
   private static final Status OTHER_POOL = Status.unresolvable("node(s) were not in the node pool of the pod's queue");
@@ -139,6 +143,7 @@ public final class QueueCapacity
   private final HeldPods held;
   private final Lister<KaiPodGroup> podGroups;
   private final SharedGpus sharedGpus;
+  private final PodControllers controllers;
   private boolean preEnqueueEnabled;
   private @Nullable OwnerRef lastGang;
 
@@ -180,6 +185,7 @@ public final class QueueCapacity
     this.held = limits.held();
     this.podGroups = handle.lister(KaiPodGroup.KIND);
     this.sharedGpus = new SharedGpus(accounting);
+    this.controllers = PodControllers.of(handle);
   }
 
   /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */
@@ -276,7 +282,7 @@ public final class QueueCapacity
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     return Set.of(KaiPodGroup.KIND, ResourceKind.POD_DISRUPTION_BUDGETS, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES,
-        ResourceKind.DEVICE_CLASSES);
+        ResourceKind.DEVICE_CLASSES, ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
   }
 
   /** Writes off the pods of lost nodes before the first cycle, as the previous scheduler had. */
@@ -332,11 +338,12 @@ public final class QueueCapacity
   /** Only as many pods ask for nodes as the bounds of their queues have room for. Autoscalers pass over a nominated pod anyway. */
   @Override
   public @Nullable String whyNoNodeIsNeeded(PodInfo pod) {
-    if (handle.nominator().nominatedNode(pod.uid()) == null) {
+    boolean hasRoom = queues.vacancies().awaitsPredecessor(pod);
+    if (!hasRoom && handle.nominator().nominatedNode(pod.uid()) == null) {
       return limits.nodeDemand().failed(pod);
     }
     limits.nodeDemand().remove(pod.key());
-    return null;
+    return hasRoom ? "No node is requested for it." : null;
   }
 
   /** The pods of an owner arrive together, so the first of each burst gets the event. A PodGroup has a finding instead. */
@@ -443,7 +450,12 @@ public final class QueueCapacity
     if (hold == null) {
       return Status.SUCCESS;
     }
-    return Status.unresolvable(hold.message() + (hold.isOverBound() ? noteOfHeldRoom(pod, hold) + queues.lost().note(hold.queue()) : ""));
+    String notes = hold.isOverBound() ? noteOfSurge(pod) + noteOfHeldRoom(pod, hold) + queues.lost().note(hold.queue()) : "";
+    return Status.unresolvable(hold.message() + notes);
+  }
+
+  private String noteOfSurge(PodInfo pod) {
+    return controllers.isSurge(pod) ? "; " + SURGE_ADVICE : "";
   }
 
   private String noteOfHeldRoom(PodInfo pod, Hold hold) {
@@ -460,7 +472,9 @@ public final class QueueCapacity
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor, EvictionCause cause) {
     PreemptionEligibility delay = mayPreempt(preemptor);
-    boolean isNext = delay instanceof PreemptionEligibility.Eligible && cause == EvictionCause.PREEMPTION && isInItsCycle(preemptor);
+    boolean isAttempt = cause == EvictionCause.RESIZE ? !handle.planning().isInTrial() // a pod with a node shows no stage
+        : cause == EvictionCause.PREEMPTION && isInItsCycle(preemptor);
+    boolean isNext = delay instanceof PreemptionEligibility.Eligible && isAttempt;
     return isNext && !held.contains(preemptor) ? limits.remedies().mayPreempt(preemptor) : delay;
   }
 
@@ -587,6 +601,7 @@ public final class QueueCapacity
       return null; // its PodGroup reclaims as a whole, although it is placed one by one
     }
     Membership member = queues.job(pod).membership();
-    return Arrays.asList(member.queue(), member.preemptible(), rankOf(pod), pending == null ? null : accounting.demand(pending, ""));
+    return Arrays.asList(member.queue(), member.preemptible(), rankOf(pod), pending == null ? null : accounting.demand(pending, ""),
+        controllers.isSurge(pod));
   }
 }

@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,6 +41,7 @@ public final class ComingRoom {
 
   private final Handle handle;
   private final PodControllers controllers;
+  private final WatchedJobs jobs;
   private final Map<String, Waits> byUid = RoomTracker.boundedMap(REMEMBERED);
 
   /**
@@ -64,7 +66,8 @@ public final class ComingRoom {
 
   private ComingRoom(Handle handle) {
     this.handle = handle;
-    this.controllers = new PodControllers(handle);
+    this.controllers = PodControllers.of(handle);
+    this.jobs = WatchedJobs.of(handle);
   }
 
   /** Returns the instance of the handle's scheduler. The first call opens watches, so make it while plugins are created. */
@@ -128,7 +131,8 @@ public final class ComingRoom {
     List<Wait> waits = List.of();
     if (!gone.isEmpty()) {
       // The replacement of a victim has a lower priority than the winner, or room that a plan holds.
-      List<PodInfo> comingBack = controllers.comingBackAmong(leaving.stream().filter(pod -> !handle.room().isVictim(pod)).toList());
+      List<PodInfo> comingBack =
+          controllers.comingBackAmong(leaving.stream().filter(pod -> !handle.room().isVictim(pod)).toList(), jobs);
       waits = new RoomForecast(handle, gone, comingBack, asked).run(withOtherJobs).stream().map(job -> waitOf(job, gone, now)).toList();
     }
     Set<String> waiting = waits.stream().flatMap(wait -> wait.placed.stream()).map(PodInfo::uid).collect(Collectors.toSet());

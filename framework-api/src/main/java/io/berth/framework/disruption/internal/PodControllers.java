@@ -1,5 +1,6 @@
 package io.berth.framework.disruption.internal;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
@@ -31,9 +32,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Predicts what the controllers of pods are about to do, from the objects that a scheduler may read. */
-final class PodControllers {
-  static final Set<ResourceKind<?>> KINDS = Set.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
+public final class PodControllers {
+  public static final String LEADER_WORKER_SET_LABEL = "leaderworkerset.sigs.k8s.io/name";
+  /** The kinds that a plugin which calls {@link #of} must list as optional. */
+  public static final Set<ResourceKind<?>> KINDS = Set.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
 
+  private static final String GROUP_INDEX_LABEL = "leaderworkerset.sigs.k8s.io/group-index";
   private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
   /** A rollback gives an old ReplicaSet the highest revision. One that is written by hand has none. */
   private static final Comparator<ReplicaSet> OLDEST_FIRST =
@@ -42,20 +46,26 @@ final class PodControllers {
 
   private final Informer<ReplicaSet> replicaSets;
   private final Lister<StatefulSet> statefulSets;
-  private final WatchedJobs jobs;
-  /** The ReplicaSets of each Deployment by name, by the Deployment's UID. */
+  /** The ReplicaSets of each Deployment by name, by the Deployment's {@code namespace/name}. */
   private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
   /** When a rollback has made a ReplicaSet the latest revision again, by its UID. */
   private final Map<String, Instant> rollbacks = new HashMap<>();
 
-  PodControllers(Handle handle) {
+  /**
+   * The identity that a pod of a service shares with its replacement.
+   *
+   * @param service words such as {@code Deployment team/llm}
+   * @param position the name of a StatefulSet's pod; or that of a Deployment, whose pods stand in for each other
+   */
+  public record Replica(String service, String position) {}
+
+  private PodControllers(Handle handle) {
     replicaSets = handle.informer(ResourceKind.REPLICA_SETS);
     statefulSets = handle.lister(ResourceKind.STATEFUL_SETS);
-    jobs = WatchedJobs.of(handle);
     replicaSets.addHandler(new ResourceEventHandler<>() {
       @Override
       public void onAdd(ReplicaSet set) {
-        deploymentOf(set).ifPresent(uid -> revisions.computeIfAbsent(uid, key -> new TreeMap<>()).put(set.getMetadata().getName(), set));
+        deploymentOf(set).ifPresent(name -> revisions.computeIfAbsent(name, key -> new TreeMap<>()).put(set.getMetadata().getName(), set));
       }
 
       @Override
@@ -75,39 +85,113 @@ final class PodControllers {
     });
   }
 
+  /** Returns the instance of the handle's scheduler. The first call opens watches, so make it while plugins are created. */
+  public static PodControllers of(Handle handle) {
+    return handle.shared(PodControllers.class, () -> new PodControllers(handle));
+  }
+
   private void forget(ReplicaSet set) {
-    deploymentOf(set).ifPresent(uid -> revisions.computeIfPresent(uid, (key, sets) -> {
+    deploymentOf(set).ifPresent(name -> revisions.computeIfPresent(name, (key, sets) -> {
       sets.remove(set.getMetadata().getName());
       return sets.isEmpty() ? null : sets;
     }));
   }
 
   private static Optional<String> deploymentOf(ReplicaSet set) {
-    return Optional.ofNullable(OwnerReferences.controllerOf(set)).map(OwnerReference::getUid);
+    return Optional.ofNullable(OwnerReferences.controllerOf(set)).map(owner -> set.getMetadata().getNamespace() + "/" + owner.getName());
+  }
+
+  /** The watch may show a pod before its ReplicaSet. The name of that set is the name of its Deployment and the hash of its template. */
+  private Optional<String> deploymentOf(PodInfo pod, OwnerReference owner) {
+    ReplicaSet set = replicaSetOf(pod);
+    if (set != null) {
+      return deploymentOf(set);
+    }
+    String hash = "-" + pod.labels().get("pod-template-hash");
+    return Optional.of(pod.namespace() + "/" + owner.getName()).filter(name -> name.endsWith(hash))
+        .map(name -> name.substring(0, name.length() - hash.length()));
+  }
+
+  /** Returns the identity of a pod of a StatefulSet, Deployment or LeaderWorkerSet, or else {@code null}. */
+  public @Nullable Replica replicaOf(PodInfo pod) {
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    Replica replica = owner == null ? null : switch (String.valueOf(owner.getKind())) {
+      case "StatefulSet" -> new Replica("StatefulSet " + pod.namespace() + "/" + owner.getName(), pod.name());
+      case "ReplicaSet" -> deploymentOf(pod, owner).map(name -> new Replica("Deployment " + name, name)).orElse(null);
+      default -> null;
+    };
+    String parent = pod.labels().get(LEADER_WORKER_SET_LABEL);
+    return replica == null || parent == null ? replica : new Replica("LeaderWorkerSet " + pod.namespace() + "/" + parent, replica.position);
+  }
+
+  /** Returns how many pods the service wants in the position that this pod has or had. An owner that cannot be read wants all of them. */
+  public int wantedIn(Replica replica, PodInfo pod) {
+    OwnerReference owner = requireNonNull(OwnerReferences.controllerOf(pod.pod()));
+    if ("StatefulSet".equals(owner.getKind())) {
+      return isWantedByStatefulSet(pod, owner) ? 1 : 0;
+    }
+    return replicaSets.isAvailable() ? desiredReplicasOf(replica.position) : Integer.MAX_VALUE;
+  }
+
+  /** The note on a ReplicaSet is up to date while that set has replicas. In the gap of {@code Recreate}, the latest set has the last one. */
+  private int desiredReplicasOf(String deployment) {
+    return revisionsOf(deployment).filter(set -> !set.isMarkedForDeletion())
+        .max(Comparator.comparing((ReplicaSet set) -> !isScaledToZero(set)).thenComparing(OLDEST_FIRST))
+        .map(set -> Math.max((int) numberIn(set, AnnotationKeys.DESIRED_REPLICAS), replicasOf(set))).orElse(0);
+  }
+
+  /** Returns whether the pending pod is one more than its Deployment wants, and the rollout has deleted no old pod for it. */
+  public boolean isSurge(PodInfo pod) {
+    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    String deployment = owner == null || !"ReplicaSet".equals(owner.getKind()) ? null : deploymentOf(pod, owner).orElse(null);
+    if (owner == null || deployment == null || laterRevisionOf(pod).isPresent()) {
+      return false;
+    }
+    ReplicaSet own = replicaSetOf(pod);
+    int ready = own == null || own.getStatus() == null ? 0 : requireNonNullElse(own.getStatus().getReadyReplicas(), 0);
+    int old = revisionsOf(deployment).filter(set -> !set.getMetadata().getName().equals(owner.getName()))
+        .mapToInt(PodControllers::replicasOf).sum();
+    return old > 0 && old + ready >= desiredReplicasOf(deployment);
+  }
+
+  private Stream<ReplicaSet> revisionsOf(String deployment) {
+    return revisions.getOrDefault(deployment, Map.of()).values().stream();
+  }
+
+  private static int replicasOf(ReplicaSet set) {
+    return set.getSpec() == null ? 1 : requireNonNullElse(set.getSpec().getReplicas(), 1);
   }
 
   /**
    * Returns those of the terminating pods that will be replaced only after they have gone. Any other controller creates the replacement at
    * once, so that it is among the waiting pods already. A pod whose controller is unknown does not come back, unless that is a StatefulSet.
    */
-  List<PodInfo> comingBackAmong(List<PodInfo> terminating) {
+  List<PodInfo> comingBackAmong(List<PodInfo> terminating, WatchedJobs jobs) {
     return terminating.stream().filter(pod -> {
       OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
       return owner != null && switch (String.valueOf(owner.getKind())) {
         case "StatefulSet" -> isWantedByStatefulSet(pod, owner);
         case "ReplicaSet" -> isBeingRecreated(pod);
-        case "Job" -> isAwaitedByJob(pod);
+        case "Job" -> isAwaitedByJob(pod, jobs);
         default -> false;
       };
     }).toList();
   }
 
+  /** The StatefulSet of a LeaderWorkerSet's workers is deleted with their leader. They come back if that leader does. */
   private boolean isWantedByStatefulSet(PodInfo pod, OwnerReference owner) {
-    StatefulSet set = statefulSets.get(pod.namespace(), owner.getName());
+    String leaders = pod.labels().get(LEADER_WORKER_SET_LABEL);
+    String group = pod.labels().get(GROUP_INDEX_LABEL);
+    return leaders == null || group == null
+        ? wantsPod(statefulSets.get(pod.namespace(), owner.getName()), pod.name())
+        : wantsPod(statefulSets.get(pod.namespace(), leaders), leaders + "-" + group);
+  }
+
+  private boolean wantsPod(@Nullable StatefulSet set, String podName) {
     if (set == null || set.getSpec() == null) {
       return !statefulSets.isAvailable();
     }
-    Matcher name = ORDINAL.matcher(pod.name());
+    Matcher name = ORDINAL.matcher(podName);
     int first = set.getSpec().getOrdinals() == null ? 0 : requireNonNullElse(set.getSpec().getOrdinals().getStart(), 0);
     int position = name.matches() ? Integer.parseInt(name.group(1)) - first : -1;
     return !set.isMarkedForDeletion() && position >= 0 && position < requireNonNullElse(set.getSpec().getReplicas(), 1);
@@ -153,7 +237,7 @@ final class PodControllers {
   }
 
   private Stream<ReplicaSet> otherRevisionsOf(ReplicaSet set) {
-    return deploymentOf(set).map(revisions::get).stream().flatMap(sets -> sets.values().stream())
+    return deploymentOf(set).stream().flatMap(this::revisionsOf)
         .filter(other -> !other.getMetadata().getName().equals(set.getMetadata().getName()));
   }
 
@@ -161,7 +245,7 @@ final class PodControllers {
     return set.getSpec() != null && Objects.equals(set.getSpec().getReplicas(), 0);
   }
 
-  private boolean isAwaitedByJob(PodInfo pod) {
+  private static boolean isAwaitedByJob(PodInfo pod, WatchedJobs jobs) {
     JobState job = jobs.state(WatchedJobs.jobOf(pod));
     return job != null && job.goesOn() && job.awaitsTermination();
   }

@@ -10,7 +10,7 @@ public sealed interface RoomHold permits OpenReservation.Slot, JobRoom {
   enum Kind {
     /** For one winner of a preemption, reclaim or plan. */
     REQUEST,
-    /** For a gang that has lost members or a node, or for the pods that a job creates after its start. */
+    /** For a gang that has lost members or a node, for the replicas of a service, or for the pods that a job creates after its start. */
     LOST_MEMBERS,
     /** For a waiting job, as the room comes free. */
     TURN

@@ -79,7 +79,7 @@ public final class UnreleasedPods {
   }
 
   /** Returns when this pod ceases to count as coming free, or {@link Instant#MIN} if it does not count. */
-  Instant deadlineOf(PodInfo pod) {
+  public Instant deadlineOf(PodInfo pod) {
     return comingFree.containsKey(pod.uid()) ? requireNonNull(byUid.get(pod.uid())).until : Instant.MIN;
   }
 

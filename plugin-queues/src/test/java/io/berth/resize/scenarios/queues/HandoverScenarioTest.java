@@ -7,6 +7,7 @@ import static io.berth.resize.scenarios.queues.SharedCluster.queue;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ofMinutes;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -37,6 +38,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -88,7 +90,7 @@ final class HandoverScenarioTest {
     metrics = new RecordingMetrics();
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
-        .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h"))).build();
+        .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h", "replicaHold", "2m"))).build();
     Scheduler scheduler = Scheduler.builder().cluster(new FailingJobSets()).profile(profile).metrics(metrics).strict()
         .storedState("default", "state").singleThreaded(time, time.executor()).build();
     schedulers.add(scheduler);
@@ -457,5 +459,34 @@ final class HandoverScenarioTest {
     begin(-1);
 
     assertThat(metrics.value("queue_gpu_usage", "guest")).isEqualTo(0.25);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false, true", "false, true, true", "false, false, false"})
+  void aReplicaKeepsItsRoomThroughARestart(boolean isStored, boolean withStandby, boolean isGone) {
+    begin(-1);
+    if (withStandby) {
+      standBy();
+    }
+    cluster.create(new StatefulSetBuilder().withNewMetadata().withNamespace("default").withName("llm").endMetadata()
+        .withNewSpec().withReplicas(1).endSpec().build());
+    PodFixture replica = in("owner", "llm-0", 2).ownerReference("apps/v1", "StatefulSet", "llm");
+    add(replica);
+    add(ofJob("guest-0"));
+    dropsWrites = !isStored;
+    cluster.delete(requireNonNull(cluster.pod("llm-0")));
+    time.advance(Duration.ofSeconds(5));
+    if (isGone) {
+      remove("llm-0");
+    }
+
+    kill();
+    lead();
+    if (!isGone) {
+      remove("llm-0");
+    }
+    assertThat(running()).isEmpty();
+    add(replica.uid("new"));
+    assertThat(running()).containsExactly("llm-0");
   }
 }

@@ -36,15 +36,17 @@ import java.util.stream.Stream;
 public final class JobRoomInQueues {
   private final Handle handle;
   private final QueueAccounting accounting;
+  private final Vacancies vacancies;
   private final ShortcutCheck check;
   private final Map<JobRoom, Sums> byHold = new LinkedHashMap<>();
 
   /** The amounts of one hold by queue, with the keys of the pods that are gone at its start. {@code kept} is filled on demand. */
   private record Sums(Map<String, QueueUsage> demand, Set<String> gone, Map<String, QueueUsage> kept) {}
 
-  JobRoomInQueues(Handle handle, QueueAccounting accounting) {
+  JobRoomInQueues(Handle handle, QueueAccounting accounting, Vacancies vacancies) {
     this.handle = handle;
     this.accounting = accounting;
+    this.vacancies = vacancies;
     this.check = ShortcutCheck.of(handle);
   }
 
@@ -61,17 +63,19 @@ public final class JobRoomInQueues {
     Map<String, QueueUsage> demand = new TreeMap<>();
     QueueAmounts toCome = accounting.amountsOf(hold.inQueues().toCome());
     for (RoomRequest.Placement member : hold.arriving()) {
-      if (accounting.rules().reads(member.pod().pod())) {
+      Vacancy vacancy = vacancies.leftBy(member.pod());
+      if (vacancy != null) {
+        add(demand, vacancy.membership, vacancy.charge);
+      } else if (accounting.rules().reads(member.pod().pod())) {
         QueuePod pod = QueuePod.of(member.pod());
-        add(demand, pod, accounting.demand(pod, member.node()).plus(toCome));
+        add(demand, accounting.membership(pod), accounting.demand(pod, member.node()).plus(toCome));
         toCome = QueueAmounts.ZERO;
       }
     }
     return new Sums(demand, hold.inQueues().gone().stream().map(PodInfo::key).collect(Collectors.toSet()), new HashMap<>());
   }
 
-  private void add(Map<String, QueueUsage> sums, QueuePod pod, QueueAmounts amounts) {
-    Membership member = accounting.membership(pod);
+  private void add(Map<String, QueueUsage> sums, Membership member, QueueAmounts amounts) {
     QueueUsage usage = QueueUsage.placed(amounts, member.preemptible());
     accounting.tree().path(member.queue()).forEach(queue -> sums.merge(queue.name(), usage, QueueUsage::plus));
   }
@@ -85,10 +89,13 @@ public final class JobRoomInQueues {
     byHold.replaceAll((hold, sums) -> read(hold));
   }
 
-  /** Returns the room that is kept from a pod in a queue. */
+  /** Returns the room that is kept from a pod in a queue, less the quota that the pod inherits as a replacement. */
   public QueueUsage keptFrom(QueuePod counted, String queue) {
     PodInfo pod = byHold.isEmpty() ? null : handle.pod(counted.key());
-    return pod == null ? QueueUsage.ZERO : against(pod, queue).map(hold -> kept(hold, queue)).reduce(QueueUsage.ZERO, QueueUsage::plus);
+    QueueUsage kept =
+        pod == null ? QueueUsage.ZERO : against(pod, queue).map(hold -> kept(hold, queue)).reduce(QueueUsage.ZERO, QueueUsage::plus);
+    QueueUsage inherited = vacancies.passedOnTo(counted, queue);
+    return inherited.equals(QueueUsage.ZERO) ? kept : kept.minus(inherited);
   }
 
   /** Returns the holds in a queue that apply to the pod. A pod that has won room by a request passes them. */
@@ -130,7 +137,7 @@ public final class JobRoomInQueues {
     for (PodInfo pod : hold.inQueues().gone()) {
       QueuePod counted = accounting.pod(pod.key());
       if (counted != null && counted.placed() && counted.uid().equals(pod.uid())) {
-        add(kept, counted, QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
+        add(kept, accounting.membership(counted), QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
       }
     }
     kept.replaceAll(

@@ -71,6 +71,7 @@ public final class SchedulerQueues implements QueueListener {
 
   private final Handle handle;
   private final QueueAccounting accounting = new QueueAccounting(this);
+  private final Vacancies vacancies;
   private final JobRoomInQueues jobRoom;
   private final PlannedUsage planned;
   private final PlacedPods placed = new PlacedPods(accounting);
@@ -108,7 +109,8 @@ public final class SchedulerQueues implements QueueListener {
     pending = new PendingJobs(handle, this);
     dependents = new Dependents(handle, this);
     nodes = new NodeGpus(this, held.shortcutCheck());
-    jobRoom = new JobRoomInQueues(handle, accounting);
+    vacancies = new Vacancies(handle, this);
+    jobRoom = new JobRoomInQueues(handle, accounting, vacancies);
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
     planned.onChange(queue -> version++);
     queues = handle.informer(KaiQueue.KIND);
@@ -233,6 +235,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public PlannedUsage planned() {
     return planned;
+  }
+
+  public Vacancies vacancies() {
+    return vacancies;
   }
 
   public JobRoomInQueues jobRoom() {
@@ -408,6 +414,10 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns a number that grows whenever a pod, a queue or held room changes, also in a trial. */
   public long version() {
     return version;
+  }
+
+  void outdateAnswers() {
+    version++;
   }
 
   /** Returns whether a trial runs that the accounting does not follow. */

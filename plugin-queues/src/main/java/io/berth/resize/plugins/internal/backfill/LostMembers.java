@@ -8,6 +8,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.FitCheckLink;
@@ -31,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,7 +53,6 @@ final class LostMembers {
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   private static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
   private static final String JOB_SET_LABEL = "jobset.sigs.k8s.io/jobset-name";
-  private static final String LEADER_WORKER_SET_LABEL = "leaderworkerset.sigs.k8s.io/name";
 
   private final Handle handle;
   private final OptionalQueues queues;
@@ -87,10 +88,18 @@ final class LostMembers {
     }
   }
 
-  /** Only the leader can tell its own use of the Eviction API from a drain. */
+  boolean serves(PodInfo pod) {
+    return isServed.test(pod);
+  }
+
   private boolean isAccident(IndexedGroup gang, PodInfo pod) {
+    return isAccident(pod) && !gang.wasEvicted();
+  }
+
+  /** Returns whether a pod leaves for another reason than an eviction. Only the leader can tell its own use of that API from a drain. */
+  boolean isAccident(PodInfo pod) {
     boolean mayBeVictim = leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod);
-    return isServed.test(pod) && !handle.room().isVictim(pod) && !mayBeVictim && !gang.wasEvicted();
+    return isServed.test(pod) && !handle.room().isVictim(pod) && !mayBeVictim;
   }
 
   private void lost(IndexedGroup gang, PodInfo pod) {
@@ -113,11 +122,19 @@ final class LostMembers {
   }
 
   private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
-    var hold = new JobHold("a lost member of gang " + gang.root().name(),
-        lost.stream().map(member -> new RoomRequest.Placement(member, member.nodeName(), true)).toList(), lost, null);
     int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
-    return new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY),
-        other -> accessOf(other, gang.id(), priority));
+    return roomOf("a lost member of gang " + gang.root().name(), lost, devices, other -> accessOf(other, gang.id(), priority));
+  }
+
+  /** Returns a hold in which lost pods stand in for their replacements. */
+  static JobRoom roomOf(String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, JobRoom.Access> access) {
+    var hold = new JobHold(job, lost.stream().map(pod -> new RoomRequest.Placement(pod, pod.nodeName(), true)).toList(), lost, null);
+    return new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY), access);
+  }
+
+  boolean holdsRoomOf(PodInfo pod) {
+    return losses.values().stream().anyMatch(loss -> loss.entry.isVacating(pod));
   }
 
   private void hold(Loss loss) {
@@ -190,9 +207,9 @@ final class LostMembers {
     return handle.podGroups().of(pod) instanceof IndexedGroup gang ? gang.id() : "";
   }
 
-  /** Returns whether the pod's gang keeps the room of a lost member. Such a pod comes before the job whose turn it is. */
+  /** Returns whether the pod's gang or service keeps the room of a lost pod. Such a pod comes before the job whose turn it is. */
   boolean isReplacement(PodInfo pod) {
-    return !losses.isEmpty() && losses.containsKey(gangOf(pod));
+    return (!losses.isEmpty() && losses.containsKey(gangOf(pod))) || queues.hasRoomOfReplica(pod);
   }
 
   /** Must be called when a pod is placed or leaves. */
@@ -244,7 +261,7 @@ final class LostMembers {
    */
   private static boolean restartsItsGroup(PodInfo pod) {
     boolean failed = !pod.terminating() || Evictor.isDisrupted(pod);
-    if (pod.labels().containsKey(LEADER_WORKER_SET_LABEL)) {
+    if (pod.labels().containsKey(PodControllers.LEADER_WORKER_SET_LABEL)) {
       return failed || Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getContainerStatuses().stream())
           .anyMatch(container -> container.getRestartCount() != null && container.getRestartCount() > 0);
     }

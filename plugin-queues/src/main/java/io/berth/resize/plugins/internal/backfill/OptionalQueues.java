@@ -17,6 +17,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.Limits;
 import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
@@ -72,6 +73,15 @@ public final class OptionalQueues {
     fairShare = shares;
   }
 
+  /** Returns the queues for an argument that has no meaning without them, or throws IllegalArgumentException. */
+  SchedulerQueues requiredBy(String argument) {
+    if (queues == null) {
+      throw new IllegalArgumentException(
+          "profile " + handle.profileName() + ": enable QueueCapacity before Backfill, or remove the argument " + argument);
+    }
+    return queues;
+  }
+
   /** Adds callbacks for edits of queues, for rounds of fair share, and for pods whose job changes. Call it once all plugins exist. */
   void follow(Runnable onEdit, Runnable onRound, Consumer<PodInfo> onJobChange) {
     if (fairShare != null) {
@@ -114,6 +124,19 @@ public final class OptionalQueues {
   /** Returns whether the pod yields to all pods of queues, so that no room is held for it. */
   boolean isPlaceholder(PodInfo pod) {
     return queues != null && queues.isPlaceholder(pod);
+  }
+
+  boolean awaitsPredecessor(PodInfo pod) {
+    return queues != null && queues.vacancies().awaitsPredecessor(pod);
+  }
+
+  boolean replacesReplica(PodInfo pod) {
+    return queues != null && queues.vacancies().isReplacement(pod);
+  }
+
+  /** Returns whether the pod replaces a replica whose room has not been given up. */
+  boolean hasRoomOfReplica(PodInfo pod) {
+    return replacesReplica(pod) && requireNonNull(queues).vacancies().openTo(pod).anyMatch(each -> each.state != Vacancy.State.GIVEN_UP);
   }
 
   boolean savesWork() {

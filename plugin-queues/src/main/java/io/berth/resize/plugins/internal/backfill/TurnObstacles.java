@@ -42,9 +42,10 @@ final class TurnObstacles {
     emptyCluster = EmptyCluster.of(handle);
   }
 
-  /** Returns a reason that needs no search: the job is hopeless, or would not leave the other queues their shares. */
+  /** Returns a reason that needs no search: the job is hopeless, has held room, or would not leave the other queues their shares. */
   @Nullable NoTurn beforeSearch(WaitingJob job) {
-    Predicate<PodInfo> maySearch = head -> !emptyCluster.isHopeless(head) && queues.leavesOthersTheirShares(head);
+    Predicate<PodInfo> maySearch =
+        head -> !emptyCluster.isHopeless(head) && !queues.awaitsPredecessor(head) && queues.leavesOthersTheirShares(head);
     return maySearch.test(job.head()) ? null : NoTurn.until(ofLatest(job.head(), maySearch));
   }
 

@@ -72,6 +72,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private final WaitingOrder waiting;
   private final TurnObstacles obstacles;
   private final LostMembers lostMembers;
+  private final @Nullable LostReplicas lostReplicas;
   private final Usage<PodState> pods;
   private final Turn.Parts parts;
   /** Oldest first. Copied on write, since beginning or ending a turn calls back. */
@@ -101,6 +102,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     waiting = new WaitingOrder(handle, queues, args.holdAfter());
     obstacles = new TurnObstacles(handle, queues, args.holdAfter());
     lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
+    lostReplicas = args.replicaHold().isZero() ? null : new LostReplicas(handle, args.replicaHold(), lostMembers);
     parts = new Turn.Parts(handle, args, ends, queues, obstacles, lostMembers, new LaterPods(handle, queues));
     HoldMetrics.publish(handle, queues, turns);
     HeldRoom.of(handle).setTurnGiver(this);
@@ -224,7 +226,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public @Nullable Object admissionKey(PodInfo pod) {
     boolean isUnique = turns.stream().anyMatch(turn -> turn.isFor(pod) || turn.yieldsTo(pod)) || lostMembers.isReplacement(pod)
-        || parts.laterPods().isFor(pod);
+        || parts.laterPods().isFor(pod) || queues.replacesReplica(pod);
     return isUnique ? null : ends.deadlinesOf(pod);
   }
 
@@ -245,6 +247,9 @@ public final class Turns implements HeldRoom.TurnGiver {
   public void takeOver() {
     leading = true;
     lostMembers.takeOver();
+    if (lostReplicas != null) {
+      lostReplicas.takeOver();
+    }
     queues.follow(this::queuesEdited, this::reviewPauses, pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {
         waiting.put(pod);

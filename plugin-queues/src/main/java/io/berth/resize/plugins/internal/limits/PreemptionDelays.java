@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * KAI's delay before a pending job may cause evictions, which gives an autoscaler time to add a node. It counts from the creation of each
- * pod, so the replacement of an evicted pod waits anew.
+ * pod, so the replacement of an evicted pod waits anew. The replacement of a replica also waits while its own room is coming free.
  */
 public final class PreemptionDelays {
   private final Handle handle;
@@ -34,6 +34,9 @@ public final class PreemptionDelays {
 
   /** Returns whether the pod's delay is over. If not, the pod is retried when it is. */
   public PreemptionEligibility mayPreempt(PodInfo pod) {
+    if (queues.vacancies().awaitsPredecessor(pod)) {
+      return new PreemptionEligibility.NotEligible("the pod gets the room of the replica that it replaces", QueueCapacity.NAME);
+    }
     Instant end = endOf(pod);
     if (!end.isAfter(handle.timers().now())) {
       return PreemptionEligibility.ELIGIBLE;
@@ -43,7 +46,7 @@ public final class PreemptionDelays {
   }
 
   public boolean isDelayed(PodInfo pod) {
-    return endOf(pod).isAfter(handle.timers().now());
+    return endOf(pod).isAfter(handle.timers().now()) || queues.vacancies().awaitsPredecessor(pod);
   }
 
   private Instant endOf(PodInfo pod) {

@@ -152,7 +152,8 @@ public final class Backlog implements Remedies.Reclaiming {
 
   @Override
   public boolean hasYetToRefuse(PodInfo pod) {
-    return shared.profiles.containsKey(pod.schedulerName()) && !isFinal(answerTo(pod));
+    boolean mayReclaim = !pod.resizeDeferred() || shared.args.reclaimForResizes();
+    return mayReclaim && shared.profiles.containsKey(pod.schedulerName()) && !isFinal(answerTo(pod));
   }
 
   /** Adds the pod if its cycle leaves it pending, even if another plugin ends PostFilter early. */

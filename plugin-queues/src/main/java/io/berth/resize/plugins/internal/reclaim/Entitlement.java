@@ -4,6 +4,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueUsage;
 import java.util.HashMap;
@@ -39,8 +40,9 @@ final class Entitlement {
     this.job = job;
     this.demand = demand;
     this.scope = scope;
-    usage = readOnce(shared.shares.inPoolOf(job.queue(), starting.addedTo(shared.queues.planned()::of)));
-    reserved = readOnce(starting.addedTo(shared.queues.planned()::reserved));
+    Vacancies vacancies = shared.queues.vacancies();
+    usage = readOnce(shared.shares.inPoolOf(job.queue(), vacancies.addedFor(job.head(), starting.addedTo(shared.queues.planned()::of))));
+    reserved = readOnce(vacancies.addedFor(job.head(), starting.addedTo(shared.queues.planned()::reserved)));
   }
 
   private static Function<String, QueueUsage> readOnce(Function<String, QueueUsage> usage) {

@@ -10,6 +10,7 @@ import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -42,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class Shares {
   private final QueueTree tree;
   private final PlannedUsage planned;
+  private final Vacancies vacancies;
   private final NodePools nodePools;
   private final FairShareArgs args;
   private final Runnable onNewAllocation;
@@ -55,6 +57,7 @@ public final class Shares {
     this.onNewAllocation = onNewAllocation;
     tree = queues.accounting().tree();
     planned = queues.planned();
+    vacancies = queues.vacancies();
     nodePools = NodePools.of(queues.accounting());
     pools.put(NodePools.DEFAULT, new PoolShares(args, start, onNewAllocation));
   }
@@ -74,7 +77,8 @@ public final class Shares {
       queuesEdited = false;
       assignPools(now);
     }
-    Function<String, QueueUsage> earning = queue -> withoutRequests(planned.of(queue), ignored.get(queue));
+    Function<String, QueueUsage> earning =
+        queue -> withoutRequests(planned.of(queue).plus(vacancies.requestedIn(queue)), ignored.get(queue));
     for (Map.Entry<String, PoolShares> pool : pools.entrySet()) {
       String name = pool.getKey();
       changed |= pool.getValue().record(tree, available(name, totals), queue -> nodePools.partIn(name, queue, earning), now);

@@ -1,0 +1,215 @@
+package io.berth.app.simulate;
+
+import static io.berth.app.simulate.GpuStory.deployment;
+import static io.berth.app.simulate.GpuStory.job;
+import static io.berth.app.simulate.GpuStory.notebook;
+import static io.berth.app.simulate.GpuStory.statefulSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.simulate.GpuStory.Work;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Services beside training. The service {@code llm} has two replicas of four GPUs, which take a minute to stop, and changes at minute 20. */
+@ExtendWith(CheckedShortcuts.class)
+class GpuServicesScenarioTest {
+  private static final String NEW_VERSION = "subdomain: v2";
+
+  @TempDir private Path folder;
+
+  enum Style { STATEFUL, RECREATE, GANG, NO_SURGE, SURGE }
+
+  private static Work service(String name, Style style, int graceSeconds) {
+    Work work = switch (style) {
+      case STATEFUL -> statefulSet(name, "serving", 4);
+      case RECREATE -> deployment(name, "serving", 4).strategy("type: Recreate");
+      case GANG -> deployment(name, "serving", 4).strategy("type: Recreate").gang(2);
+      case NO_SURGE -> deployment(name, "serving", 4).strategy("rollingUpdate: {maxSurge: 0, maxUnavailable: 1}");
+      case SURGE -> deployment(name, "serving", 4);
+    };
+    return work.pods(2).priority("inference").spec("terminationGracePeriodSeconds: " + graceSeconds);
+  }
+
+  private static Work llm(Style style) {
+    return service("llm", style, 60);
+  }
+
+  private static GpuStory oneNode(boolean claims, int quota, int limit) {
+    return (claims ? GpuStory.nodeWithClaims() : GpuStory.nodes(1)).queue("serving", quota, limit, "").queue("students", 0);
+  }
+
+  private static GpuStory besideWaitingGuest(boolean claims, Work service) {
+    return oneNode(claims, 8, -1).at("0s", service).at("1m", job("guest", "students", 4));
+  }
+
+  private GpuOutcome play(GpuStory story) throws IOException {
+    return GpuOutcome.of(story, "28m", folder);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STATEFUL, false, 22", "STATEFUL, true, 22", "RECREATE, false, 21", "RECREATE, true, 21", "GANG, false, 21", "GANG, true, 21",
+      "NO_SURGE, false, 22", "NO_SURGE, true, 22"})
+  void noBorrowerGetsTheRoomOfAReplica(Style style, boolean claims, int end) throws IOException {
+    GpuOutcome outcome = play(besideWaitingGuest(claims, llm(style)).at("2m", job("hot", "", 4).priority("inference"))
+        .apply("20m", llm(style).spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 0, 21, end);
+    assertThat(outcome.starts("guest")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"STATEFUL, false, -1", "RECREATE, true, -1", "GANG, true, 8", "NO_SURGE, false, 8"})
+  void noNotebookGetsTheQuotaOfAReplica(Style style, boolean claims, int limit) throws IOException {
+    GpuOutcome outcome = play(oneNode(claims, 8, limit).node(8, "").at("0s", llm(style)).at("1m", notebook("book", "serving", 4))
+        .apply("20m", llm(style).spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("llm")).hasSize(4);
+    assertThat(outcome.starts("book")).isEmpty();
+  }
+
+  @Test
+  void theTeamsTrainingDoesNotReclaimWithTheQuotaOfAReplica() throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 8, -1).node(8, "").at("0s", llm(Style.RECREATE)).at("1m", job("long", "students", 8))
+        .at("19m", job("own", "serving", 4)).apply("20m", llm(Style.RECREATE).spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 0, 21, 21);
+    assertThat(outcome.minutes("preempted", "long")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aServiceThatStopsSlowlyDoesNotTakeTheRoomOfAnother(boolean claims) throws IOException {
+    GpuOutcome outcome = play(besideWaitingGuest(claims, llm(Style.STATEFUL).pods(1)).at("0s", service("slow", Style.NO_SURGE, 900).pods(1))
+        .apply("14m", service("slow", Style.NO_SURGE, 900).pods(1).spec(NEW_VERSION))
+        .apply("20m", llm(Style.STATEFUL).pods(1).spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 21);
+    assertThat(outcome.message("slow")).startsWith("The pod replaces a replica").contains("No node is requested");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      STATEFUL | scale: statefulset/llm, replicas: 1
+      STATEFUL | delete: statefulset/llm
+      RECREATE | scale: deployment/llm, replicas: 1
+      RECREATE | scale: deployment/llm, replicas: 0
+      NO_SURGE | delete: deployment/llm
+      """)
+  void aReplicaThatIsNotWantedFreesItsRoom(Style style, String step) throws IOException {
+    assertThat(play(besideWaitingGuest(false, llm(style)).step("20m", step)).starts("guest")).containsExactly(21);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STATEFUL", "GANG", "NO_SURGE"})
+  void aReplacementThatCannotUseTheRoomFreesIt(Style style) throws IOException {
+    assertThat(play(besideWaitingGuest(false, llm(style)).apply("20m", llm(style).on("elsewhere"))).starts("guest")).containsExactly(21);
+  }
+
+  @Test
+  void theReplacementOfADrainedReplicaReclaimsWithoutWaitingForIt() throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 8, -1).node(8, "").at("0s", job("guest", "students", 8).on("n1"))
+        .at("10s", service("llm", Style.SURGE, 600)).step("20m", "drain: n0"));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 0, 20, 20);
+  }
+
+  @Test
+  void aReplicaAboveItsQuotaKeepsNothing() throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 0, -1).queue("research", 8).at("0s", llm(Style.RECREATE).priority("train"))
+        .at("1m", job("owner", "research", 4).priority("polite")).apply("20m", llm(Style.RECREATE).priority("train").spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("owner")).containsExactly(21);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, -1, 2m, 20", "true, -1, 2m, 20", "false, 8, 2m, 25", "false, -1, 0s, 25"})
+  void onlyReplacementsPassTheQuotaOfTerminatingPodsAndNonePassesALimit(boolean claims, int limit, String hold, int start)
+      throws IOException {
+    GpuOutcome outcome = play(oneNode(claims, 8, limit).node(16, "", "unschedulable: true").withConfig("Hold: 2m", "Hold: " + hold)
+        .at("0s", service("llm", Style.SURGE, 300).pods(1), service("web", Style.SURGE, 300).pods(1)).step("1m", "uncordon: n1")
+        .at("2m", notebook("book", "serving", 1)).step("20m", "drain: n0").step("21m", "scale: deployment/llm, replicas: 2"));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, start);
+    assertThat(outcome.starts("web")).containsExactly(0, start);
+    assertThat(outcome.starts("book")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 1", "false, 2", "true, 2"})
+  void aBorrowersReservationYieldsToAJobWithinItsQuota(boolean claims, int members) throws IOException {
+    GpuOutcome outcome = play(oneNode(claims, 8, -1).node(8, "").queue("research", 0).at("0s", llm(Style.SURGE).on("n0"))
+        .withConfig("replicaHold: 2m", "replicaHold: 0s").at("0s", job("long", "research", 8).on("n1"))
+        .at("18m", job("guest", "students", 4))
+        .step("20m", "scale: deployment/llm, replicas: " + (2 - members)).at("1210s", job("owner", "serving", 4).gang(members)));
+
+    assertThat(outcome.minutes("roomAbandoned", "guest")).containsExactly(20);
+    assertThat(outcome.starts("owner")).containsOnly(21);
+    assertThat(outcome.minutes("preempted", "long")).isEmpty();
+  }
+
+  /** The guest is reclaimed at minute 10, and runs again from minute 18 on, protected for eight minutes. */
+  private static GpuStory besideProtectedGuest(Work owner) {
+    return oneNode(false, 8, -1).at("0s", job("guest", "students", 8).on("n0"))
+        .at("10m", job("first", "serving", 8).on("n0").runs("455s")).at("19m", owner);
+  }
+
+  @Test
+  void onlyANonPreemptibleServerEvictsAProtectedBorrowerAfterItsMinimumRunTime() throws IOException {
+    assertThat(play(besideProtectedGuest(llm(Style.SURGE))).starts("llm")).containsOnly(20);
+    assertThat(play(besideProtectedGuest(llm(Style.SURGE)).withConfig("Protection: true", "Protection: false")).starts("llm"))
+        .containsOnly(26);
+    for (Work other : List.of(llm(Style.SURGE).priority("train"), notebook("llm", "serving", 4), job("llm", "serving", 4).priority("build"))) {
+      assertThat(play(besideProtectedGuest(other)).starts("llm")).containsOnly(26);
+    }
+  }
+
+  @Test
+  void aServerPrefersABorrowerWithoutProtection() throws IOException {
+    GpuOutcome outcome = play(besideProtectedGuest(job("cpu", "serving", 0)).node(8, "").at("12m", job("other", "students", 8).on("n1"))
+        .at("21m", llm(Style.SURGE)));
+
+    assertThat(outcome.minutes("preempted", "other")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "guest")).containsExactly(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"8, -1", "16, 8", "16, -1"})
+  void aRolloutWithoutRoomForItsSurgePodIsToldTheRemedy(int quota, int limit) throws IOException {
+    GpuStory rollout = oneNode(false, quota, limit).at("0s", llm(Style.SURGE)).apply("20m", llm(Style.SURGE).spec(NEW_VERSION));
+    GpuStory scaleUp = oneNode(false, quota, limit).at("0s", llm(Style.SURGE)).apply("20m", llm(Style.SURGE).pods(3));
+
+    assertThat(play(rollout).message("llm")).contains("the rollout cannot go on").containsOnlyOnce("maxSurge: 0");
+    assertThat(play(scaleUp).message("llm")).doesNotContain("rollout");
+    assertThat(play(rollout.apply("22m", llm(Style.NO_SURGE).spec(NEW_VERSION))).starts("llm")).containsExactly(0, 0, 23, 24);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, 60, 0", "33, 60, 1", "32, 3600, 1"})
+  void aResizeWaitsForATerminatingPodThatSoonFreesEnough(int cpus, int graceSeconds, int evictions) throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 8, -1).at("0s", service("llm", Style.STATEFUL, graceSeconds).cpus(16), job("long", "serving", 0).cpus(32))
+        .step("20m", "scale: statefulset/llm, replicas: 1").step("1205s", "resize: pod/llm-0, requests: {cpu: " + cpus + "}"));
+
+    assertThat(outcome.minutes("preempted", "long")).hasSize(evictions);
+    assertThat(outcome.minutes("resized", "llm")).containsExactly(evictions == 0 ? 21 : 20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void growthLeavesAPreemptorItsPartOfTheLimitOnlyWithTheArgument(boolean counts) throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 0, -1).withConfig("NominatedPods: true", "NominatedPods: " + counts).add("""
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: team}, spec: {resources: {
+          cpu: {quota: -1, limit: 2000}, memory: {quota: -1, limit: -1}, gpu: {quota: 8, limit: -1}}}}""")
+        .at("0s", statefulSet("web", "team", 0), job("guest", "students", 8)).at("20m", job("owner", "team", 8))
+        .step("1210s", "resize: pod/web-0, requests: {cpu: 2}"));
+
+    assertThat(outcome.starts("owner")).hasSize(counts ? 1 : 0);
+  }
+}

@@ -1,0 +1,162 @@
+package io.berth.resize.plugins.internal.accounting;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.PodControllers.Replica;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueTree;
+import io.berth.resize.queues.QueueUsage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@linkplain Vacancy vacancies} of services, and their part in the sums of queues. A replica that is being replaced counts once:
+ * neither twice while both pods exist, nor not at all while none does. Only limits count both pods. Backfill keeps the entries.
+ *
+ * <p>For example, four non-preemptible replicas fill a quota of four GPUs, and one terminates. Its replacement passes that quota at once,
+ * and a notebook does not. Nor may the team's training job reclaim a GPU as if the queue used three.
+ */
+public final class Vacancies {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
+  private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
+  private Function<PodInfo, @Nullable Replica> identity = pod -> null;
+
+  Vacancies(Handle handle, SchedulerQueues queues) {
+    this.handle = handle;
+    this.queues = queues;
+  }
+
+  /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
+  public void identifyWith(Function<PodInfo, @Nullable Replica> function) {
+    identity = function;
+  }
+
+  /** Adds a vacancy, unless its pod has one. */
+  public void add(Vacancy vacancy) {
+    if (byUid.putIfAbsent(vacancy.pod.uid(), vacancy) == null) {
+      queues.outdateAnswers();
+      byService.computeIfAbsent(vacancy.replica.service(), unused -> new CopyOnWriteArrayList<>()).add(vacancy);
+    }
+  }
+
+  public void remove(Vacancy vacancy) {
+    queues.outdateAnswers();
+    byUid.remove(vacancy.pod.uid());
+    byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
+  }
+
+  public Stream<Vacancy> all() {
+    return byUid.values().stream();
+  }
+
+  public List<String> services() {
+    return List.copyOf(byService.keySet());
+  }
+
+  /** Returns the vacancies of a service, oldest first. */
+  public List<Vacancy> of(String service) {
+    return byService.getOrDefault(service, List.of());
+  }
+
+  public @Nullable Vacancy leftBy(PodInfo pod) {
+    return byUid.get(pod.uid());
+  }
+
+  /** Returns the vacancies that the pod has filled or may fill. */
+  public Stream<Vacancy> openTo(PodInfo pod) {
+    Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
+    return replica == null ? Stream.empty() : of(replica.service()).stream()
+        .filter(each -> each.replica.equals(replica) && (each.heir == null || each.hasHeir(pod)))
+        .filter(each -> each.membership.queue().equals(queues.job(pod).membership().queue()));
+  }
+
+  public boolean isReplacement(PodInfo pod) {
+    return !byUid.isEmpty() && openTo(pod).findAny().isPresent();
+  }
+
+  /**
+   * Returns whether the pod only has to wait for the room of its predecessor. It then makes no request, since the winners on a node share
+   * whichever room comes free first: a service that stops slowly would take the room of one that stops fast.
+   */
+  public boolean awaitsPredecessor(PodInfo pod) {
+    return !byUid.isEmpty() && openTo(pod).anyMatch(each -> each.claimant != null && each.claimant.uid().equals(pod.uid()));
+  }
+
+  /** Returns a test for the places that a replacement may use: those of its service, and those of its PodGroup, which starts as a whole. */
+  public Predicate<Vacancy> usableBy(PodInfo pod) {
+    Vacancy own = openTo(pod).findFirst().orElse(null);
+    if (own == null) {
+      return any -> false;
+    }
+    String group = own.membership.podGroup();
+    return other -> other.replica.service().equals(own.replica.service())
+        || (!group.isEmpty() && group.equals(other.membership.podGroup()) && pod.namespace().equals(other.pod.namespace()));
+  }
+
+  /**
+   * Returns the part of a non-preemptible quota that terminating pods pass on to a replacement. The pods of other services count if they
+   * have their heirs, or the first service to use this rule would block the second.
+   */
+  QueueUsage passedOnTo(QueuePod counted, String queue) {
+    PodInfo pod = byUid.isEmpty() ? null : handle.pod(counted.key());
+    if (pod == null || !isReplacement(pod)) {
+      return QueueUsage.ZERO;
+    }
+    QueueAmounts sum = in(queue).filter(usableBy(pod).or(each -> each.heir != null)).map(this::quotaStillUsedBy)
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
+  }
+
+  /** A claim that the pod names may stay in use by other pods. */
+  private QueueAmounts quotaStillUsedBy(Vacancy vacancy) {
+    QueuePod old = queues.counted(vacancy.pod);
+    Membership now = old == null || !old.placed() ? null : queues.accounting().membership(old);
+    if (old == null || now == null || now.preemptible() || !now.queue().equals(vacancy.membership.queue())) {
+      return QueueAmounts.ZERO;
+    }
+    return NodeNeeds.namedClaims(vacancy.pod).findAny().isPresent() ? old.requests() : queues.accounting().demand(old, old.node());
+  }
+
+  /** Returns a planned usage by queue, with the held replicas that this pod does not replace. */
+  public Function<String, QueueUsage> addedFor(PodInfo pod, Function<String, QueueUsage> usage) {
+    return byUid.isEmpty() ? usage : queue -> usage.apply(queue).plus(sumIn(queue, usableBy(pod).negate().and(Vacancy::isHeld)));
+  }
+
+  /** Returns the requests of the replacements that do not exist yet. They keep their queue its fair share. */
+  public QueueUsage requestedIn(String queue) {
+    return byUid.isEmpty() ? QueueUsage.ZERO
+        : new QueueUsage(QueueAmounts.ZERO, QueueAmounts.ZERO, sumIn(queue, each -> each.state == Vacancy.State.AWAITS_CREATION).requested());
+  }
+
+  /** Returns whether a held replica is within the quota of its queue. The pods that a reclaim would take before it do not count. */
+  public boolean isWithinQuota(Vacancy vacancy) {
+    String name = vacancy.membership.queue();
+    QueueInfo queue = queues.accounting().tree().queue(name);
+    QueueUsage usage = queues.planned().of(name).plus(sumIn(name, Vacancy::isHeld));
+    QueueAmounts used = vacancy.membership.preemptible() ? usage.allocated().minus(queues.placed().chargesBelow(name, vacancy.priority))
+        : usage.allocatedNonPreemptible();
+    return queue != null && QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(vacancy.charge)) == null;
+  }
+
+  private QueueUsage sumIn(String queue, Predicate<Vacancy> counts) {
+    return in(queue).filter(counts).map(Vacancy::usage).reduce(QueueUsage.ZERO, QueueUsage::plus);
+  }
+
+  private Stream<Vacancy> in(String queue) {
+    QueueTree tree = queues.accounting().tree();
+    return all().filter(each -> tree.path(each.membership.queue()).stream().anyMatch(level -> level.name().equals(queue)));
+  }
+}

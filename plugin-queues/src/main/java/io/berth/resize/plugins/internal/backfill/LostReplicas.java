@@ -1,0 +1,335 @@
+package io.berth.resize.plugins.internal.backfill;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.Evictor;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.PodControllers;
+import io.berth.framework.disruption.internal.PodControllers.Replica;
+import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.internal.FitCheckLink;
+import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.RemedyOrder;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.state.StoredState;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
+import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.accounting.Vacancies;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.berth.resize.queues.PodJob;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueuePod;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the room and the quota of a service's replica until its replacement has them.
+ *
+ * <ol>
+ *   <li>A replica that begins to terminate leaves a {@link Vacancy}, unless the scheduler has evicted it.
+ *   <li>The next pod in its position that gets or wins a node fills it.
+ *   <li>Of the other vacancies, as many are held as the service lacks pods. A pending pod for each of them waits, and evicts no pod.
+ *   <li>A review gives up those that are above the quota or of no use to the replacement, and ends those whose time is up.
+ * </ol>
+ *
+ * <p>For example, a Deployment with {@code Recreate} goes from four replicas to three of a new version. All four pods terminate, and the
+ * room of three is held. The first three steps run before any other pod has a cycle; the review follows within a second.
+ */
+final class LostReplicas {
+  private static final Refusal COMING_FREE =
+      Refusal.of(RefusalKind.ROOM_COMING_FREE, "replica", "The pod replaces a replica, and gets its room when that has ended.");
+  private static final Duration REVIEW_DELAY = Duration.ofSeconds(1);
+  /** No event of a pod shows that a service has shrunk after its old pods have gone. */
+  private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
+
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final Duration period;
+  private final LostMembers lostMembers;
+  private final Vacancies vacancies;
+  private final PodControllers controllers;
+  private final ReplicaRoom room;
+  /** The pods of services that are not terminating. */
+  private final Usage<Replica> pods;
+  private final Batch retried;
+  private final Alarm alarm;
+
+  LostReplicas(Handle handle, Duration period, LostMembers lostMembers) {
+    this.handle = handle;
+    this.period = period;
+    this.lostMembers = lostMembers;
+    queues = OptionalQueues.of(handle).requiredBy("replicaHold");
+    vacancies = queues.vacancies();
+    controllers = PodControllers.of(handle);
+    vacancies.identifyWith(controllers::replicaOf);
+    room = new ReplicaRoom(handle, queues, lostMembers);
+    retried = new Batch(handle, Duration.ZERO, this::retry);
+    alarm = new Alarm(handle, () -> vacancies.services().forEach(this::review));
+    pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
+    pods.addListener(this::charged);
+    HeldRoom.of(handle).onChange(this::holdChanged);
+    StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
+        () -> vacancies.all().filter(Vacancy::isHeld).map(StoredVacancy::of).toList(),
+        entries -> entries.forEach(entry -> add(entry.restore(handle))));
+  }
+
+  /** Adds the replicas that have begun to terminate before this scheduler could see it, and their heirs. Call it before the first cycle. */
+  void takeOver() {
+    for (PodInfo old : queues.planned().leaving()) {
+      Replica replica = controllers.replicaOf(old);
+      if (replica != null && old.terminating() && !Evictor.isMarked(old) && lostMembers.serves(old)) {
+        lost(replica, old);
+      }
+    }
+    for (Replica replica : vacancies.all().map(each -> each.replica).distinct().toList()) {
+      pods.charges(replica).stream().filter(Charge::allocated).map(Charge::pod).filter(this::wasCreatedAfterLoss).forEach(this::fill);
+    }
+    handle.room().reservations().stream().flatMap(request -> request.placements().stream()).filter(LostReplicas::isPending)
+        .forEach(won -> fill(won.pod().withNodeName(won.node())));
+    vacancies.services().forEach(this::changed);
+  }
+
+  private boolean wasCreatedAfterLoss(PodInfo pod) {
+    Instant created = PodAges.creationOf(pod.pod()).orElse(Instant.MIN);
+    return vacancies.all().noneMatch(each -> each.hasHeir(pod)) && vacancies.openTo(pod).anyMatch(each -> {
+      long grace = requireNonNullElse(each.pod.pod().getMetadata().getDeletionGracePeriodSeconds(), 0L);
+      return Duration.between(created, endOfGrace(each.pod).orElse(each.due)).toSeconds() <= grace;
+    });
+  }
+
+  private void charged(@Nullable Charge<Replica> before, @Nullable Charge<Replica> after) {
+    if (handle.planning().isInTrial() || !handle.planning().isSynced() || FitCheckLink.of(handle).isStarted()) {
+      return;
+    }
+    Charge<Replica> charge = requireNonNull(after == null ? before : after);
+    PodInfo pod = charge.pod();
+    boolean hadNode = before != null && before.allocated();
+    boolean isWinner = handle.room().reservationOf(pod) != null;
+    if (after == null && hadNode) {
+      left(charge.key(), pod);
+    } else if (charge.allocated() && !hadNode && (!isWinner || vacancies.openTo(pod).anyMatch(each -> each.hasHeir(pod)))) {
+      fill(pod); // any other winner had its room before the vacancy began
+    } else if (!charge.allocated() && !isWinner) {
+      reopen(pod);
+    }
+    changed(charge.key().service());
+  }
+
+  /** A pod that its controller has released keeps running, and leaves no room. */
+  private void left(Replica replica, PodInfo pod) {
+    PodInfo latest = RoomTracker.latest(handle, pod);
+    PodInfo last = latest == null ? pod : latest.withNodeName(pod.nodeName());
+    if ((latest == null || latest.terminating()) && lostMembers.isAccident(last)) {
+      lost(replica, last);
+    }
+  }
+
+  private void lost(Replica replica, PodInfo pod) {
+    PodJob job = queues.job(pod);
+    if (!job.membership().queue().isEmpty()) {
+      QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
+      List<AllocationResult> devices = HeldRoom.of(handle).devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
+      Instant now = handle.timers().now();
+      add(new Vacancy(replica, pod, job.membership(), job.priority(), charge, devices, endOfGrace(pod).filter(now::isBefore).orElse(now)));
+    }
+  }
+
+  private static Optional<Instant> endOfGrace(PodInfo pod) {
+    return RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
+  }
+
+  private void add(Vacancy vacancy) {
+    vacancies.add(vacancy);
+    waitingIn(vacancy.replica).forEach(pod -> retried.add(pod.key())); // they may pass the quota now
+    changed(vacancy.replica.service());
+  }
+
+  /** Has pending pods start again with the first remedy, apart from the pods that were equal to them. */
+  private void retry(Set<String> keys) {
+    List<PodInfo> waiting = keys.stream().flatMap(key -> Stream.ofNullable(handle.pod(key)))
+        .filter(pod -> !RoomTracker.of(handle).isPlaced(pod) && handle.room().reservationOf(pod) == null).toList();
+    for (PodInfo pod : waiting) {
+      if (vacancies.awaitsPredecessor(pod)) {
+        Refusals.of(handle).record(pod, Remedy.EVICTION, COMING_FREE);
+      } else {
+        Refusals.of(handle).withdraw(pod, Remedy.EVICTION);
+        RemedyOrder.of(handle).beforePlans().startOver(pod);
+      }
+    }
+    OptionalQueues.of(handle).admissionChanged(waiting);
+    handle.activator().activate(waiting);
+  }
+
+  /** A winner's request holds its room, so the vacancy must not hold it a second time. Nor must it beside the hold of a gang. */
+  private void holdChanged(RoomHold hold, boolean inForce) {
+    RoomRequest.Placement first = hold.arriving().get(0);
+    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS) {
+      hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).map(each -> each.replica.service())
+          .distinct().toList().forEach(room::update);
+    } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !RoomTracker.of(handle).isPlaced(first.pod())) {
+      vacancies.openTo(first.pod()).findFirst().ifPresent(vacancy -> {
+        if (inForce) {
+          fill(first.pod().withNodeName(first.node()));
+        } else {
+          reopen(first.pod());
+        }
+        changed(vacancy.replica.service());
+      });
+    }
+  }
+
+  private static boolean isPending(RoomRequest.Placement winner) {
+    return !winner.standIn() && winner.pod().nodeName().isEmpty();
+  }
+
+  /** Makes the pod the heir of the place that it takes. Failing that, of one whose old pod has gone, since it takes that pod's quota. */
+  private void fill(PodInfo heir) {
+    reopen(heir);
+    boolean isPlaced = RoomTracker.of(handle).isPlaced(heir);
+    Predicate<Vacancy> isTaken = each -> each.pod.nodeName().equals(heir.nodeName()) && (!isPlaced || isGone(each));
+    Vacancy own = vacancies.openTo(heir)
+        .max(Comparator.comparing(isTaken::test).thenComparing(this::isGone).thenComparing(each -> !each.isHeld())).orElse(null);
+    if (own == null) {
+      return;
+    }
+    own.heir = heir;
+    if (isGone(own) && !isTaken.test(own)) { // a leader may start on its worker's node, and the worker then needs the leader's
+      vacancies.of(own.replica.service()).stream()
+          .filter(other -> other.isHeld() && isGone(other) && isTaken.test(other) && other.charge.equals(own.charge)).findFirst()
+          .ifPresent(own::swapWith);
+    }
+  }
+
+  private void reopen(PodInfo formerHeir) {
+    vacancies.openTo(formerHeir).forEach(each -> each.heir = null);
+  }
+
+  private boolean isGone(Vacancy vacancy) {
+    return RoomTracker.latest(handle, vacancy.pod) == null;
+  }
+
+  private void changed(String service) {
+    if (!vacancies.of(service).isEmpty()) {
+      holdAsManyAsNeeded(service);
+      alarm.ringBy(handle.timers().now().plus(REVIEW_DELAY));
+    }
+  }
+
+  private void holdAsManyAsNeeded(String service) {
+    Set<String> before = claimantsOf(service);
+    byPosition(service).forEach(this::holdAsManyAsNeeded);
+    Set<String> after = claimantsOf(service);
+    Stream.concat(before.stream(), after.stream()).filter(key -> before.contains(key) != after.contains(key)).forEach(retried::add);
+    room.update(service);
+  }
+
+  private void holdAsManyAsNeeded(Replica replica, List<Vacancy> places) {
+    Iterator<PodInfo> waiting = waitingIn(replica).iterator();
+    int uncreated = controllers.wantedIn(replica, places.get(0).pod) - pods.charges(replica).size();
+    for (Vacancy place : places) {
+      place.claimant = null;
+      if (place.state == Vacancy.State.GIVEN_UP) {
+        continue;
+      }
+      if (place.heir == null && waiting.hasNext()) {
+        PodInfo next = waiting.next();
+        place.state = Vacancy.State.AWAITS_START;
+        place.claimant = isComingFree(place) ? next : null;
+      } else if (place.heir == null && uncreated > 0) {
+        place.state = Vacancy.State.AWAITS_CREATION;
+        uncreated--;
+      } else {
+        place.state = Vacancy.State.NEEDLESS;
+      }
+    }
+  }
+
+  private Set<String> claimantsOf(String service) {
+    return vacancies.of(service).stream().flatMap(each -> Stream.ofNullable(each.claimant)).map(PodInfo::key)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  private boolean isComingFree(Vacancy place) {
+    PodInfo old = RoomTracker.latest(handle, place.pod);
+    return old == null ? queues.ended().deadlineOf(place.pod).isAfter(handle.timers().now()) : handle.room().isLeaving(old);
+  }
+
+  private Map<Replica, List<Vacancy>> byPosition(String service) {
+    return vacancies.of(service).stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList()));
+  }
+
+  private List<PodInfo> waitingIn(Replica replica) {
+    return pods.pendingPods(replica) == 0 ? List.of() : pods.charges(replica).stream().filter(charge -> !charge.allocated())
+        .map(Charge::pod).filter(pod -> handle.room().reservationOf(pod) == null).toList();
+  }
+
+  private void review(String service) {
+    if (handle.planning().isClosed()) {
+      return;
+    }
+    Instant now = handle.timers().now();
+    boolean areAllGone = vacancies.of(service).stream().allMatch(this::isGone);
+    for (Vacancy each : vacancies.of(service)) {
+      each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
+      if (!now.isBefore(each.due.plus(period))) {
+        vacancies.remove(each);
+        waitingIn(each.replica).forEach(pod -> retried.add(pod.key()));
+      } else if (each.isHeld() && !vacancies.isWithinQuota(each)) {
+        each.state = Vacancy.State.GIVEN_UP;
+      }
+    }
+    byPosition(service).forEach(this::giveUpUseless);
+    holdAsManyAsNeeded(service);
+    if (vacancies.of(service).stream().allMatch(this::isSettled)) {
+      vacancies.of(service).forEach(vacancies::remove);
+    } else {
+      alarm.ringBy(now.plus(REVIEW_INTERVAL));
+    }
+  }
+
+  /** An heir that is not bound yet may still lose its node. */
+  private boolean isSettled(Vacancy vacancy) {
+    return isGone(vacancy) && !vacancy.isHeld() && (vacancy.heir == null || handle.podWait(vacancy.heir.uid()) == null);
+  }
+
+  /** One pod of each revision stands for the others. A pod that waits for its claim or its gang cannot be judged yet. */
+  private void giveUpUseless(Replica replica, List<Vacancy> places) {
+    List<Vacancy> held = places.stream().filter(Vacancy::isHeld).toList();
+    Set<String> revisions = new HashSet<>();
+    List<PodInfo> samples = waitingIn(replica).stream().filter(pod -> revisions.add(RoomService.workloadOf(pod))).toList();
+    if (!held.isEmpty() && !samples.isEmpty() && EnginePlanning.canBeginTrial(handle)
+        && samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner())) {
+      room.uselessTo(samples, held).forEach(each -> each.state = Vacancy.State.GIVEN_UP);
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.berth.resize.plugins.internal.backfill;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.PodControllers;
+import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A {@link Vacancy} in the stored state.
+ *
+ * @param loss the service, the old pod, its devices, and when the replacement is due
+ */
+record StoredVacancy(StoredLoss loss, String position, String node, String queue, String podGroup, boolean preemptible, int priority,
+    long milliCpus, long bytes, BigDecimal gpus) {
+  static StoredVacancy of(Vacancy vacancy) {
+    String node = vacancy.pod.nodeName();
+    Membership member = vacancy.membership;
+    QueueAmounts charge = vacancy.charge;
+    StoredLoss loss =
+        StoredLoss.of(vacancy.replica.service(), List.of(vacancy.pod), Map.of(node, vacancy.devices), vacancy.due, vacancy.due);
+    return new StoredVacancy(loss, vacancy.replica.position(), node, member.queue(), member.podGroup(), member.preemptible(),
+        vacancy.priority, charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(),
+        charge.get(QueueResource.GPU));
+  }
+
+  Vacancy restore(Handle handle) {
+    PodInfo pod = PodInfo.of(loss.pods().get(0), handle.effectiveRequests()).withNodeName(node);
+    if (OwnerReferences.controllerOf(pod.pod()) == null) {
+      throw new IllegalArgumentException("a replica needs a controller");
+    }
+    return new Vacancy(new PodControllers.Replica(loss.gang(), position), pod, new Membership(podGroup, false, queue, preemptible, null),
+        priority, QueueAmounts.of(milliCpus, bytes).plusGpus(gpus), loss.devices().getOrDefault(node, List.of()), loss.lastGone());
+  }
+}

@@ -1,0 +1,145 @@
+package io.berth.resize.scenarios.queues;
+
+import static io.berth.resize.scenarios.queues.SharedCluster.GPU;
+import static io.berth.resize.scenarios.queues.SharedCluster.SETTLE;
+import static io.berth.resize.scenarios.queues.SharedCluster.in;
+import static io.berth.resize.scenarios.queues.SharedCluster.queue;
+import static io.berth.testkit.Fixtures.node;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.framework.Profile;
+import io.berth.framework.cluster.ClusterEvents.Watch;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.internal.ForwardingCluster;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.profile.DefaultProfile;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scheduler.Scheduler;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
+import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Gaps that a simulation does not have, on two nodes of two GPUs. The tests play the controllers and kubelets. */
+final class LostReplicasScenarioTest {
+  private final VirtualTime time = VirtualTime.create();
+  private final InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND).build();
+  private boolean mayReadOwners = true;
+
+  private final class Rights extends ForwardingCluster {
+    Rights() {
+      super(cluster);
+    }
+
+    @Override
+    public <T extends HasMetadata> Watch watch(ResourceKind<T> kind, EventSink<T> sink) {
+      if (mayReadOwners || !kind.group().equals("apps")) {
+        return cluster.watch(kind, sink);
+      }
+      sink.interrupted(new WatchFailure(kind, WatchFailure.Reason.FORBIDDEN, ""));
+      return () -> {};
+    }
+  }
+
+  private void begin(HasMetadata... service) {
+    add(node("n0").hostname().resource(GPU, "2").obj(), node("n1").hostname().resource(GPU, "2").obj(), queue("owner", "", 4),
+        queue("guest", "", 0));
+    add(service);
+    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
+        .enable(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .enable(KaiPodGroups.NAME, KaiPodGroups.factory()).enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
+    Scheduler.builder().cluster(new Rights()).profile(profile).strict().singleThreaded(time, time.executor()).build().start();
+    add(in("guest", "guest", 2).priority(90).obj());
+  }
+
+  private void add(HasMetadata... objects) {
+    cluster.createAll(List.of(objects));
+    time.advance(SETTLE);
+  }
+
+  private void end(String... pods) {
+    Stream.of(pods).forEach(name -> cluster.delete(requireNonNull(cluster.pod(name))));
+    time.advance(SETTLE);
+    Stream.of(pods).forEach(name -> cluster.remove(requireNonNull(cluster.pod(name))));
+    time.advance(SETTLE);
+  }
+
+  private List<String> bound() {
+    return cluster.list(ResourceKind.PODS).stream().filter(pod -> pod.getSpec().getNodeName() != null)
+        .map(pod -> pod.getMetadata().getName()).toList();
+  }
+
+  private static StatefulSet set(int replicas) {
+    return new StatefulSetBuilder().withNewMetadata().withNamespace("default").withName("llm").endMetadata()
+        .withNewSpec().withReplicas(replicas).endSpec().build();
+  }
+
+  private static PodFixture replica(String name, String kind) {
+    return in("owner", name, 2).withoutUid().ownerReference("apps/v1", kind, name.substring(0, name.lastIndexOf('-')))
+        .terminationGracePeriodSeconds(600);
+  }
+
+  private static PodFixture member(String name, String podGroup) {
+    return replica(name, "StatefulSet").label("leaderworkerset.sigs.k8s.io/name", "llm")
+        .label("leaderworkerset.sigs.k8s.io/group-index", "0").annotation(KaiPodGroup.ANNOTATION, podGroup);
+  }
+
+  /** The new leader takes the node of the old worker. With a minimum of 1, it starts before its worker exists. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theGroupOfALeaderWorkerSetKeepsItsRoomAlthoughItsPodGroupIsReplaced(int minimum) {
+    KaiPodGroup old = KaiPodGroup.of("default", "v1", "owner").withMinMember(minimum);
+    begin(set(1), old, member("llm-0", "v1").on("n0").obj(), member("llm-0-1", "v1").on("n1").obj());
+
+    end("llm-0", "llm-0-1");
+    cluster.remove(old);
+    add(KaiPodGroup.of("default", "v2", "owner").withMinMember(minimum),
+        member("llm-0", "v2").nodeSelector("kubernetes.io/hostname", "n1").obj());
+    assertThat(bound()).doesNotContain("guest");
+    add(member("llm-0-1", "v2").obj());
+
+    assertThat(bound()).containsExactly("llm-0", "llm-0-1");
+  }
+
+  @Test
+  void aScaleDownInTheGapFreesTheRoom() {
+    begin(set(2), replica("llm-0", "StatefulSet").on("n0").obj(), replica("llm-1", "StatefulSet").on("n1").obj());
+    end("llm-1");
+    assertThat(bound()).containsExactly("llm-0");
+
+    cluster.update(set(1));
+    time.advance(Duration.ofSeconds(6));
+
+    assertThat(bound()).contains("guest");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"StatefulSet", "ReplicaSet"})
+  void withoutTheRightToReadOwnersTheRoomIsHeldForTheWholePeriodAfterThePodHasGone(String kind) {
+    mayReadOwners = false;
+    begin(in("owner", "other", 2).on("n0").obj(), replica("llm-abc-1", kind).label("pod-template-hash", "abc").on("n1").obj());
+
+    end("llm-abc-1");
+    time.advance(Duration.ofSeconds(100));
+    assertThat(bound()).containsExactly("other");
+    time.advance(Duration.ofSeconds(20));
+    assertThat(bound()).contains("guest");
+  }
+}
