@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  * it finds others or none, with and without victims.
  *
  * @param holds the holds that have devices and apply to the pod
- * @param ownNode the node on which the pod has won room, where no hold applies
+ * @param ownNode the node on which the pod has won room, where only the holds {@code onOwnNode} apply
  * @param ofWinners the devices of several nodes that are held for nominated pods
  */
-record KeptDevices(List<JobRoom> holds, String ownNode, List<TakenDevices> ofWinners) {
-  static final KeptDevices NONE = new KeptDevices(List.of(), "", List.of());
+record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode, List<TakenDevices> ofWinners) {
+  static final KeptDevices NONE = new KeptDevices(List.of(), "", List.of(), List.of());
 
   /** Returns the devices that are kept from the pod, and has it retried when they change. */
   static KeptDevices from(PodInfo pod, HeldRoom all, List<TakenDevices> ofWinners) {
@@ -30,7 +30,8 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<TakenDevices> ofWin
     if (!all.view().assumes(Assumption.ONLY_A_CHECK)) {
       holds.forEach(hold -> hold.retryLater(pod));
     }
-    return holds.isEmpty() && ofWinners.isEmpty() ? NONE : new KeptDevices(holds, all.ownNode(pod), ofWinners);
+    return holds.isEmpty() && ofWinners.isEmpty() ? NONE
+        : new KeptDevices(holds, all.ownNode(pod), holds.stream().filter(hold -> all.appliesOnOwnNode(hold, pod)).toList(), ofWinners);
   }
 
   AllocatedState addTo(AllocatedState allocated) {
@@ -45,13 +46,14 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<TakenDevices> ofWin
   }
 
   private Stream<AllocationResult> allocations() {
-    return holds.stream().flatMap(hold -> hold.devices().entrySet().stream()).filter(onNode -> !onNode.getKey().equals(ownNode))
+    return holds.stream()
+        .flatMap(hold -> hold.devices().entrySet().stream().filter(onNode -> !onNode.getKey().equals(ownNode) || onOwnNode.contains(hold)))
         .flatMap(onNode -> onNode.getValue().stream());
   }
 
   /** Returns the job for which devices of the node are kept, if the pod would find devices otherwise; or {@code null}. */
   @Nullable String jobInTheWay(String node, Predicate<AllocatedState> findsDevices, AllocatedState withKept) {
-    for (JobRoom hold : node.equals(ownNode) ? List.<JobRoom>of() : holds) {
+    for (JobRoom hold : node.equals(ownNode) ? onOwnNode : holds) {
       AllocatedState without = withKept;
       for (AllocationResult allocation : hold.devices().getOrDefault(node, List.of())) {
         without = without.without(allocation);

@@ -212,4 +212,15 @@ class GpuServicesScenarioTest {
 
     assertThat(outcome.starts("owner")).hasSize(counts ? 1 : 0);
   }
+
+  @ParameterizedTest
+  @CsvSource({"false, students, train", "true, students, train", "false, serving, inference", "true, serving, inference"})
+  void aJobThatAwaitsAnotherPodOfTheNodeDoesNotTakeTheRoomOfAReplica(boolean claims, String queue, String priority) throws IOException {
+    GpuOutcome outcome = play(oneNode(claims, 12, -1).at("0s", llm(Style.STATEFUL).pods(1), service("slow", Style.SURGE, 360).pods(1))
+        .step("18m", "delete: deployment/slow").at("19m", job("next", queue, 4).priority(priority))
+        .apply("20m", llm(Style.STATEFUL).pods(1).spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 21);
+    assertThat(outcome.starts("next")).containsExactly(24);
+  }
 }

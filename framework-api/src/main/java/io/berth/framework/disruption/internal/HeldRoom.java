@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
  * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
- * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later.
+ * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the
+ * room of a replica goes before a winner without victims, which would otherwise take it if the replica stopped first.
  *
  * <p>For example, preemptor P evicts A from a node, and then a reclaim for R evicts B there. The reclaim's search has counted P (rule 2).
  * When A is gone, P takes its room although B is still there (rule 3): if it waited for B, it would preempt again. A new pod of any priority
@@ -243,7 +244,21 @@ public final class HeldRoom {
   /** Returns the jobs' holds on a node that apply to the pod. */
   public List<JobRoom> jobsOn(String node, PodInfo pod) {
     List<JobRoom> here = jobs.isEmpty() ? List.of() : allOn(node, JobRoom.class);
-    return here.isEmpty() || node.equals(ownNode(pod)) ? List.of() : here.stream().filter(job -> isAgainst(job, pod)).toList();
+    return here.isEmpty() ? List.of()
+        : here.stream().filter(job -> (!node.equals(ownNode(pod)) || appliesOnOwnNode(job, pod)) && isAgainst(job, pod)).toList();
+  }
+
+  /** Returns whether a hold applies to a winner even on its {@linkplain #ownNode own node}. */
+  public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
+    OpenReservation.Slot slot = job.isForReplicas ? room.slotOf(winner) : null;
+    return slot != null && slot.reservation.owner == Owner.SERVICE && slot.reservation.request().victims().isEmpty()
+        && !slot.reservation.request().isResumed();
+  }
+
+  /** Returns whether the pod replaces a replica that has left the node, and need not leave room for this winner there. */
+  public boolean replacesBefore(PodInfo winner, PodInfo pod, String node) {
+    return !jobs.isEmpty() && allOn(node, JobRoom.class).stream().anyMatch(job -> appliesOnOwnNode(job, winner) && job.isReplacement(pod)
+        && job.arrivingOn(node).stream().anyMatch(old -> RoomTracker.latest(room.handle(), old.pod()) == null));
   }
 
   /** Returns whether the pod may use a job's room in the present search. */
@@ -401,7 +416,7 @@ public final class HeldRoom {
     }
     List<RoomHold> applying = new ArrayList<>(here.size());
     for (RoomHold hold : here) {
-      if (hold instanceof OpenReservation.Slot slot && waitsBeside(slot, pod)
+      if (hold instanceof OpenReservation.Slot slot && waitsBeside(slot, pod) && (searching || !replacesBefore(slot.pod(), pod, node))
           && (keepsOut(slot, pod, searching) || goesBeforeFirmHold(slot, here, pod, searching))) {
         applying.add(slot);
       }

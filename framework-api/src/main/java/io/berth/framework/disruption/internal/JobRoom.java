@@ -30,6 +30,7 @@ public final class JobRoom implements RoomHold {
   final Map<String, PodInfo> keptOut = new LinkedHashMap<>();
   InQueues inQueues;
   boolean isKeptAfterLoss;
+  boolean isForReplicas;
 
   /** Whether a pod may use the held room. */
   public enum Access {
@@ -89,6 +90,16 @@ public final class JobRoom implements RoomHold {
     if (!keptOut.containsKey(pod.uid()) && accessOf(pod) == Access.CLOSED) {
       keptOut.put(pod.uid(), pod);
     }
+  }
+
+  /** Marks the hold as that of a service's replicas, which goes before the winners without victims on its nodes. */
+  public JobRoom forReplicas() {
+    isForReplicas = true;
+    return this;
+  }
+
+  boolean isReplacement(PodInfo pod) {
+    return isForReplicas && access.apply(pod) == Access.OPEN;
   }
 
   /** Returns the hold as listeners see it. */

@@ -50,7 +50,8 @@ final class ReplicaRoom {
       HeldRoom.of(handle).end(earlier.room, "no replacement needs it or may keep it any longer");
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.pods.equals(pods))) {
-      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), pod -> accessOf(pod, held));
+      JobRoom room =
+          LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), pod -> accessOf(pod, held)).forReplicas();
       byService.put(service, new Entry(pods, room));
       HeldRoom.of(handle).put(earlier == null ? null : earlier.room, room);
       StoredState.of(handle).changed();

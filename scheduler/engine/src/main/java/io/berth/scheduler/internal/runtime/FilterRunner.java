@@ -160,7 +160,7 @@ final class FilterRunner {
     if (!alone.isSuccess()) {
       return alone;
     }
-    List<PodInfo> nominated = nominatedBeside(nominator, pod, node);
+    List<PodInfo> nominated = nominatedBeside(nominator, room, pod, node);
     List<RoomHold> holds = room.beyond(nominated, pod, node);
     Status status = runBeside(nominated, holds, selection, state, pod, node);
     if (status.isRejected() && !holds.isEmpty()) {
@@ -190,11 +190,12 @@ final class FilterRunner {
   }
 
   /** Returns the other pods of equal or higher priority that are nominated to the node. */
-  static List<PodInfo> nominatedBeside(PodNominator nominator, PodInfo pod, NodeInfo node) {
+  static List<PodInfo> nominatedBeside(PodNominator nominator, RoomFilter room, PodInfo pod, NodeInfo node) {
     List<PodInfo> nominated = nominator.isEmpty() ? List.of() : nominator.nominatedPodsForNode(node.name());
     return nominated.isEmpty()
         ? nominated
-        : nominated.stream().filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid())).toList();
+        : nominated.stream().filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()))
+            .filter(other -> !room.passes(other, pod, node)).toList();
   }
 
   private Status runBeside(

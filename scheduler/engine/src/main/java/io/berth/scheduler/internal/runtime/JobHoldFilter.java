@@ -66,7 +66,7 @@ record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodN
 
   /** Returns the pods of the held jobs and the winners of other requests, unless the node or the trial has them already. */
   private Collection<PodInfo> arriving(List<JobRoom> holds, PodInfo pod, NodeInfo node) {
-    List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, pod, node);
+    List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, room, pod, node);
     Map<String, PodInfo> pods = new LinkedHashMap<>();
     nominated.forEach(other -> pods.put(other.uid(), other));
     room.beyond(nominated, pod, node).forEach(hold -> pods.put(RoomFilter.winnerOf(hold).uid(), RoomFilter.winnerOf(hold)));

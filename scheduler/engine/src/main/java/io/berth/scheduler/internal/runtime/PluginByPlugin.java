@@ -126,7 +126,7 @@ public final class PluginByPlugin {
   }
 
   private List<PodInfo> nominated(PodInfo pod, NodeInfo node) {
-    List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, pod, node);
+    List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, room, pod, node);
     return Stream.concat(nominated.stream(), room.beyond(nominated, pod, node).stream().map(RoomFilter::winnerOf)).toList();
   }
 

@@ -82,6 +82,11 @@ public final class RoomFilter {
     return further;
   }
 
+  /** Returns whether the pod's cycle may ignore a nomination, because it takes the room of its own predecessor. */
+  boolean passes(PodInfo nominated, PodInfo pod, NodeInfo node) {
+    return !isSearching() && held.replacesBefore(nominated, pod, node.name());
+  }
+
   static PodInfo winnerOf(RoomHold request) {
     return request.arriving().get(0).pod();
   }
