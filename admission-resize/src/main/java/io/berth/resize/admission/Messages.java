@@ -20,7 +20,8 @@ import java.util.function.Function;
 final class Messages {
   private Messages() {}
 
-  static String refusal(Resize resize, Membership member, List<Breach> breaches, boolean strict, Function<QueueInfo, QueueUsage> nominated) {
+  static String refusal(Resize resize, Membership member, List<Breach> breaches, boolean strict,
+      Function<QueueInfo, QueueUsage> nominated) {
     return "resize refused for pod " + resize.pod().key() + (member.podGroup().isEmpty() ? ": " : " (PodGroup " + member.podGroup() + "): ")
         + breaches.stream().map(breach -> strict ? bounded(breach) : exceeded(breach, nominated.apply(breach.queue())))
             .collect(joining("; "))

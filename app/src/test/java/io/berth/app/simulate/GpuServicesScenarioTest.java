@@ -56,7 +56,7 @@ class GpuServicesScenarioTest {
 
   @ParameterizedTest
   @CsvSource({"STATEFUL, false, 22", "STATEFUL, true, 22", "RECREATE, false, 21", "RECREATE, true, 21", "GANG, false, 21", "GANG, true, 21",
-      "NO_SURGE, false, 22", "NO_SURGE, true, 22"})
+    "NO_SURGE, false, 22", "NO_SURGE, true, 22"})
   void noBorrowerGetsTheRoomOfAReplica(Style style, boolean claims, int end) throws IOException {
     GpuOutcome outcome = play(besideWaitingGuest(claims, llm(style)).at("2m", job("hot", "", 4).priority("inference"))
         .apply("20m", llm(style).spec(NEW_VERSION)));
@@ -166,7 +166,8 @@ class GpuServicesScenarioTest {
     assertThat(play(besideProtectedGuest(llm(Style.SURGE))).starts("llm")).containsOnly(20);
     assertThat(play(besideProtectedGuest(llm(Style.SURGE)).withConfig("Protection: true", "Protection: false")).starts("llm"))
         .containsOnly(26);
-    for (Work other : List.of(llm(Style.SURGE).priority("train"), notebook("llm", "serving", 4), job("llm", "serving", 4).priority("build"))) {
+    for (Work other : List.of(llm(Style.SURGE).priority("train"), notebook("llm", "serving", 4),
+        job("llm", "serving", 4).priority("build"))) {
       assertThat(play(besideProtectedGuest(other)).starts("llm")).containsOnly(26);
     }
   }
@@ -194,8 +195,9 @@ class GpuServicesScenarioTest {
   @ParameterizedTest
   @CsvSource({"32, 60, 0", "33, 60, 1", "32, 3600, 1"})
   void aResizeWaitsForATerminatingPodThatSoonFreesEnough(int cpus, int graceSeconds, int evictions) throws IOException {
-    GpuOutcome outcome = play(oneNode(false, 8, -1).at("0s", service("llm", Style.STATEFUL, graceSeconds).cpus(16), job("long", "serving", 0).cpus(32))
-        .step("20m", "scale: statefulset/llm, replicas: 1").step("1205s", "resize: pod/llm-0, requests: {cpu: " + cpus + "}"));
+    GpuOutcome outcome =
+        play(oneNode(false, 8, -1).at("0s", service("llm", Style.STATEFUL, graceSeconds).cpus(16), job("long", "serving", 0).cpus(32))
+            .step("20m", "scale: statefulset/llm, replicas: 1").step("1205s", "resize: pod/llm-0, requests: {cpu: " + cpus + "}"));
 
     assertThat(outcome.minutes("preempted", "long")).hasSize(evictions);
     assertThat(outcome.minutes("resized", "llm")).containsExactly(evictions == 0 ? 21 : 20);

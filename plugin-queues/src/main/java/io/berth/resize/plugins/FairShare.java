@@ -254,7 +254,8 @@ public final class FairShare
   private PostFilterResult ask(List<PodInfo> pods) {
     if (!handle.planning().isInTrial()) {
       pods.stream().filter(this::mayAsk).forEach(shared.backlog::add);
-      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(QueueCapacity.SURGE_ADVICE + ".") : PostFilterResult.unschedulable();
+      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(QueueCapacity.SURGE_ADVICE + ".")
+          : PostFilterResult.unschedulable();
     }
     Refusal refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : Refusal.NOT_NEEDED;
     return refusal.isNeeded() ? PostFilterResult.unschedulable("reclaim: " + refusal.clause()) : PostFilterResult.unschedulable();

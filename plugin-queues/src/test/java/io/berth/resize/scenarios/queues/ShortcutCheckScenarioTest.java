@@ -53,7 +53,8 @@ final class ShortcutCheckScenarioTest {
           Followers.of(handle).enableFrom(1);
           return KaiPodGroups.factory().create(handle);
         })
-        .with(queue("a", "", 16), KaiPodGroup.of("default", "ray", "a").withMinMember(2), tainted().taint("booting", "", "NoSchedule").obj())
+        .with(queue("a", "", 16), KaiPodGroup.of("default", "ray", "a").withMinMember(2),
+            tainted().taint("booting", "", "NoSchedule").obj())
         .running(in("a", "small", 1).on("n1"))
         .arrives(in("a", "head", 2).annotation(KaiPodGroup.ANNOTATION, "ray"),
             in("a", "worker", 4).annotation(KaiPodGroup.ANNOTATION, "ray").toleration("gpu"))

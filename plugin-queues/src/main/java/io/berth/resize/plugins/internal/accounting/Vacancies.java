@@ -138,7 +138,8 @@ public final class Vacancies {
   /** Returns the requests of the replacements that do not exist yet. They keep their queue its fair share. */
   public QueueUsage requestedIn(String queue) {
     return byUid.isEmpty() ? QueueUsage.ZERO
-        : new QueueUsage(QueueAmounts.ZERO, QueueAmounts.ZERO, sumIn(queue, each -> each.state == Vacancy.State.AWAITS_CREATION).requested());
+        : new QueueUsage(QueueAmounts.ZERO, QueueAmounts.ZERO,
+            sumIn(queue, each -> each.state == Vacancy.State.AWAITS_CREATION).requested());
   }
 
   /** Returns whether a held replica is within the quota of its queue. The pods that a reclaim would take before it do not count. */
