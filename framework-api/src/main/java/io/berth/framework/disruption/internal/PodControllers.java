@@ -182,7 +182,7 @@ public final class PodControllers {
   private boolean isWantedByStatefulSet(PodInfo pod, OwnerReference owner) {
     String leaders = pod.labels().get(LEADER_WORKER_SET_LABEL);
     String group = pod.labels().get(GROUP_INDEX_LABEL);
-    return leaders == null || group == null
+    return (leaders == null || group == null)
         ? wantsPod(statefulSets.get(pod.namespace(), owner.getName()), pod.name())
         : wantsPod(statefulSets.get(pod.namespace(), leaders), leaders + "-" + group);
   }

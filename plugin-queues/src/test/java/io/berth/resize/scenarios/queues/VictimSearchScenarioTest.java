@@ -438,4 +438,15 @@ final class VictimSearchScenarioTest {
     nodes.submit(1, 8);
     assertThat(nodes.victims()).containsKey("staying");
   }
+
+  @Test
+  void aResizePreemptsAfterAllIfThePodThatItAwaitsHangs() {
+    nodes.add(node("n0").cpu("8").obj(), queue(OWN, "", 0), nodes.running("hanging", OWN, 0, 0, 1).cpu("2").priority(50).obj(),
+        nodes.running("low", OWN, 0, 0, 1).cpu("4").obj(),
+        nodes.running("growing", OWN, 0, 0, 1).cpu("4").priority(50).condition("PodResizePending", "True", "Deferred").obj());
+    nodes.podsOf("hanging").forEach(nodes.cluster::delete);
+    assertThat(nodes.victims()).doesNotContainKey("low");
+    nodes.time.advance(Duration.ofSeconds(90));
+    assertThat(nodes.podsOf("low")).singleElement().matches(pod -> pod.isMarkedForDeletion());
+  }
 }

@@ -7,6 +7,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
@@ -285,11 +286,21 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     TrialView view = TrialView.PREEMPTING.without(leavingBeside(pod)).chargedTo(steps);
     RoomRequest request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.RESIZE).place(pod, pod.nodeName()).build();
     boolean waits = StartCheck.wouldStart(handle, List.of(pod), view).isSuccess()
-        && handle.room().open(request, new RoomListener() {}) instanceof RoomService.Opening.Opened;
+        && handle.room().open(request, new ResizeRetry()) instanceof RoomService.Opening.Opened;
     if (!waits) {
       cleared.add(pod.key());
     }
     handle.activate(pod);
+  }
+
+  /** Lets a resize preempt after all if the room has not come, as when a pod hangs. It has no nomination whose loss would wake it. */
+  private final class ResizeRetry implements RoomListener {
+    @Override
+    public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
+      if (!bound) {
+        handle.schedulingExecutor().execute(() -> handle.activate(placement.pod()));
+      }
+    }
   }
 
   private boolean needsOnlyRoomComingFree(WaitingJob job, StepBudget steps) {
