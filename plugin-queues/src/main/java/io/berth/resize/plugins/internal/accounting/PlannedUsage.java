@@ -97,12 +97,12 @@ public final class PlannedUsage {
   public QueueUsage of(String queue) {
     QueueUsage correction = corrections.get(queue);
     QueueUsage usage = accounting.tree().usage(queue);
-    return correction == null ? usage : withoutEndedWinners(usage.plus(correction), queue);
+    return correction == null ? usage : withoutEndedWinners(usage.plus(correction), queue, room.held().view());
   }
 
-  /** Takes off the room of the winners that have come and gone in the view of the running trial. */
-  private QueueUsage withoutEndedWinners(QueueUsage usage, String queue) {
-    List<PodInfo> ended = room.held().view().endedWinners();
+  /** Takes off the room of the winners that have come and gone in a view. */
+  private QueueUsage withoutEndedWinners(QueueUsage usage, String queue, TrialView view) {
+    List<PodInfo> ended = view.endedWinners();
     return ended.isEmpty() ? usage : usage.minus(reservedFor(ended.stream().map(PodInfo::key).distinct().filter(this::holdsRoom), queue));
   }
 
@@ -131,8 +131,11 @@ public final class PlannedUsage {
       Set<String> ended = view.endedWinners().stream().map(PodInfo::key).collect(Collectors.toSet());
       return reservedFor(earlierWinners(pod).map(QueuePod::key).filter(key -> !ended.contains(key)), queue);
     }
-    return !view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) ? reserved(queue)
-        : reserved(queue).minus(reservedFor(yieldingTo(pod).map(winner -> winner.pod().key()), queue));
+    // A table is counted outside of the trials of its view.
+    TrialView ending = view.endedWinners().isEmpty() ? room.held().view() : view.withEnded(room.held().view().endedWinners());
+    QueueUsage reserved = withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue, ending);
+    return !view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) ? reserved
+        : reserved.minus(reservedFor(yieldingTo(pod).map(winner -> winner.pod().key()), queue));
   }
 
   /**
@@ -209,7 +212,7 @@ public final class PlannedUsage {
 
   /** Returns the room that a queue holds for winners that are not placed yet. */
   public QueueUsage reserved(String queue) {
-    return withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue);
+    return withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue, room.held().view());
   }
 
   /** Returns whether a placed pod, with or without a queue, is expected to leave its node. */
