@@ -1,5 +1,6 @@
 """Judges the timeline of a world of services by who waited, who was evicted, and which GPUs stood idle."""
 from collections import Counter
+from dataclasses import dataclass, field
 
 from service_world import END, FIRST, GPUS_OF_A_NODE
 
@@ -8,6 +9,13 @@ LONGEST_WAIT = 60
 
 def workload_of(pod):
     return pod.split('/')[-1].split('-')[0]
+
+
+@dataclass
+class Growth:
+    """The deferred resizes that one change of a service meets. A kubelet gives them an old pod's CPUs, whatever a scheduler holds."""
+    beside: set = field(default_factory=set)  # the pods whose resize was deferred when an old pod left their node
+    granted: bool = False                     # whether one of them has grown before the service was back on that node
 
 
 class Judge:
@@ -19,7 +27,8 @@ class Judge:
         self.pending = {}  # seconds waited after the predecessor had gone, by pod
         self.drained = set()  # the pods that a drain is removing
         self.growing = set()  # the pods whose resize is deferred
-        self.outgrown = set()  # the services that have left a node with such a pod since their last change
+        self.growth = {}  # by service, since its last change
+        self.doubtful = []  # (Growth, time, story) of the evictions that only a granted resize excuses
         self.wanted, self.cause, self.held = {}, {}, {}  # by service; held has the most pods that ran during the present hold
 
     def pods_of(self, name):
@@ -46,7 +55,7 @@ class Judge:
         elif what == 'roll':
             what = 'surge' if service.style == 'surge' else 'rollout' if self.pods_of(service.name) >= pods else 'scale'
         self.wanted[service.name], self.cause[service.name] = pods, what
-        self.outgrown.discard(service.name)
+        self.growth[service.name] = Growth()
         self.figures['rollouts'] += what == 'rollout'
 
     def drain(self, drained):
@@ -55,27 +64,42 @@ class Judge:
                 self.cause[workload_of(pod)] = 'drain'
                 self.drained.add(pod)
 
-    def cause_of(self, name):
-        """A kubelet gives the CPUs of an old pod to a deferred resize on its node, whatever a scheduler holds."""
+    def meets_growth(self, name):
         nodes = {node for pod, (node, _) in self.running.items() if workload_of(pod) == name}
-        meets_growth = name in self.outgrown or any(self.running[pod][0] in nodes for pod in self.growing)
-        cause = self.cause.get(name, 'training')
-        return 'rollout and growth' if cause == 'rollout' and meets_growth else cause
+        growth = self.growth[name]
+        return growth.granted or growth.beside or any(self.growing_on(node) for node in nodes)
+
+    def growing_on(self, node):
+        return {pod for pod in self.growing if self.running[pod][0] == node}
+
+    def stop_growing(self, pod, granted):
+        self.growing.discard(pod)
+        for growth in self.growth.values():
+            growth.granted |= granted and pod in growth.beside
+            growth.beside.discard(pod)
 
     def stop_waiting(self, pod):
         waited = self.pending.pop(pod, 0)
-        if waited > LONGEST_WAIT and workload_of(pod) in self.outgrown:
+        if waited > LONGEST_WAIT and self.growth[workload_of(pod)].granted:
             self.figures['late replicas after growth'] += 1
         elif waited > LONGEST_WAIT:
             self.figures['late replicas'] += 1
             self.broken.append((self.now, f'{pod} has waited for {waited:.0f} s after its predecessor had gone'))
 
     def evict(self, victim, winner):
-        cause = 'resize' if winner in self.running else self.cause_of(workload_of(winner))
-        self.figures.update(['evictions', f'evictions: {cause}'])
+        name = workload_of(winner)
+        cause = 'resize' if winner in self.running else self.cause.get(name, 'training')
         self.figures['lost GPU-hours'] += self.world.gpus[workload_of(victim)] * (self.now - self.running[victim][1]) / 3600
+        story = f'{victim} is evicted for {winner}'
+        if cause == 'rollout' and self.meets_growth(name):
+            self.doubtful.append((self.growth[name], self.now, story))  # a scheduler may foresee the grant
+        else:
+            self.count_eviction(cause, self.now, story)
+
+    def count_eviction(self, cause, at, story):
+        self.figures.update(['evictions', f'evictions: {cause}'])
         if cause == 'rollout':
-            self.broken.append((self.now, f'{victim} is evicted for {winner}, whose rollout needs no further GPU'))
+            self.broken.append((at, f'{story}, whose rollout needs no further GPU'))
 
     def see(self, event):
         what, pod = event['what'], event.get('pod', '')
@@ -85,17 +109,19 @@ class Judge:
         elif what == 'bound':
             self.stop_waiting(pod)
             self.running[pod] = event['node'], self.now
+            if name in self.growth:
+                self.growth[name].beside -= self.growing_on(event['node'])
         elif what in ('gone', 'ended'):
             self.stop_waiting(pod)
             self.drained.discard(pod)
-            self.growing.discard(pod)
-            if pod in self.running and any(self.running[other][0] == self.running[pod][0] for other in self.growing):
-                self.outgrown.add(name)
+            self.stop_growing(pod, granted=False)
+            if pod in self.running and name in self.growth:
+                self.growth[name].beside |= self.growing_on(self.running[pod][0])
             self.running.pop(pod, None)
         elif what == 'resizeDeferred':
             self.growing.add(pod)
         elif what == 'resized':
-            self.growing.discard(pod)
+            self.stop_growing(pod, granted=True)
         elif what in ('preempted', 'evicted') and 'for' in event and pod in self.running:
             self.evict(pod, event['for'].split('/')[-1])
         elif what in ('roomHeld', 'roomMoved') and 'a replica of' in event['text']:
@@ -115,4 +141,6 @@ def judge(world, timeline):
     run.advance(END)
     for pod in list(run.pending):
         run.stop_waiting(pod)
-    return run.figures, run.broken
+    for growth, at, story in run.doubtful:
+        run.count_eviction('rollout and growth' if growth.granted else 'rollout', at, story)
+    return run.figures, sorted(run.broken)
