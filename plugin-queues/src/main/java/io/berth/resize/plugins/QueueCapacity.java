@@ -455,7 +455,12 @@ public final class QueueCapacity
   }
 
   private String noteOfSurge(PodInfo pod) {
-    return controllers.isSurge(pod) ? "; " + SURGE_ADVICE : "";
+    if (!controllers.isSurge(pod)) {
+      return "";
+    }
+    Optional<PodInfo> awaited = controllers.predecessorAmong(queues.planned().leaving(), pod);
+    awaited.ifPresent(old -> held.retryWhenGone(old, pod));
+    return awaited.isPresent() ? "" : "; " + SURGE_ADVICE;
   }
 
   private String noteOfHeldRoom(PodInfo pod, Hold hold) {
@@ -602,6 +607,6 @@ public final class QueueCapacity
     }
     Membership member = queues.job(pod).membership();
     return Arrays.asList(member.queue(), member.preemptible(), rankOf(pod), pending == null ? null : accounting.demand(pending, ""),
-        controllers.isSurge(pod));
+        controllers.isSurge(pod) && controllers.predecessorAmong(queues.planned().leaving(), pod).isEmpty());
   }
 }

@@ -124,6 +124,11 @@ public final class PodControllers {
     return replica == null || parent == null ? replica : new Replica("LeaderWorkerSet " + pod.namespace() + "/" + parent, replica.position);
   }
 
+  /** Returns the index of the pod's group in its LeaderWorkerSet, or {@code null}. */
+  public static @Nullable String groupIndexOf(PodInfo pod) {
+    return pod.labels().get(GROUP_INDEX_LABEL);
+  }
+
   /** Returns how many pods the service wants in the position that this pod has or had. An owner that cannot be read wants all of them. */
   public int wantedIn(Replica replica, PodInfo pod) {
     OwnerReference owner = requireNonNull(OwnerReferences.controllerOf(pod.pod()));
@@ -152,6 +157,12 @@ public final class PodControllers {
     int old = revisionsOf(deployment).filter(set -> !set.getMetadata().getName().equals(owner.getName()))
         .mapToInt(PodControllers::replicasOf).sum();
     return old > 0 && old + ready >= desiredReplicasOf(deployment);
+  }
+
+  /** Returns one of the leaving pods that has the same service and position as this pod. A rollout may go on once it has gone. */
+  public Optional<PodInfo> predecessorAmong(List<PodInfo> leaving, PodInfo pod) {
+    Replica replica = replicaOf(pod);
+    return replica == null ? Optional.empty() : leaving.stream().filter(other -> replica.equals(replicaOf(other))).findFirst();
   }
 
   private Stream<ReplicaSet> revisionsOf(String deployment) {

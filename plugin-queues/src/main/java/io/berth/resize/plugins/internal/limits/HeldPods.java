@@ -56,6 +56,9 @@ public final class HeldPods implements QueueListener {
   private final Batch changedPods;
   private final Batch secondRound;
   private final Batch postponed;
+  private final Batch retried;
+  /** By the key of a leaving pod, the keys of the pods whose messages change when it has gone. */
+  private final Map<String, Set<String>> awaiting = new HashMap<>();
   /** By the queue that has held it, the UID of the pod that was last activated because it had room. */
   private final Map<String, String> lastReleased = new HashMap<>();
   private boolean rationPerLeaf;
@@ -69,7 +72,7 @@ public final class HeldPods implements QueueListener {
     this.handle = handle;
     this.accounting = all.accounting();
     all.lost().onNoteChange(this::retryAll);
-    var retried = new Batch(handle, Duration.ZERO,
+    retried = new Batch(handle, Duration.ZERO,
         keys -> handle.activator().activate(keys.stream().flatMap(key -> Stream.ofNullable(handle.pod(key))).toList()));
     all.onJobChange(pod -> {
       if ((pod.nodeName().isEmpty() || pod.resizeDeferred()) && (!contains(pod) || all.counted(pod) == null)) { // or a round wakes it
@@ -161,6 +164,13 @@ public final class HeldPods implements QueueListener {
     handle.activator().activate(index.heldBy(queue).sorted(wakeOrder).map(Held::pod).toList());
   }
 
+  /** Retries a pod when a leaving pod has gone, even if the same bound still holds it. */
+  public void retryWhenGone(PodInfo leaving, PodInfo pod) {
+    if (!handle.planning().isInTrial() && accounting.pod(leaving.key()) != null) {
+      awaiting.computeIfAbsent(leaving.key(), unused -> new LinkedHashSet<>()).add(pod.key());
+    }
+  }
+
   @Override
   public void specChanged(String queue) {
     if (!index.queues().isEmpty()) {
@@ -172,6 +182,11 @@ public final class HeldPods implements QueueListener {
   public void podChanged(String key) {
     if (index.get(key) != null) {
       changedPods.add(key);
+    }
+    Set<String> waiting = awaiting.get(key);
+    if (waiting != null && accounting.pod(key) == null && !handle.planning().isInTrial()) {
+      awaiting.remove(key);
+      waiting.forEach(retried::add);
     }
   }
 
