@@ -2,6 +2,7 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
+import io.berth.framework.disruption.EvictionLimits;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
@@ -32,18 +33,24 @@ final class LimitCheck {
     this.room = room;
   }
 
-  /** Returns why the request must not be opened, or {@code null}. */
-  RoomService.Opening.@Nullable Refused refusal(RoomRequest request) {
+  /** Returns whether a request with so many victims would pass now. It reports nothing. */
+  boolean allows(EvictionLimits limits, int victims) {
     Instant now = room.handle().timers().now();
     while (!recent.isEmpty() && !recent.element().plus(WINDOW).isAfter(now)) {
       recent.remove();
     }
+    boolean isWithinRate = limits.maxPerMinute() == 0 || recent.size() + victims <= limits.maxPerMinute();
+    return victims == 0 || (isWithinRate && !limits.reportOnly());
+  }
+
+  /** Returns why the request must not be opened, or {@code null}. */
+  RoomService.Opening.@Nullable Refused refusal(RoomRequest request) {
     int victims = request.victims().size();
     int max = request.limits().maxPerMinute();
     if (victims > 0 && request.limits().reportOnly()) {
       return refused(report(request), null);
     }
-    if (max == 0 || victims == 0 || recent.size() + victims <= max) {
+    if (allows(request.limits(), victims)) {
       return null;
     }
     if (victims > max) {

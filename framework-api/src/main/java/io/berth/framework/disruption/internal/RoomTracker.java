@@ -15,6 +15,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.EvictionLimits;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
@@ -710,5 +711,10 @@ public final class RoomTracker implements RoomService {
       slot.attempted = true;
       slot.reservation.reviewLater();
     }
+  }
+
+  /** Returns whether these limits would allow a request with so many victims now. */
+  public boolean allowsEvictions(EvictionLimits configured, int victims) {
+    return limits.allows(configured, victims);
   }
 }
