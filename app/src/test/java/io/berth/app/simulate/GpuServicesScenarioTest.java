@@ -225,4 +225,66 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("llm")).containsExactly(0, 21);
     assertThat(outcome.starts("next")).containsExactly(24);
   }
+
+  @ParameterizedTest
+  @CsvSource({"STATEFUL, false", "SURGE, true"})
+  void aDrainedReplicaKeepsItsQuotaUntilTheTimeLimit(Style style, boolean claims) throws IOException {
+    GpuStory story = oneNode(claims, 4, -1).node(1, "").at("0s", llm(style).pods(1)).at("1m", notebook("book", "serving", 1))
+        .step("20m", "drain: n0");
+
+    assertThat(play(story).starts("book")).containsExactly(23);
+    assertThat(play(story.step("22m", "uncordon: n0")).starts("llm")).containsExactly(0, 22);
+  }
+
+  private static Work ofSize(int gpus, int pods, int graceSeconds) {
+    return deployment("llm", "serving", gpus).pods(pods).priority("inference").spec("terminationGracePeriodSeconds: " + graceSeconds);
+  }
+
+  @Test
+  void aSurgePodGetsNoAdviceWhileAnOldPodTerminates() throws IOException {
+    GpuStory healthy = oneNode(false, 8, 8).at("0s", ofSize(2, 3, 600)).apply("20m", ofSize(2, 3, 600).spec(NEW_VERSION));
+    GpuStory stuckLater = oneNode(false, 8, 8).at("0s", ofSize(2, 2, 420)).apply("20m", ofSize(4, 2, 420));
+
+    assertThat(play(healthy).message("llm")).doesNotContain("maxSurge");
+    assertThat(play(stuckLater).message("llm")).contains("maxSurge: 0");
+  }
+
+  @Test
+  void quickRolloutsInheritTheQuotaOfOnePredecessorAtATime() throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 4, -1).node(8, "").at("0s", service("llm", Style.NO_SURGE, 300).pods(1))
+        .apply("20m", service("llm", Style.NO_SURGE, 300).pods(1).spec(NEW_VERSION))
+        .apply("21m", service("llm", Style.NO_SURGE, 300).pods(1).spec("subdomain: v3")));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 20, 25);
+  }
+
+  @Test
+  void aScaledDownReplicaPassesNoQuotaOn() throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 8, -1).node(16, "").at("0s", service("llm", Style.NO_SURGE, 300))
+        .step("19m", "scale: deployment/llm, replicas: 1")
+        .apply("20m", ofSize(8, 1, 300).strategy("rollingUpdate: {maxSurge: 0, maxUnavailable: 1}")));
+
+    assertThat(outcome.starts("llm")).hasSize(3).last().isIn(24, 25);
+  }
+
+  @Test
+  void aReplacementDoesNotAwaitAPredecessorWithAnHourOfGrace() throws IOException {
+    GpuOutcome outcome = play(besideWaitingGuest(false, service("llm", Style.NO_SURGE, 3600).pods(1))
+        .apply("20m", service("llm", Style.NO_SURGE, 3600).pods(1).spec(NEW_VERSION)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 1", "1, 0"})
+  void aBorrowersReservationYieldsUnlessTheLimitRefusesTheEvictions(int limit, int yields) throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 8, -1).node(8, "", "unschedulable: true").queue("research", 0)
+        .withFairShareArg("maxEvictionsPerMinute: " + limit).step("1m", "uncordon: n1")
+        .at("0s", service("llm", Style.SURGE, 300).pods(1), job("long", "research", 2).pods(2))
+        .at("1m", job("far", "research", 8)).at("18m", job("guest", "students", 4).on("n0"))
+        .step("20m", "scale: deployment/llm, replicas: 0").at("1210s", job("owner", "serving", 8).on("n0")));
+
+    assertThat(outcome.minutes("roomAbandoned", "guest")).hasSize(yields);
+    assertThat(outcome.starts("owner")).hasSize(yields);
+  }
 }

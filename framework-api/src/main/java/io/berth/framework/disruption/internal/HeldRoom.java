@@ -250,7 +250,7 @@ public final class HeldRoom {
 
   /** Returns whether a hold applies to a winner even on its {@linkplain #ownNode own node}. */
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
-    OpenReservation.Slot slot = job.isForReplicas ? room.slotOf(winner) : null;
+    OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
     return slot != null && slot.reservation.owner == Owner.SERVICE && slot.reservation.request().victims().isEmpty()
         && !slot.reservation.request().isResumed();
   }

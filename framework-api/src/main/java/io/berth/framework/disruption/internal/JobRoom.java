@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -30,7 +31,7 @@ public final class JobRoom implements RoomHold {
   final Map<String, PodInfo> keptOut = new LinkedHashMap<>();
   InQueues inQueues;
   boolean isKeptAfterLoss;
-  boolean isForReplicas;
+  private BooleanSupplier isForReplicas = () -> false;
 
   /** Whether a pod may use the held room. */
   public enum Access {
@@ -93,13 +94,17 @@ public final class JobRoom implements RoomHold {
   }
 
   /** Marks the hold as that of a service's replicas, which goes before the winners without victims on its nodes. */
-  public JobRoom forReplicas() {
-    isForReplicas = true;
+  public JobRoom forReplicasWhile(BooleanSupplier condition) {
+    isForReplicas = condition;
     return this;
   }
 
+  boolean isForReplicas() {
+    return isForReplicas.getAsBoolean();
+  }
+
   boolean isReplacement(PodInfo pod) {
-    return isForReplicas && access.apply(pod) == Access.OPEN;
+    return isForReplicas() && access.apply(pod) == Access.OPEN;
   }
 
   /** Returns the hold as listeners see it. */

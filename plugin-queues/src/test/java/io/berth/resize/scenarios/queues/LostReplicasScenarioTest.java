@@ -142,4 +142,40 @@ final class LostReplicasScenarioTest {
     time.advance(Duration.ofSeconds(20));
     assertThat(bound()).contains("guest");
   }
+
+  @Test
+  void aLeaderKeepsItsRoomWhileItsWorkersTerminateAfterIt() {
+    KaiPodGroup old = KaiPodGroup.of("default", "v1", "owner").withMinMember(2);
+    begin(set(1), old, member("llm-0", "v1").on("n0").obj(), member("llm-0-1", "v1").on("n1").obj());
+
+    end("llm-0");
+    cluster.remove(old);
+    cluster.delete(requireNonNull(cluster.pod("llm-0-1")));
+    add(KaiPodGroup.of("default", "v2", "owner").withMinMember(2), member("llm-0", "v2").obj());
+    time.advance(Duration.ofMinutes(5));
+    assertThat(bound()).doesNotContain("guest");
+    cluster.remove(requireNonNull(cluster.pod("llm-0-1")));
+    add(member("llm-0-1", "v2").obj());
+
+    assertThat(bound()).containsExactly("llm-0", "llm-0-1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRoomOfAGangsReplicaIsClosedToHigherPrioritiesWhileItIsWanted(boolean shrinks) {
+    PodFixture first = replica("llm-0", "StatefulSet").annotation(KaiPodGroup.ANNOTATION, "gang");
+    PodFixture second = replica("llm-1", "StatefulSet").annotation(KaiPodGroup.ANNOTATION, "gang");
+    begin(set(2), KaiPodGroup.of("default", "gang", "owner").withMinMember(2), first.on("n0").obj(), second.on("n1").obj());
+
+    end("llm-1");
+    assertThat(bound()).containsExactly("llm-0");
+    if (shrinks) {
+      cluster.update(set(1));
+    } else {
+      add(replica("llm-1", "StatefulSet").annotation(KaiPodGroup.ANNOTATION, "gang").obj());
+    }
+    time.advance(Duration.ofSeconds(20));
+
+    assertThat(bound()).containsExactlyInAnyOrder("llm-0", shrinks ? "guest" : "llm-1");
+  }
 }

@@ -245,10 +245,16 @@ public final class SchedulerQueues implements QueueListener {
     return jobRoom;
   }
 
+  /** Begins or ends a hold under the bounds of queues. Unless it is also in the {@link HeldRoom}, its nodes stay open. */
+  public void holdInQueues(JobRoom job, boolean inForce) {
+    outdateAnswers();
+    jobRoom.holdChanged(job, inForce).forEach(queue -> notify(each -> each.usageChanged(queue, true)));
+  }
+
   private void holdChanged(RoomHold hold, boolean inForce) {
     version++;
     if (hold instanceof JobRoom job) {
-      jobRoom.holdChanged(job, inForce).forEach(queue -> notify(each -> each.usageChanged(queue, true)));
+      holdInQueues(job, inForce);
     } else {
       PodInfo winner = hold.arriving().get(0).pod();
       planned.reserve(hold.arriving().get(0), inForce);

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -48,6 +49,9 @@ public final class Vacancies {
   public void add(Vacancy vacancy) {
     if (byUid.putIfAbsent(vacancy.pod.uid(), vacancy) == null) {
       queues.outdateAnswers();
+      vacancy.predecessors = of(vacancy.replica.service()).stream().filter(earlier -> earlier.hasHeir(vacancy.pod))
+          .flatMap(earlier -> Stream.concat(earlier.predecessors.stream(), Stream.of(earlier.pod.uid())))
+          .filter(byUid::containsKey).toList();
       byService.computeIfAbsent(vacancy.replica.service(), unused -> new CopyOnWriteArrayList<>()).add(vacancy);
     }
   }
@@ -56,6 +60,10 @@ public final class Vacancies {
     queues.outdateAnswers();
     byUid.remove(vacancy.pod.uid());
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
+  }
+
+  public boolean isEmpty() {
+    return byUid.isEmpty();
   }
 
   public Stream<Vacancy> all() {
@@ -106,18 +114,34 @@ public final class Vacancies {
         || (!group.isEmpty() && group.equals(other.membership.podGroup()) && pod.namespace().equals(other.pod.namespace()));
   }
 
+  /** Returns a pod's access to held places. A pod that could preempt the replicas if they ran may take their room. */
+  public JobRoom.Access accessOf(PodInfo pod, List<Vacancy> held) {
+    if (isReplacement(pod) && held.stream().anyMatch(usableBy(pod))) {
+      return JobRoom.Access.OPEN;
+    }
+    boolean couldPreempt = held.stream().allMatch(each -> each.membership.preemptible() && queues.priority(pod) > each.priority
+        && queues.job(pod).membership().queue().equals(each.membership.queue()));
+    return couldPreempt ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
+  }
+
   /**
    * Returns the part of a non-preemptible quota that terminating pods pass on to a replacement. The pods of other services count if they
-   * have their heirs, or the first service to use this rule would block the second.
+   * have their heirs, or the first service to use this rule would block the second. A replica that is not wanted passes nothing on.
    */
   QueueUsage passedOnTo(QueuePod counted, String queue) {
     PodInfo pod = byUid.isEmpty() ? null : handle.pod(counted.key());
     if (pod == null || !isReplacement(pod)) {
       return QueueUsage.ZERO;
     }
-    QueueAmounts sum = in(queue).filter(usableBy(pod).or(each -> each.heir != null)).map(this::quotaStillUsedBy)
-        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    QueueAmounts sum = in(queue).filter(usableBy(pod).and(Vacancy::isHeld).or(each -> each.heir != null))
+        .filter(this::isOldestOfItsReplica).map(this::quotaStillUsedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
     return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
+  }
+
+  /** Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. */
+  private boolean isOldestOfItsReplica(Vacancy vacancy) {
+    return vacancy.predecessors.stream().flatMap(uid -> Stream.ofNullable(byUid.get(uid)))
+        .allMatch(earlier -> quotaStillUsedBy(earlier).equals(QueueAmounts.ZERO));
   }
 
   /** A claim that the pod names may stay in use by other pods. */

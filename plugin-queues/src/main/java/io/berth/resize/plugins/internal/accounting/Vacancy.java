@@ -26,6 +26,10 @@ public final class Vacancy {
   /** The pending replacement that waits for the old pod to make room, and needs no other remedy. */
   public @Nullable PodInfo claimant;
   public State state = State.NEEDLESS;
+  /** Set if the replacement cannot use the node. It still needs the quota, to start elsewhere. */
+  public boolean isNodeGivenUp;
+  /** The UIDs of the earlier pods of this replica that still had vacancies when this one began. */
+  List<String> predecessors = List.of();
 
   /** Whether the place is held. */
   public enum State {
@@ -35,7 +39,7 @@ public final class Vacancy {
     AWAITS_START,
     /** It has an heir, or the service does not want the replica. Both can change. */
     NEEDLESS,
-    /** It is above the quota, or the replacement cannot use it. */
+    /** It is above the quota, or the new pod is in another queue. */
     GIVEN_UP
   }
 
@@ -52,6 +56,10 @@ public final class Vacancy {
 
   public boolean isHeld() {
     return state == State.AWAITS_CREATION || state == State.AWAITS_START;
+  }
+
+  public boolean holdsNode() {
+    return isHeld() && !isNodeGivenUp;
   }
 
   public boolean hasHeir(PodInfo candidate) {

@@ -24,13 +24,16 @@ import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -63,6 +66,8 @@ final class LostMembers {
   private final IdleAllowance allowance = new IdleAllowance();
   /** By the ID of the gang. */
   private final Map<String, Loss> losses = new LinkedHashMap<>();
+  /** The IDs of the gangs whose holds had the rules of replicas at the last review. */
+  private final Set<String> withReplicas = new HashSet<>();
   private boolean leading;
 
   /** The lost members of one gang, and when the first and the last of them are gone. */
@@ -123,7 +128,8 @@ final class LostMembers {
 
   private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
     int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
-    return roomOf("a lost member of gang " + gang.root().name(), lost, devices, other -> accessOf(other, gang.id(), priority));
+    return roomOf("a lost member of gang " + gang.root().name(), lost, devices, other -> accessOf(other, gang.id(), lost, priority))
+        .forReplicasWhile(() -> !queues.heldReplicasAmong(lost).isEmpty());
   }
 
   /** Returns a hold in which lost pods stand in for their replacements. */
@@ -184,8 +190,15 @@ final class LostMembers {
   }
 
   /** An owner could reclaim a borrower's room if the gang ran, so idle room yields to it as well. */
-  private JobRoom.Access accessOf(PodInfo pod, String gang, int priority) {
-    if (gang.equals(gangOf(pod)) || queues.priority(pod) > priority) {
+  private JobRoom.Access accessOf(PodInfo pod, String gang, List<PodInfo> lost, int priority) {
+    if (gang.equals(gangOf(pod))) {
+      return JobRoom.Access.OPEN;
+    }
+    List<Vacancy> replicas = queues.heldReplicasAmong(lost);
+    if (!replicas.isEmpty()) { // this hold stands in for the stricter one of their service
+      return queues.accessToReplicas(pod, replicas);
+    }
+    if (queues.priority(pod) > priority) {
       return JobRoom.Access.OPEN;
     }
     Loss loss = losses.get(gang);
@@ -234,8 +247,19 @@ final class LostMembers {
       } else if (!now.isBefore(limit)) {
         end(loss, "the gang has kept room idle for too long");
       } else {
+        retryIfReplicasAreGivenUp(loss);
         alarm.ringBy(Collections.min(List.of(due, limit, now.plus(REVIEW_INTERVAL))));
       }
+    }
+  }
+
+  /** The hold then admits more pods, which no event shows. */
+  private void retryIfReplicasAreGivenUp(Loss loss) {
+    if (!queues.heldReplicasAmong(loss.lost).isEmpty()) {
+      withReplicas.add(loss.gang.id());
+    } else if (withReplicas.remove(loss.gang.id())) {
+      HeldRoom.of(handle).amend(loss.entry, loss.entry.inQueues());
+      queues.tellHeldPods(loss.entry);
     }
   }
 
@@ -285,6 +309,7 @@ final class LostMembers {
 
   private void end(Loss loss, String reason) {
     losses.remove(loss.gang.id());
+    withReplicas.remove(loss.gang.id());
     StoredState.of(handle).changed();
     allowance.spend(loss.gang.id(), loss.firstGone, handle.timers().now());
     HeldRoom.of(handle).end(loss.entry, reason);

@@ -31,7 +31,9 @@ import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
@@ -39,6 +41,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -47,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A replica that begins to terminate leaves a {@link Vacancy}, unless the scheduler has evicted it.
  *   <li>The next pod in its position that gets or wins a node fills it.
  *   <li>Of the other vacancies, as many are held as the service lacks pods. A pending pod for each of them waits, and evicts no pod.
- *   <li>A review gives up those that are above the quota or of no use to the replacement, and ends those whose time is up.
+ *   <li>A review ends those that are above the quota or whose time is up. One whose node is of no use keeps only its quota.
  * </ol>
  *
  * <p>For example, a Deployment with {@code Recreate} goes from four replicas to three of a new version. All four pods terminate, and the
@@ -154,14 +158,23 @@ final class LostReplicas {
     }
   }
 
+  /** The PodGroup that names a worker's queue may have been deleted with its leader. The leader's vacancy still has that queue. */
   private void lost(Replica replica, PodInfo pod) {
     PodJob job = queues.job(pod);
+    String group = PodControllers.groupIndexOf(pod);
     if (!job.membership().queue().isEmpty()) {
-      QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
-      List<AllocationResult> devices = HeldRoom.of(handle).devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
-      Instant now = handle.timers().now();
-      add(new Vacancy(replica, pod, job.membership(), job.priority(), charge, devices, endOfGrace(pod).filter(now::isBefore).orElse(now)));
+      add(newVacancy(replica, pod, job.membership(), job.priority()));
+    } else if (group != null) {
+      vacancies.of(replica.service()).stream().filter(each -> group.equals(PodControllers.groupIndexOf(each.pod))).findFirst()
+          .ifPresent(leader -> add(newVacancy(replica, pod, leader.membership, leader.priority)));
     }
+  }
+
+  private Vacancy newVacancy(Replica replica, PodInfo pod, Membership membership, int priority) {
+    QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
+    List<AllocationResult> devices = HeldRoom.of(handle).devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
+    Instant now = handle.timers().now();
+    return new Vacancy(replica, pod, membership, priority, charge, devices, endOfGrace(pod).filter(now::isBefore).orElse(now));
   }
 
   private static Optional<Instant> endOfGrace(PodInfo pod) {
@@ -218,14 +231,14 @@ final class LostReplicas {
     boolean isPlaced = RoomTracker.of(handle).isPlaced(heir);
     Predicate<Vacancy> isTaken = each -> each.pod.nodeName().equals(heir.nodeName()) && (!isPlaced || isGone(each));
     Vacancy own = vacancies.openTo(heir)
-        .max(Comparator.comparing(isTaken::test).thenComparing(this::isGone).thenComparing(each -> !each.isHeld())).orElse(null);
+        .max(Comparator.comparing(isTaken::test).thenComparing(this::isGone).thenComparing(each -> !each.holdsNode())).orElse(null);
     if (own == null) {
       return;
     }
     own.heir = heir;
     if (isGone(own) && !isTaken.test(own)) { // a leader may start on its worker's node, and the worker then needs the leader's
       vacancies.of(own.replica.service()).stream()
-          .filter(other -> other.isHeld() && isGone(other) && isTaken.test(other) && other.charge.equals(own.charge)).findFirst()
+          .filter(other -> other.holdsNode() && isGone(other) && isTaken.test(other) && other.charge.equals(own.charge)).findFirst()
           .ifPresent(own::swapWith);
     }
   }
@@ -256,7 +269,8 @@ final class LostReplicas {
   private void holdAsManyAsNeeded(Replica replica, List<Vacancy> places) {
     Iterator<PodInfo> waiting = waitingIn(replica).iterator();
     int uncreated = controllers.wantedIn(replica, places.get(0).pod) - pods.charges(replica).size();
-    for (Vacancy place : places) {
+    List<Vacancy> unheld = places.stream().filter(place -> !place.isHeld()).toList();
+    for (Vacancy place : places.stream().sorted(Comparator.comparing(each -> each.isNodeGivenUp)).toList()) {
       place.claimant = null;
       if (place.state == Vacancy.State.GIVEN_UP) {
         continue;
@@ -264,13 +278,16 @@ final class LostReplicas {
       if (place.heir == null && waiting.hasNext()) {
         PodInfo next = waiting.next();
         place.state = Vacancy.State.AWAITS_START;
-        place.claimant = isComingFree(place) ? next : null;
+        place.claimant = place.holdsNode() && isComingFree(place) ? next : null;
       } else if (place.heir == null && uncreated > 0) {
         place.state = Vacancy.State.AWAITS_CREATION;
         uncreated--;
       } else {
         place.state = Vacancy.State.NEEDLESS;
       }
+    }
+    if (unheld.stream().anyMatch(place -> place.isHeld() && !isGone(place))) { // its quota is passed on from now on
+      waitingIn(replica).forEach(pod -> retried.add(pod.key()));
     }
   }
 
@@ -281,7 +298,11 @@ final class LostReplicas {
 
   private boolean isComingFree(Vacancy place) {
     PodInfo old = RoomTracker.latest(handle, place.pod);
-    return old == null ? queues.ended().deadlineOf(place.pod).isAfter(handle.timers().now()) : handle.room().isLeaving(old);
+    Instant now = handle.timers().now();
+    if (old == null) {
+      return queues.ended().deadlineOf(place.pod).isAfter(now);
+    }
+    return handle.room().isLeaving(old) && Remedies.endsSoon(old, now);
   }
 
   private Map<Replica, List<Vacancy>> byPosition(String service) {
@@ -298,9 +319,8 @@ final class LostReplicas {
       return;
     }
     Instant now = handle.timers().now();
-    boolean areAllGone = vacancies.of(service).stream().allMatch(this::isGone);
+    updateDueTimes(vacancies.of(service), now);
     for (Vacancy each : vacancies.of(service)) {
-      each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
       if (!now.isBefore(each.due.plus(period))) {
         vacancies.remove(each);
         waitingIn(each.replica).forEach(pod -> retried.add(pod.key()));
@@ -317,6 +337,25 @@ final class LostReplicas {
     }
   }
 
+  /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */
+  private void updateDueTimes(List<Vacancy> places, Instant now) {
+    Map<String, Instant> latestByGroup = new HashMap<>();
+    boolean areAllGone = places.stream().allMatch(this::isGone);
+    for (Vacancy each : places) {
+      each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
+      String group = PodControllers.groupIndexOf(each.pod);
+      if (group != null) {
+        latestByGroup.merge(group, each.due, BinaryOperator.maxBy(Comparator.naturalOrder()));
+      }
+    }
+    for (Vacancy each : places) {
+      String group = PodControllers.groupIndexOf(each.pod);
+      if (group != null && each.isHeld()) {
+        each.due = requireNonNull(latestByGroup.get(group));
+      }
+    }
+  }
+
   /** An heir that is not bound yet may still lose its node. */
   private boolean isSettled(Vacancy vacancy) {
     return isGone(vacancy) && !vacancy.isHeld() && (vacancy.heir == null || handle.podWait(vacancy.heir.uid()) == null);
@@ -324,12 +363,18 @@ final class LostReplicas {
 
   /** One pod of each revision stands for the others. A pod that waits for its claim or its gang cannot be judged yet. */
   private void giveUpUseless(Replica replica, List<Vacancy> places) {
-    List<Vacancy> held = places.stream().filter(Vacancy::isHeld).toList();
+    List<Vacancy> held = places.stream().filter(Vacancy::holdsNode).toList();
     Set<String> revisions = new HashSet<>();
     List<PodInfo> samples = waitingIn(replica).stream().filter(pod -> revisions.add(RoomService.workloadOf(pod))).toList();
     if (!held.isEmpty() && !samples.isEmpty() && EnginePlanning.canBeginTrial(handle)
         && samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner())) {
-      room.uselessTo(samples, held).forEach(each -> each.state = Vacancy.State.GIVEN_UP);
+      boolean needsQuota = samples.stream().anyMatch(vacancies::isReplacement);
+      for (Vacancy useless : room.uselessTo(samples, held)) {
+        useless.isNodeGivenUp = true;
+        if (!needsQuota) {
+          useless.state = Vacancy.State.GIVEN_UP;
+        }
+      }
     }
   }
 }

@@ -136,7 +136,19 @@ public final class OptionalQueues {
 
   /** Returns whether the pod replaces a replica whose room has not been given up. */
   boolean hasRoomOfReplica(PodInfo pod) {
-    return replacesReplica(pod) && requireNonNull(queues).vacancies().openTo(pod).anyMatch(each -> each.state != Vacancy.State.GIVEN_UP);
+    return replacesReplica(pod) && requireNonNull(queues).vacancies().openTo(pod)
+        .anyMatch(each -> each.state != Vacancy.State.GIVEN_UP && !each.isNodeGivenUp);
+  }
+
+  /** Returns the vacancies of these lost pods whose nodes are held for a service. */
+  List<Vacancy> heldReplicasAmong(List<PodInfo> lost) {
+    SchedulerQueues all = queues;
+    return all == null || all.vacancies().isEmpty() ? List.of()
+        : lost.stream().flatMap(pod -> Stream.ofNullable(all.vacancies().leftBy(pod))).filter(Vacancy::holdsNode).toList();
+  }
+
+  JobRoom.Access accessToReplicas(PodInfo pod, List<Vacancy> held) {
+    return requireNonNull(queues).vacancies().accessOf(pod, held);
   }
 
   boolean savesWork() {

@@ -23,13 +23,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The entries of the {@link HeldRoom} for the held {@linkplain Vacancy vacancies}, one for each service. */
+/** The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. */
 final class ReplicaRoom {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final LostMembers lostMembers;
   private final Map<String, Entry> byService = new HashMap<>();
+  private final Map<String, Entry> quotaByService = new HashMap<>();
 
   private record Entry(List<PodInfo> pods, JobRoom room) {}
 
@@ -40,9 +41,32 @@ final class ReplicaRoom {
     this.lostMembers = lostMembers;
   }
 
-  /** Brings the entry of a service up to date. It leaves out the room that a gang holds already, or queues would count it twice. */
+  /** Brings the entries of a service up to date. It leaves out the room that a gang holds already, or queues would count it twice. */
   void update(String service) {
     List<Vacancy> held = vacancies.of(service).stream().filter(each -> each.isHeld() && !lostMembers.holdsRoomOf(each.pod)).toList();
+    holdQuota(service, held.stream().filter(each -> each.isNodeGivenUp).toList());
+    holdNodes(service, held.stream().filter(Vacancy::holdsNode).toList());
+  }
+
+  private void holdQuota(String service, List<Vacancy> held) {
+    List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
+    Entry earlier = quotaByService.get(service);
+    if (pods.equals(earlier == null ? List.of() : earlier.pods)) {
+      return;
+    }
+    if (earlier != null) {
+      quotaByService.remove(service);
+      queues.holdInQueues(earlier.room, false);
+    }
+    if (!held.isEmpty()) {
+      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, Map.of(), pod -> vacancies.accessOf(pod, held));
+      quotaByService.put(service, new Entry(pods, room));
+      queues.holdInQueues(room, true);
+    }
+    StoredState.of(handle).changed();
+  }
+
+  private void holdNodes(String service, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
     Entry earlier = byService.get(service);
     if (earlier != null && held.isEmpty()) {
@@ -50,8 +74,8 @@ final class ReplicaRoom {
       HeldRoom.of(handle).end(earlier.room, "no replacement needs it or may keep it any longer");
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.pods.equals(pods))) {
-      JobRoom room =
-          LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), pod -> accessOf(pod, held)).forReplicas();
+      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), pod -> vacancies.accessOf(pod, held))
+          .forReplicasWhile(() -> true);
       byService.put(service, new Entry(pods, room));
       HeldRoom.of(handle).put(earlier == null ? null : earlier.room, room);
       StoredState.of(handle).changed();
@@ -65,21 +89,11 @@ final class ReplicaRoom {
     for (Vacancy each : vacancies.of(service)) {
       String node = each.pod.nodeName();
       boolean hasHeirThere = each.heir != null && each.heir.nodeName().equals(node);
-      if (!each.devices.isEmpty() && nodes.contains(node) && (each.isHeld() || hasHeirThere)) {
+      if (!each.devices.isEmpty() && nodes.contains(node) && (each.holdsNode() || hasHeirThere)) {
         devices.merge(node, each.devices, (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList());
       }
     }
     return devices;
-  }
-
-  /** A pod that could preempt the replicas if they ran may take their room. */
-  private JobRoom.Access accessOf(PodInfo pod, List<Vacancy> held) {
-    if (vacancies.isReplacement(pod) && held.stream().anyMatch(vacancies.usableBy(pod))) {
-      return JobRoom.Access.OPEN;
-    }
-    boolean couldPreempt = held.stream().allMatch(each -> each.membership.preemptible() && queues.priority(pod) > each.priority
-        && queues.job(pod).membership().queue().equals(each.membership.queue()));
-    return couldPreempt ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
   }
 
   /** Returns the places that none of these pending pods could use, even once the leaving pods have gone. */

@@ -224,6 +224,11 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return ComingRoom.leavingBy(handle, handle.timers().now().plus(SOON).minus(LeavingPods.OVERRUN));
   }
 
+  /** Returns whether the grace period of a leaving replica ends soon enough for its replacement to wait. */
+  public static boolean endsSoon(PodInfo pod, Instant now) {
+    return !LeavingPods.dueAt(pod, now).minus(LeavingPods.OVERRUN).isAfter(now.plus(SOON));
+  }
+
   /** A guess that saves most checks. A gang's preemption counts on all leaving pods anyway. */
   private boolean mayFitWithoutLeavingPods(PodInfo pod) {
     return handle.podGroups().canBePlacedAlone(pod) && leavingSoon(handle).stream().map(PodInfo::nodeName).distinct()

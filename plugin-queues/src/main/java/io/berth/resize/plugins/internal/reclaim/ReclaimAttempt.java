@@ -7,6 +7,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
@@ -20,7 +21,10 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.ShareExcess;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.accounting.Vacancies;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.berth.resize.plugins.internal.limits.QueuePreemption;
+import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.reasons.Obstacle;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
@@ -37,6 +41,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -268,7 +273,7 @@ final class ReclaimAttempt {
     var rule = new ReclaimRule(shared, givers, entitlement, atBest, offer, refusers, steps);
     List<PricedUnit> units = offer.units();
     steps.read(units.size());
-    List<PodInfo> leaving = queues.planned().leaving();
+    List<PodInfo> leaving = leavingToCountOn();
     BorrowedRoom borrowed = entitlement.preempts() ? BorrowedRoom.NONE : BorrowedRoom.yieldingTo(job, shared);
     boolean mayNeedNoVictims = !entitlement.preempts() && !(leaving.isEmpty() && borrowed.requests().isEmpty());
     if (!mayNeedNoVictims && !offer.hasLastResort() && units.stream().noneMatch(rule::mayEvict)) {
@@ -292,7 +297,7 @@ final class ReclaimAttempt {
     if (!borrowed.requests().isEmpty() && (choice == null || !choice.victims().isEmpty())) {
       var withoutBorrowers = new PlanningTrials(givers.inventory, waiting, borrowed.view(), leaving, refusers, steps);
       Choice other = choose(units, offer, rule, withoutBorrowers).choice();
-      if (other != null && !mayBeLimited(other) && (choice == null || other.price().isBelow(choice.price()))) {
+      if (other != null && isWithinLimits(other) && (choice == null || other.price().isBelow(choice.price()))) {
         return new Found(other, ReclaimChoice.divide(other, job, rule.explain(other)), offer.firstEnd().isPresent(), borrowed);
       }
     }
@@ -304,9 +309,32 @@ final class ReclaimAttempt {
             BorrowedRoom.NONE);
   }
 
+  /**
+   * A replacement does not reserve the room of a predecessor that is too slow to wait for. Nor does another job while that replacement
+   * awaits its victims on the same node: two winners of a node start only when both fit.
+   */
+  private List<PodInfo> leavingToCountOn() {
+    List<PodInfo> leaving = queues.planned().leaving();
+    Vacancies vacancies = queues.vacancies();
+    if (vacancies.isEmpty()) {
+      return leaving;
+    }
+    Predicate<Vacancy> isOwn = vacancies.usableBy(job.head());
+    Instant now = job.handle().timers().now();
+    return leaving.stream().filter(pod -> {
+      Vacancy place = vacancies.leftBy(pod);
+      return place == null || Remedies.endsSoon(pod, now) || !(isOwn.test(place) || hasWaitingHeir(place));
+    }).toList();
+  }
+
+  private boolean hasWaitingHeir(Vacancy place) {
+    PodInfo heir = place.heir;
+    return heir != null && heir.nodeName().equals(place.pod.nodeName()) && job.handle().room().reservationOf(heir) != null;
+  }
+
   /** A borrower would lose its room for nothing, in each round, if the limits on evictions then refused the request. */
-  private boolean mayBeLimited(Choice choice) {
-    return !choice.victims().isEmpty() && (shared.args.limits().reportOnly() || shared.args.limits().maxPerMinute() > 0);
+  private boolean isWithinLimits(Choice choice) {
+    return RoomTracker.of(job.handle()).allowsEvictions(shared.args.limits(), choice.victims().size());
   }
 
   /** Searches among these units, and then also among those whose earned protection may yield. */
