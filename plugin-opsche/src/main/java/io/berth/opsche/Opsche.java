@@ -338,6 +338,7 @@ public final class Opsche
 
   @Override
   public Status reserve(CycleState state, PodInfo pod, String nodeName) {
+    ComingRoom.of(handle).notePlacement(pod);
     return enforcer.reserve(pod, nodeName);
   }
 

@@ -161,6 +161,19 @@ class ComingRoomScenarioTest {
     assertThat(world.after(15).evicted()).hasSize(1);
   }
 
+  @Test
+  void aStuckRolloutThatPlacesANewPodCountsAgain() {
+    world.args.mode(Mode.PERIODIC).minPendingTime(Duration.ofMinutes(3));
+    cluster(pod("fixed").cpu("5"), 30).replicaSets.stop();
+    world.world.cluster().create(numbered(1, revision("old", 1, 1)));
+    world.world.cluster().create(numbered(2, revision("new", 1, 1)));
+    world.create(waiting("web-old").ownerReference("apps/v1", "ReplicaSet", "old")).after(170);
+    world.create(pod("web-new").ownerReference("apps/v1", "ReplicaSet", "new"));
+
+    assertThat(world.after(115).evicted()).isEmpty();
+    assertThat(world.after(15).evicted()).hasSize(1);
+  }
+
   private static ReplicaSet numbered(int revision, ReplicaSet set) {
     return set.edit().editMetadata().addToAnnotations("deployment.kubernetes.io/revision", "" + revision).endMetadata().build();
   }

@@ -95,12 +95,17 @@ public final class ComingRoom {
 
   /**
    * Returns until when a pending pod of an old revision is likely to be deleted by its rollout, so that it needs no room. That counts from
-   * the pod's creation or from the start of the rollout. Afterwards, the rollout may be stuck.
+   * the pod's creation or from the rollout's latest step. Afterwards, the rollout may be stuck.
    */
   public Optional<Instant> endOfOutdatedWait(PodInfo pod) {
     return controllers.laterRevisionOf(pod).stream()
-        .flatMap(revision -> Stream.concat(PodAges.creationOf(pod.pod()).stream(), controllers.startOfRollout(revision).stream()))
+        .flatMap(revision -> Stream.concat(PodAges.creationOf(pod.pod()).stream(), controllers.latestStepOf(revision).stream()))
         .flatMap(start -> endOfFirst(PATIENCE, start).stream()).max(Comparator.naturalOrder());
+  }
+
+  /** Records that a pod has got a node. That may revive a stuck rollout, which deletes an old pod once this one is ready. */
+  public void notePlacement(PodInfo pod) {
+    controllers.notePlacement(pod, handle.timers().now());
   }
 
   /** Returns the end of this time after the start, if that is to come. A start far in the future shows only that the clocks differ. */

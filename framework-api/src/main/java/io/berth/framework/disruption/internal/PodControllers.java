@@ -48,8 +48,8 @@ public final class PodControllers {
   private final Lister<StatefulSet> statefulSets;
   /** The ReplicaSets of each Deployment by name, by the Deployment's {@code namespace/name}. */
   private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
-  /** When a rollback has made a ReplicaSet the latest revision again, by its UID. */
-  private final Map<String, Instant> rollbacks = new HashMap<>();
+  /** By the UID of a ReplicaSet, when one of its pods last got a node, or a rollback made it the latest revision again. */
+  private final Map<String, Instant> latestSteps = new HashMap<>();
 
   /**
    * The identity that a pod of a service shares with its replacement.
@@ -73,14 +73,14 @@ public final class PodControllers {
         forget(before);
         onAdd(after);
         if (numberIn(after, AnnotationKeys.REVISION) > numberIn(before, AnnotationKeys.REVISION)) {
-          rollbacks.put(after.getMetadata().getUid(), handle.timers().now());
+          latestSteps.put(after.getMetadata().getUid(), handle.timers().now());
         }
       }
 
       @Override
       public void onDelete(ReplicaSet set, boolean finalStateUnknown) {
         forget(set);
-        rollbacks.remove(set.getMetadata().getUid());
+        latestSteps.remove(set.getMetadata().getUid());
       }
     });
   }
@@ -232,9 +232,16 @@ public final class PodControllers {
         : otherRevisionsOf(set).filter(other -> !isScaledToZero(other) && OLDEST_FIRST.compare(set, other) < 0).max(OLDEST_FIRST);
   }
 
-  /** Returns when the ReplicaSet has become the latest revision. */
-  Optional<Instant> startOfRollout(ReplicaSet set) {
-    return Optional.ofNullable(rollbacks.get(set.getMetadata().getUid())).or(() -> PodAges.creationOf(set));
+  void notePlacement(PodInfo pod, Instant now) {
+    ReplicaSet set = replicaSetOf(pod);
+    if (set != null) {
+      latestSteps.put(set.getMetadata().getUid(), now);
+    }
+  }
+
+  /** Returns when the rollout to this ReplicaSet has begun, or has last made progress. */
+  Optional<Instant> latestStepOf(ReplicaSet set) {
+    return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).or(() -> PodAges.creationOf(set));
   }
 
   private static long numberIn(ReplicaSet set, String annotation) {
