@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.TrialView;
@@ -7,7 +8,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.limits.Gangs;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -26,8 +30,22 @@ record BorrowedRoom(List<Reservation> requests) {
     Gangs gangs = shared.limits.gangs();
     Predicate<PodInfo> isBorrower = pod -> shared.queues.pending().of(pod) != null && !pod.isSystemCritical()
         && shared.queues.job(pod).membership().preemptible() && gangs.standingOf(job.head()).isOwnerAgainst(gangs.standingOf(pod));
-    return new BorrowedRoom(job.handle().room().reservations().stream()
-        .filter(each -> onlyWaits(each.request()) && winnersOf(each).allMatch(isBorrower)).toList());
+    List<Reservation> yielding = new ArrayList<>();
+    Set<String> earlierVictims = new HashSet<>();
+    for (Reservation each : job.handle().room().reservations()) {
+      RoomRequest request = each.request();
+      if ((onlyWaits(request) || onlyShares(request, earlierVictims)) && winnersOf(each).allMatch(isBorrower)) {
+        yielding.add(each);
+      }
+      request.victims().forEach(victim -> earlierVictims.add(victim.pod().uid()));
+    }
+    return new BorrowedRoom(List.copyOf(yielding));
+  }
+
+  /** Two pods that preempt in one instant may name the same victim. It goes for the first, so the second has evicted no pod. */
+  private static boolean onlyShares(RoomRequest request, Set<String> earlierVictims) {
+    return request.cause() == EvictionCause.PREEMPTION && !request.victims().isEmpty()
+        && request.victims().stream().allMatch(victim -> !victim.pod().terminating() && earlierVictims.contains(victim.pod().uid()));
   }
 
   /** A resumed request, or a repeated one of a preemptor's cycle, may have had victims before. */
