@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-httpclient-vertx-5</artifactId>
-      <version>7.9.1</version>
+      <version>7.9.0</version>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
