@@ -22,6 +22,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.GroupLosses;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -100,7 +101,7 @@ final class GangPreemption {
     PodInfo weakest = Collections.min(core, Comparator.comparingInt(member -> ranks.rankOf(member).priority()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, weakest, ownRules);
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
-      RoomTracker.of(handle).awaitOwnRules(rules, members);
+      AwaitedEvents.awaitOwnRules(handle, rules, members);
       return result(Code.UNSCHEDULABLE, not.reason(), rules.refusedBy());
     }
     handle.metrics().preemptionAttempt();
@@ -235,7 +236,7 @@ final class GangPreemption {
     }
 
     private PostFilterResult noVictims() {
-      RoomTracker.of(handle).awaitOwnRules(attempt.rules, members);
+      AwaitedEvents.awaitOwnRules(handle, attempt.rules, members);
       return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
     }
 

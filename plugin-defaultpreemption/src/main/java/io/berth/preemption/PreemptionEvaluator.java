@@ -14,7 +14,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.internal.PluginExceptions;
@@ -133,7 +133,7 @@ public final class PreemptionEvaluator {
       if (latest.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }
-      RoomTracker.of(handle).awaitOwnRules(rules, List.of(latest));
+      AwaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
     }
@@ -163,7 +163,7 @@ public final class PreemptionEvaluator {
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);
     }
     ofQueue.refusedWithoutVictims(found.reasons());
-    RoomTracker.of(handle).awaitOwnRules(rules, List.of(latest));
+    AwaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
     String message = NoCandidates.message(latest, handle.snapshot().nodes().size(), found.reasons());
     return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR,
         comingRelease.pluginsToAwait(attempt, found.reasons()));

@@ -22,13 +22,11 @@ import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.EventNote;
-import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
-import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -44,13 +42,11 @@ import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RelevantChange;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
@@ -127,13 +123,6 @@ public final class QueueCapacity
   private static final Status OTHER_POOL = Status.unresolvable("node(s) were not in the node pool of the pod's queue");
   private static final Status BEYOND_RECLAIM = Status.unresolvable("node(s) would give the pod more GPUs than it has reclaimed");
   private static final StateKey.Immutable<NodeChecks> NODE_CHECKS = StateKey.ofImmutable("PreFilter" + NAME);
-  private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
-  private static final PreemptionEligibility NO_QUEUE = new PreemptionEligibility.NotEligible("pods have no queue", NAME);
-  private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible(VictimRules.NON_PREEMPTIBLE, NAME);
-  private static final PreemptionEligibility NOT_SAFE = new PreemptionEligibility.NotEligible(VictimRules.NOT_SAFE_TO_DISRUPT, NAME);
-  /** The replacement of such a victim would preempt the reclaim's winner, again and again. */
-  private static final PreemptionEligibility CRITICAL = new PreemptionEligibility.NotEligible("pods are system-critical", NAME);
-  private static final PreemptionEligibility NOT_LOWER = new PreemptionEligibility.NotEligible("pods have no lower priority", NAME);
 
   private final Handle handle;
   private final SchedulerQueues queues;
@@ -141,7 +130,7 @@ public final class QueueCapacity
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
   private final HeldPods held;
-  private final Lister<KaiPodGroup> podGroups;
+  private final QueueVictimRules victimRules;
   private final SharedGpus sharedGpus;
   private final PodControllers controllers;
   private boolean preEnqueueEnabled;
@@ -174,7 +163,7 @@ public final class QueueCapacity
       limits.preemption().enableFor(handle);
     }
     if (args.writeQueueStatus) {
-      queues.writeStatus(args.queueStatusInterval);
+      queues.publisher().writeStatus(args.queueStatusInterval);
     }
     if (args.foldReports) {
       Refusals.of(handle).foldReportsOf(handle.profileName());
@@ -183,7 +172,7 @@ public final class QueueCapacity
     this.accounting = queues.accounting();
     this.capacity = queues.planned().newCapacityCheck();
     this.held = limits.held();
-    this.podGroups = handle.lister(KaiPodGroup.KIND);
+    this.victimRules = new QueueVictimRules(handle, queues);
     this.sharedGpus = new SharedGpus(accounting);
     this.controllers = PodControllers.of(handle);
   }
@@ -443,7 +432,7 @@ public final class QueueCapacity
     if (known != null && known.uid().equals(pod.uid())) {
       return known.placed() ? null : known;
     }
-    return accounting.rules().reads(pod.pod()) && queues.job(pod).usesQueues() ? QueuePod.of(pod) : null;
+    return queues.uncounted(pod);
   }
 
   private Status status(PodInfo pod, @Nullable Hold hold) {
@@ -485,56 +474,23 @@ public final class QueueCapacity
 
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor) {
-    String queue = queues.job(preemptor).membership().queue();
-    return (unused, victim, node) -> {
-      QueuePod known = accounting.pod(victim.key());
-      // After a slow PostFilter plugin the cycle's snapshot may show a pod that has left the accounting.
-      QueuePod counted = known == null && handle.pod(victim.key()) == null ? pending(victim) : known;
-      Membership member = counted == null ? null : accounting.membership(counted);
-      boolean allowed = member == null ? queue.isEmpty() || queues.isPlaceholder(victim) : !queue.isEmpty() && member.queue().equals(queue);
-      if (!allowed && !preemptor.isSystemCritical()) {
-        return member == null ? NO_QUEUE : OTHER_QUEUE;
-      }
-      return member == null || member.preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
-    };
+    return victimRules.victimsOf(preemptor);
   }
 
   /** A reclaim crosses the borders of queues by its own rules, and a move takes nothing from a queue. A plan evicts as preemption does. */
   @Override
   public VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
-    return switch (cause) {
-      case PREEMPTION, RESIZE -> victimsOf(preemptor);
-      case RECLAIM -> (unused, victim, node) -> victim.isSystemCritical() ? CRITICAL : preemptibility(victim);
-      case PLAN_MOVE -> VictimEligibility.ALL;
-      case PLAN_EVICTION -> victimsOf(preemptor)
-          .and((unused, victim, node) -> queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
-              ? PreemptionEligibility.ELIGIBLE
-              : NOT_LOWER);
-    };
-  }
-
-  private PreemptionEligibility preemptibility(PodInfo pod) {
-    QueuePod counted = queues.counted(pod);
-    return counted == null || accounting.membership(counted).preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
+    return victimRules.victimsOf(preemptor, cause);
   }
 
   @Override
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
-    String group = queues.counted(pod) == null ? "" : queues.job(pod).membership().podGroup();
-    KaiPodGroup object = group.isEmpty() ? null : podGroups.get(pod.namespace(), group);
-    return Stream.of(preemptibility(pod), object == null || object.isSafeToDisrupt() ? PreemptionEligibility.ELIGIBLE : NOT_SAFE)
-        .filter(PreemptionEligibility.NotEligible.class::isInstance).map(PreemptionEligibility.NotEligible.class::cast).toList();
+    return victimRules.refusalsToMove(pod);
   }
 
   @Override
   public @Nullable VictimGroup groupOf(PodInfo pod) {
-    QueuePod counted = queues.counted(pod);
-    PodGroupState gang = handle.podGroups().of(pod); // the scheduler's own rule knows subgroups
-    if (counted == null || !queues.mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
-      return null;
-    }
-    VictimGroup group = new RunningJobs(queues, handle).of(counted);
-    return group.minimum() > 1 || group.leaders() > 0 ? group : null;
+    return victimRules.groupOf(pod);
   }
 
   @Override

@@ -122,7 +122,7 @@ final class Engine {
       queue.orderByAge(ages); // or the room that no hold covers would go to the pods that fail fastest
     }
     connect(Followers.of(handles.get(0)));
-    queue.alsoWake(parts.room().awaitedEvents());
+    queue.alsoWake(parts.awaitedEvents());
     queue.checkWith(parts.room().held().shortcutCheck());
     remedies = RemedyOrder.of(handles.get(0));
     connect(NeedlessCycles.of(handles.get(0)));

@@ -7,6 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
+import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
@@ -67,6 +68,7 @@ record EngineParts(
     Duration preBindTimeout,
     Holds holds,
     Refusals refusals,
+    AwaitedEvents awaitedEvents,
     Guards guards,
     Health health,
     Lifecycle lifecycle,
@@ -116,7 +118,11 @@ record EngineParts(
         room.allNodesChanged();
       }
     });
+    var awaitedEvents = new AwaitedEvents();
     pods.afterChange(pod -> {
+      if (!awaitedEvents.isEmpty() && !pods.needsRoom(pod)) {
+        awaitedEvents.remove(pod.uid());
+      }
       room.podChanged(pod);
       refusals.podChanged(pod);
     });
@@ -135,6 +141,7 @@ record EngineParts(
         new UsageFeed(cache, pods),
         new Stores(),
         new HashMap<>(Map.of(RoomTracker.class, new ProfileHandle.Shared(room, List.of()),
+            AwaitedEvents.class, new ProfileHandle.Shared(awaitedEvents, List.of()),
             Refusals.class, new ProfileHandle.Shared(refusals, List.of()))),
         nodeChanges,
         nominator,
@@ -145,6 +152,7 @@ record EngineParts(
         builder.preBindTimeout,
         new Holds(timers, thread, observer),
         refusals,
+        awaitedEvents,
         new Guards(builder.strict, thread.confinement()),
         new Health(),
         lifecycle,

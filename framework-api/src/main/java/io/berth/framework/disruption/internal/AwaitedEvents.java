@@ -1,9 +1,12 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,7 +21,17 @@ import java.util.Set;
 public final class AwaitedEvents {
   private final Map<String, Set<String>> uidsByPlugin = new HashMap<>();
 
-  AwaitedEvents() {}
+  /** Returns the instance of the handle's scheduler. */
+  public static AwaitedEvents of(Handle handle) {
+    return handle.shared(AwaitedEvents.class, AwaitedEvents::new);
+  }
+
+  /** Has the pods retried at the events of the plugin that has asked for these rules, if its own rules have refused. */
+  public static void awaitOwnRules(Handle handle, VictimRules rules, List<PodInfo> pods) {
+    if (rules instanceof PluginRules asked && asked.hasCallerRefused() && !handle.planning().isInTrial()) {
+      pods.forEach(pod -> of(handle).add(pod, List.of(asked.caller())));
+    }
+  }
 
   public void add(PodInfo pod, Collection<String> plugins) {
     plugins.forEach(plugin -> uidsByPlugin.computeIfAbsent(plugin, unused -> new LinkedHashSet<>()).add(pod.uid()));

@@ -1,30 +1,22 @@
 package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
-import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
-import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -37,9 +29,6 @@ final class OpenReservation implements Reservation {
   static final Duration PATIENCE = Duration.ofSeconds(30);
   /** How long after losing their room the winners of an all-or-nothing request search again. */
   private static final Duration GANG_RETRY = Duration.ofSeconds(5);
-
-  /** The preemption of the default profile, and the service itself, which resumes it after a restart. */
-  private static final Set<String> PLUGINS_OF_UPSTREAMS_PREEMPTORS = Set.of("DefaultPreemption", Takeover.NAME);
 
   private final RoomTracker room;
   private final RoomRequest request;
@@ -57,6 +46,7 @@ final class OpenReservation implements Reservation {
   final EvictionRun run;
   final Owner owner;
   final AwayNodes awayNodes;
+  final Blame blame;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
   /** The position in the order of opening. */
@@ -65,11 +55,6 @@ final class OpenReservation implements Reservation {
   private String reason = "";
   private boolean reviewPosted;
   private boolean hasEvicted;
-  private boolean reportedInVain;
-  private boolean isExcused;
-
-  /** The UIDs of the pods that were on the winners' nodes at the beginning. */
-  private final Set<String> neighbours = new HashSet<>();
   private final Alarm alarm;
   private final WinnerWait wait;
 
@@ -148,6 +133,7 @@ final class OpenReservation implements Reservation {
     this.handle = handle;
     this.alarm = new Alarm(handle, this::review);
     this.awayNodes = new AwayNodes(room, this, handle);
+    this.blame = new Blame(room, this, handle);
     this.wait = new WinnerWait(room, this, handle, alarm);
     this.number = number;
     this.since = handle.timers().now();
@@ -239,64 +225,8 @@ final class OpenReservation implements Reservation {
     return slots.values().stream().anyMatch(slot -> slot.failedBindings > 0);
   }
 
-  /** Tells the brake, once, that the evictions do not help the waiting winners, although other victims might. */
-  void reportInVain(String cause) {
-    if (hasEvicted() && !reportedInVain) {
-      waitingWinners().forEach(winner -> room.winnerBrake.inVain(winner, since, cause, false));
-    }
-    reportedInVain = true;
-  }
-
-  /** Keeps the end of the request from counting for the brake. */
-  void excuse() {
-    isExcused = true;
-  }
-
-  /**
-   * Tells the brake that the request ends unbound, whatever the reason. Only a higher priority, a lost node or the end of the winner
-   * excuses that. A plan has its own pauses, and a pod that preempts exactly as in kube-scheduler has none.
-   */
-  void reportUnlessExcused(String cause) {
-    if (hasEvicted() && !reportedInVain && !isExcused && hasBrake() && !handle.planning().isClosed()) {
-      isExcused = awayNodes.first().isPresent() || slots.values().stream().anyMatch(this::isExcusedOnNode);
-      if (!isExcused) {
-        reportInVain(cause);
-      }
-    }
-  }
-
-  private boolean hasBrake() {
-    return owner != Owner.PLUGIN && !isUpstreamsPreemptor();
-  }
-
-  /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
-  private boolean isUpstreamsPreemptor() {
-    return owner == Owner.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
-        && !room.avoidsHangingPods(request.placements().get(0).pod());
-  }
-
   boolean awaitsAwayNodes() {
-    return hasBrake() && !followsUpstream();
-  }
-
-  void noteNeighbours(Snapshot snapshot) {
-    if (hasBrake()) {
-      request.placements().stream().map(RoomRequest.Placement::node).distinct().flatMap(node -> Stream.ofNullable(snapshot.node(node)))
-          .forEach(node -> node.pods().forEach(pod -> neighbours.add(pod.uid())));
-    }
-  }
-
-  /** Returns whether the node is gone, or a pod that outranks the winner has come to it or has won room there. */
-  private boolean isExcusedOnNode(Slot slot) {
-    NodeInfo node = handle.snapshot().node(slot.placement.node());
-    if (node == null || RoomTracker.isGoing(handle, slot.pod())) {
-      return true;
-    }
-    VictimRules ranks = room.victimRules(EvictionCause.PREEMPTION, slot.current);
-    Stream<PodInfo> laterWinners =
-        room.slotsOn(node.name()).stream().filter(other -> other.reservation.number > number).map(other -> other.current);
-    return Stream.concat(node.pods().stream().filter(pod -> !neighbours.contains(pod.uid())), laterWinners).anyMatch(
-        pod -> pod.priority() > slot.current.priority() || ranks.rankOf(pod).priority() > ranks.rankOf(slot.current).priority());
+    return blame.hasBrake() && !followsUpstream();
   }
 
   void nodeChanged(Slot slot) {
@@ -310,8 +240,8 @@ final class OpenReservation implements Reservation {
   void loseNode(AwayNodes.Absence absence) {
     String why = "node " + absence.slot().placement.node() + " cannot take the pod any more: " + absence.cause();
     if (owner == Owner.POD) {
-      if (!isExcused) {
-        excuse();
+      if (!blame.isExcused()) {
+        blame.excuse();
         handle.activator().activate(waitingWinners());
       }
     } else if (request.isAllOrNothing()) {
@@ -331,27 +261,6 @@ final class OpenReservation implements Reservation {
   @Override
   public boolean isReplaceable() {
     return Reservation.super.isReplaceable() && !awayNodes.mayReturn();
-  }
-
-  /** Returns whether a victim is found to hang for the first time. */
-  boolean reportHangingVictim() {
-    Optional<PodInfo> hanging = reportedInVain || !room.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
-        : leaving.values().stream().filter(this::evicts).flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-            .filter(room::hangs).findFirst();
-    hanging.ifPresent(pod -> reportInVain("a victim hangs in Terminating on node " + pod.nodeName()));
-    return hanging.isPresent();
-  }
-
-  /** Tells the brake of the winners that leave after failed bindings. The members of a gang share the failure. */
-  private void reportFailedBindings(Slot leavingSlot) {
-    Collection<Slot> job = request.isAllOrNothing() ? slots.values() : List.of(leavingSlot);
-    Slot worst = Collections.max(job, Comparator.comparingInt(slot -> slot.failedBindings));
-    if (hasEvicted() && worst.failedBindings > 0) {
-      boolean certain = worst.failedBindings > 1;
-      Stream.concat(Stream.of(worst), job.stream())
-          .forEach(slot -> room.winnerBrake.inVain(slot.current, since, worst.bindingFailure, certain));
-      job.forEach(slot -> slot.failedBindings = 0);
-    }
   }
 
   @Override
@@ -468,7 +377,7 @@ final class OpenReservation implements Reservation {
   public void abandon(String why) {
     if (isOpen()) {
       if (owner == Owner.PLUGIN) {
-        reportHangingVictim();
+        blame.reportHangingVictim();
       }
       reason = why;
       end = State.ABANDONED;
@@ -479,8 +388,8 @@ final class OpenReservation implements Reservation {
 
   private void remove(Slot slot, String boundTo) {
     if (boundTo.isEmpty()) {
-      reportFailedBindings(slot);
-      reportUnlessExcused(reason);
+      blame.reportFailedBindings(slot);
+      blame.reportUnlessExcused(reason);
     } else if (slot.isResize()) {
       room.winnerBrake.started(slot.current);
     }
@@ -523,7 +432,7 @@ final class OpenReservation implements Reservation {
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
     Slot own = room.slotOf(pod);
     if (own != null && own.reservation.expires()) {
-      own.reservation.excuse();
+      own.reservation.blame.excuse();
       own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
     }
     if (!(outcome instanceof Eviction.AlreadyGone)) {
@@ -572,7 +481,7 @@ final class OpenReservation implements Reservation {
       return;
     }
     if (leaving.values().stream().anyMatch(pod -> evicts(pod) && room.victims.hasLeft(pod)) && hasEvicted) {
-      reportInVain(cause);
+      blame.reportInVain(cause);
     } else if (expires()) {
       room.winnerBrake.refused(waitingWinners(), cause);
     }

@@ -8,6 +8,7 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.VictimEligibility;
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,42 @@ final class PluginRules implements VictimRules {
         rules.add(new Rule(plugin, victims));
       }
     }
+  }
+
+  /** Returns all reasons against moving a pod, for which there is no preemptor. */
+  static List<PreemptionEligibility.NotEligible> refusalsToMove(RoomTracker room, PodInfo pod, NodeInfo node) {
+    List<PreemptionExtensions> plugins = room.pluginsOf(pod);
+    List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
+    for (PreemptionExtensions plugin : plugins) {
+      refusals.addAll(PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
+          failure -> List.of(refusal(failure))));
+    }
+    var groups = new Groups(room.handle(), plugins);
+    VictimGroup group = groups.of(pod);
+    Optional.ofNullable(groups.failureFor(pod)).map(PluginRules::refusal).ifPresent(refusals::add);
+    if (group != null && !group.isElastic(pod)) {
+      refusals.add(new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM));
+    }
+    if (room.brake.mayEvict(pod) instanceof PreemptionEligibility.NotEligible braked) {
+      refusals.add(braked);
+    }
+    return refusals;
+  }
+
+  /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
+  static Optional<String> protection(RoomTracker room, RoomRequest.Victim victim, RoomRequest request) {
+    NodeInfo node = room.handle().planning().currentSnapshot().node(victim.pod().nodeName());
+    if (node == null || room.isLeaving(victim.pod())) {
+      return Optional.empty();
+    }
+    String reason = "";
+    for (RoomRequest.Placement winner : request.placements()) {
+      if (!(room.victimRules(victim.cause(), winner.pod()).mayEvict(victim.pod(), node) instanceof PreemptionEligibility.NotEligible not)) {
+        return Optional.empty();
+      }
+      reason = not.reason();
+    }
+    return Optional.of("pod " + victim.pod().key() + " may not be evicted: " + reason);
   }
 
   private VictimEligibility victimsOf(PreemptionExtensions plugin, Instant horizon) {

@@ -21,7 +21,6 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.DecisionLog;
@@ -68,7 +67,6 @@ public final class RoomTracker implements RoomService {
   private final LimitCheck limits = new LimitCheck(this);
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
-  private final AwaitedEvents awaitedEvents = new AwaitedEvents();
   final LeavingPods victims = new LeavingPods(this::handle);
   private final StoredState storedState = new StoredState(this::handle);
   final Brake brake = new Brake(this);
@@ -152,18 +150,6 @@ public final class RoomTracker implements RoomService {
     return held;
   }
 
-  /** Returns the pods that wait for the events of the plugins which have refused their searches. */
-  public AwaitedEvents awaitedEvents() {
-    return awaitedEvents;
-  }
-
-  /** Has the pods retried at the events of the plugin that has asked for these rules, if its own rules have refused. */
-  public void awaitOwnRules(VictimRules rules, List<PodInfo> pods) {
-    if (rules instanceof PluginRules asked && asked.hasCallerRefused() && !handle().planning().isInTrial()) {
-      pods.forEach(pod -> awaitedEvents.add(pod, List.of(asked.caller())));
-    }
-  }
-
   /** Returns the record of the pods that are gone and still have resources. */
   public UnreleasedPods unreleased() {
     return unreleased;
@@ -216,22 +202,7 @@ public final class RoomTracker implements RoomService {
 
   @Override
   public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
-    List<PreemptionExtensions> plugins = pluginsOf(pod);
-    List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
-    for (PreemptionExtensions plugin : plugins) {
-      refusals.addAll(PluginExceptions.get(plugin.name(), PluginExceptions.EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
-          failure -> List.of(PluginRules.refusal(failure))));
-    }
-    var groups = new Groups(handle(), plugins);
-    VictimGroup group = groups.of(pod);
-    Optional.ofNullable(groups.failureFor(pod)).map(PluginRules::refusal).ifPresent(refusals::add);
-    if (group != null && !group.isElastic(pod)) {
-      refusals.add(new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM));
-    }
-    if (brake.mayEvict(pod) instanceof PreemptionEligibility.NotEligible braked) {
-      refusals.add(braked);
-    }
-    return refusals;
+    return PluginRules.refusalsToMove(this, pod, node);
   }
 
   @Override
@@ -241,25 +212,9 @@ public final class RoomTracker implements RoomService {
         && winnerBrake.mayPreempt(winners.get(0)) instanceof PreemptionEligibility.NotEligible stopped) {
       return new Opening.Refused(Status.unschedulable(stopped.reason()), null);
     }
-    return request.victims().stream().flatMap(victim -> protection(victim, request).stream()).findFirst()
+    return request.victims().stream().flatMap(victim -> PluginRules.protection(this, victim, request).stream()).findFirst()
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
         .orElseGet(() -> open(request, listener, Owner.of(request)));
-  }
-
-  /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
-  private Optional<String> protection(RoomRequest.Victim victim, RoomRequest request) {
-    NodeInfo node = handle().planning().currentSnapshot().node(victim.pod().nodeName());
-    if (node == null || isLeaving(victim.pod())) {
-      return Optional.empty();
-    }
-    String reason = "";
-    for (RoomRequest.Placement winner : request.placements()) {
-      if (!(victimRules(victim.cause(), winner.pod()).mayEvict(victim.pod(), node) instanceof PreemptionEligibility.NotEligible not)) {
-        return Optional.empty();
-      }
-      reason = not.reason();
-    }
-    return Optional.of("pod " + victim.pod().key() + " may not be evicted: " + reason);
   }
 
   Opening open(RoomRequest request, RoomListener listener, Owner owner) {
@@ -283,7 +238,7 @@ public final class RoomTracker implements RoomService {
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
     var reservation = new OpenReservation(this, request, listener, handle, owner, nextNumber++);
     Snapshot snapshot = handle.planning().currentSnapshot();
-    reservation.noteNeighbours(snapshot);
+    reservation.blame.noteNeighbours(snapshot);
     if (owner == Owner.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(this::isLeaving).forEach(reservation::alsoAwait);
@@ -329,7 +284,7 @@ public final class RoomTracker implements RoomService {
     }
     OpenReservation.Slot earlier = slotOf(pod);
     if (earlier != null && !pods.isEmpty()) {
-      earlier.reservation.reportUnlessExcused("it had to evict again");
+      earlier.reservation.blame.reportUnlessExcused("it had to evict again");
     }
     if (!pods.isEmpty() && winnerBrake.mayPreempt(pod) instanceof PreemptionEligibility.NotEligible stopped) {
       return Status.unschedulable(stopped.reason());
@@ -348,7 +303,7 @@ public final class RoomTracker implements RoomService {
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
     long number = earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
     var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Owner.POD, number);
-    reservation.noteNeighbours(handle.snapshot());
+    reservation.blame.noteNeighbours(handle.snapshot());
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -449,7 +404,7 @@ public final class RoomTracker implements RoomService {
   void supersede(PodInfo pod) {
     OpenReservation.Slot earlier = held.slotOf(pod.uid());
     if (earlier != null) {
-      earlier.reservation.excuse(); // a preemptor that evicts again has been counted
+      earlier.reservation.blame.excuse(); // a preemptor that evicts again has been counted
       earlier.reservation.release(pod, "pod " + pod.key() + " has made another request");
     }
   }
@@ -596,9 +551,6 @@ public final class RoomTracker implements RoomService {
       boolean isSpokenFor = Refusals.of(handle()).isEnabledFor(pod) ? victims.isAwaited(pod) : isVictim(pod);
       unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
     }
-    if (!awaitedEvents.isEmpty() && (latest(handle(), pod) == null || (!pod.nodeName().isEmpty() && !pod.resizeDeferred()))) {
-      awaitedEvents.remove(pod.uid());
-    }
     victims.podChanged(pod);
     podListeners.forEach(listener -> listener.accept(pod));
     tellKeptPlaces(pod, false);
@@ -661,7 +613,7 @@ public final class RoomTracker implements RoomService {
 
   /** Ends a request whose room a pod of higher priority needs. That does not count for the brake. */
   public void endFor(PodInfo higher, Reservation reservation) {
-    ((OpenReservation) reservation).excuse();
+    ((OpenReservation) reservation).blame.excuse();
     reservation.abandon("pod " + higher.key() + " has a higher priority, and needs the room in the queue");
   }
 

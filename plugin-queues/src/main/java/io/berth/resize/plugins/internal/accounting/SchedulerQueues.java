@@ -7,7 +7,6 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
-import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
@@ -21,12 +20,10 @@ import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.internal.state.StoredState;
-import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
-import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Bound;
@@ -48,7 +45,6 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.math.BigDecimal;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,7 +63,6 @@ import org.slf4j.LoggerFactory;
 /** The queue accounting of one scheduler: fed by its usage books and informers, and shared by the queue plugins of all profiles. */
 public final class SchedulerQueues implements QueueListener {
   private static final Logger LOG = LoggerFactory.getLogger(SchedulerQueues.class);
-  private static final Duration PUBLISH_DELAY = Duration.ofSeconds(1);
 
   private final Handle handle;
   private final QueueAccounting accounting = new QueueAccounting(this);
@@ -81,7 +76,6 @@ public final class SchedulerQueues implements QueueListener {
   private final PlacementQuestions questions = new PlacementQuestions(this);
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
-  private final Informer<KaiQueue> queues;
   private final Lister<ResourceClaim> claims;
   /** By the key of a PodGroup, until the group or one of its pods changes. */
   private final Map<String, Boolean> hasLeader = new HashMap<>();
@@ -93,12 +87,7 @@ public final class SchedulerQueues implements QueueListener {
   private final UnusedReservations unusedReservations;
   private final OwnerWatches owners;
   private final PodWarnings podWarnings;
-  private final QueueMetrics metrics;
-  private final Counter searchesGivenUp;
-  private final Batch unpublished;
-  private final FindingReporter queueFindings;
-  private final FindingReporter groupFindings;
-  private @Nullable QueueStatusWriter statusWriter;
+  private final QueuePublisher publisher;
   private final List<QueueListener> subscribers = new ArrayList<>();
   private long version;
   private boolean savesWork;
@@ -113,20 +102,17 @@ public final class SchedulerQueues implements QueueListener {
     jobRoom = new JobRoomInQueues(handle, accounting, vacancies);
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
     planned.onChange(queue -> version++);
-    queues = handle.informer(KaiQueue.KIND);
+    Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
     lost = new LostPods(handle, this);
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
     unusedReservations = new UnusedReservations(handle);
-    metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
-    unpublished = new Batch(handle, PUBLISH_DELAY, this::queueNames, names -> names.forEach(this::publish));
-    queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
-    groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
+    publisher = new QueuePublisher(handle, accounting, queues, orphans);
     FitCheckLink.of(handle).mayWatchOwners();
     owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
     StoredState.of(handle).enable();
     owners.storeJobs(handle);
-    podWarnings = new PodWarnings(handle, accounting, owners, PUBLISH_DELAY);
+    podWarnings = new PodWarnings(handle, accounting, owners, QueuePublisher.DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));
     follow(handle.informer(QueueAccounting.PRIORITY_CLASSES));
@@ -141,8 +127,6 @@ public final class SchedulerQueues implements QueueListener {
     books.addListener(this::charged);
     held.onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
-    searchesGivenUp = handle.metrics().counter("berth_victim_searches_given_up_total",
-        "Searches for the victims of a queue's job that found none, and could not try all choices.", "cause");
   }
 
   public static SchedulerQueues of(Handle handle) {
@@ -180,6 +164,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public PlacementQuestions questions() {
     return questions;
+  }
+
+  public QueuePublisher publisher() {
+    return publisher;
   }
 
   public UnreleasedPods ended() {
@@ -326,10 +314,6 @@ public final class SchedulerQueues implements QueueListener {
     return accounting.gpusOf(node).add(accounting.gpusOf(GpuPool.NO_NODE));
   }
 
-  public void searchGaveUp(EvictionCause cause) {
-    searchesGivenUp.increment(cause.toString());
-  }
-
   /** Returns the job of any pod, in constant time for the pods of the cluster that can have a queue. */
   public PodJob job(PodInfo pod) {
     Charge<QueuePod> known = books.charge(pod.uid());
@@ -399,6 +383,11 @@ public final class SchedulerQueues implements QueueListener {
     return counted != null && counted.uid().equals(pod.uid()) ? counted : null;
   }
 
+  /** Returns an entry for a pod that the accounting lacks, or {@code null} if it does not use queues. */
+  public @Nullable QueuePod uncounted(PodInfo pod) {
+    return accounting.rules().reads(pod.pod()) && job(pod).usesQueues() ? QueuePod.of(pod) : null;
+  }
+
   /** Returns what pending pods add to their queue together, each on the node that it names. A claim that they share counts once. */
   public QueueAmounts demandOf(List<PodInfo> pods) {
     List<QueuePod> pending = pods.stream()
@@ -429,20 +418,6 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns whether a trial runs that the accounting does not follow. */
   public boolean ignoresBounds() {
     return held.view().assumes(Assumption.NO_BOUNDS);
-  }
-
-  /** Turns the writing of statuses on. The interval of the first profile that does so counts. */
-  public void writeStatus(Duration interval) {
-    if (statusWriter == null) {
-      statusWriter = new QueueStatusWriter(handle, queues, accounting.tree(), interval);
-    }
-  }
-
-  /** Has the status of each queue show its fair share, if the status is written. */
-  public void sharesChanged(Map<String, QueueShare> shares) {
-    if (statusWriter != null) {
-      statusWriter.setShares(shares);
-    }
   }
 
   /** A pod that is only reserved or unreserved keeps its object, which need not be read again. */
@@ -497,8 +472,8 @@ public final class SchedulerQueues implements QueueListener {
         nodes.nodeChanged(GpuPool.NO_NODE);
         pending.allChanged();
         planned.recountStandIns();
-      } else if (statusWriter != null && object instanceof KaiQueue) {
-        unpublished.add(object.getMetadata().getName()); // the status that has arrived may be outdated
+      } else if (object instanceof KaiQueue) {
+        publisher.objectChanged(object.getMetadata().getName());
       }
     });
   }
@@ -511,21 +486,18 @@ public final class SchedulerQueues implements QueueListener {
     jobRoom.queuesEdited();
     notify(each -> each.specChanged(queue));
     lost.queuesEdited();
-    unpublished.add(queue);
-    unpublished.addAll();
-    queueFindings.allChanged();
-    groupFindings.allChanged();
+    publisher.specChanged(queue);
   }
 
   @Override
   public void usageChanged(String queue, boolean released) {
     notify(each -> each.usageChanged(queue, released));
-    unpublished.add(queue);
+    publisher.usageChanged(queue);
   }
 
   @Override
   public void gpuModelsChanged() {
-    queueFindings.allChanged();
+    publisher.gpuModelsChanged();
   }
 
   @Override
@@ -569,19 +541,6 @@ public final class SchedulerQueues implements QueueListener {
   @Override
   public void groupChanged(String group) {
     hasLeader.remove(group);
-    groupFindings.changed(group);
-  }
-
-  private List<String> queueNames() {
-    return accounting.tree().queues().stream().map(QueueInfo::name).toList();
-  }
-
-  private void publish(String queue) {
-    metrics.update(queue, accounting.tree());
-    queueFindings.changed(queue);
-    orphans.update(queue);
-    if (statusWriter != null) {
-      statusWriter.update(queue);
-    }
+    publisher.groupChanged(group);
   }
 }

@@ -138,7 +138,7 @@ public final class QueuePreemption implements QueueVictims.Search {
   private Optional<Choice> search(Inventory inventory, WaitingJob job, List<PodInfo> possible, Trials trials, StepBudget steps) {
     VictimSearch.Result result = VictimSearch.find(inventory, job, inventory.unitsWithin(possible), VictimRule.PREEMPTION, trials, steps);
     if (result.gaveUp() && !handle.planning().isInTrial()) {
-      queues.searchGaveUp(EvictionCause.PREEMPTION);
+      queues.publisher().searchGaveUp(EvictionCause.PREEMPTION);
       job.pods().forEach(member -> Refusals.of(handle).record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
     }
     if (result.choice() == null) {

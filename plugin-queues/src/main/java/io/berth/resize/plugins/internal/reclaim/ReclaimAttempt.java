@@ -380,7 +380,7 @@ final class ReclaimAttempt {
 
   private Refused gaveUp(Entitlement entitlement, ReclaimOffer offer, List<PricedUnit> units) {
     if (!lifted.rulesOfJob) {
-      queues.searchGaveUp(EvictionCause.RECLAIM);
+      queues.publisher().searchGaveUp(EvictionCause.RECLAIM);
     }
     var refusal = new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
     if (lifted.equals(Lifted.NOTHING)) { // any other search may have had only the rest of a budget

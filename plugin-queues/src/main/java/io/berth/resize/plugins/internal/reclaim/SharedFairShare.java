@@ -411,7 +411,7 @@ public final class SharedFairShare implements QueueListener {
       }
       shares.byName().keySet().forEach(handle.queueOrder()::groupChanged);
       metrics.divided(shares);
-      queues.sharesChanged(shares.byName());
+      queues.publisher().sharesChanged(shares.byName());
       observers.forEach(observer -> observer.divided(shares.byName()));
     }
   }

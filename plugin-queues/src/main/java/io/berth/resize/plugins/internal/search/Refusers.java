@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.search;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
@@ -77,7 +77,7 @@ public final class Refusers {
   /** Has the job retried at the next event for which one of these plugins would requeue it. A search in a trial leaves no such trace. */
   public void retryAtTheirEvents(List<PodInfo> job) {
     if (!plugins.isEmpty() && !handle.planning().isInTrial()) {
-      job.forEach(pod -> RoomTracker.of(handle).awaitedEvents().add(pod, plugins));
+      job.forEach(pod -> AwaitedEvents.of(handle).add(pod, plugins));
     }
   }
 

@@ -1,0 +1,94 @@
+package io.berth.resize.plugins;
+
+import static io.berth.resize.plugins.QueueCapacity.NAME;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The rules of {@link QueueCapacity} on which pods may be evicted or moved, and which of them leave together. */
+final class QueueVictimRules {
+  private static final PreemptionEligibility OTHER_QUEUE = new PreemptionEligibility.NotEligible("pods belong to another queue", NAME);
+  private static final PreemptionEligibility NO_QUEUE = new PreemptionEligibility.NotEligible("pods have no queue", NAME);
+  private static final PreemptionEligibility PROTECTED = new PreemptionEligibility.NotEligible(VictimRules.NON_PREEMPTIBLE, NAME);
+  private static final PreemptionEligibility NOT_SAFE = new PreemptionEligibility.NotEligible(VictimRules.NOT_SAFE_TO_DISRUPT, NAME);
+  /** The replacement of such a victim would preempt the reclaim's winner, again and again. */
+  private static final PreemptionEligibility CRITICAL = new PreemptionEligibility.NotEligible("pods are system-critical", NAME);
+  private static final PreemptionEligibility NOT_LOWER = new PreemptionEligibility.NotEligible("pods have no lower priority", NAME);
+
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final QueueAccounting accounting;
+  private final Lister<KaiPodGroup> podGroups;
+
+  QueueVictimRules(Handle handle, SchedulerQueues queues) {
+    this.handle = handle;
+    this.queues = queues;
+    this.accounting = queues.accounting();
+    this.podGroups = handle.lister(KaiPodGroup.KIND);
+  }
+
+  VictimEligibility victimsOf(PodInfo preemptor) {
+    String queue = queues.job(preemptor).membership().queue();
+    return (unused, victim, node) -> {
+      QueuePod known = accounting.pod(victim.key());
+      // After a slow PostFilter plugin the cycle's snapshot may show a pod that has left the accounting.
+      QueuePod counted = known == null && handle.pod(victim.key()) == null ? queues.uncounted(victim) : known;
+      Membership member = counted == null ? null : accounting.membership(counted);
+      boolean allowed = member == null ? queue.isEmpty() || queues.isPlaceholder(victim) : !queue.isEmpty() && member.queue().equals(queue);
+      if (!allowed && !preemptor.isSystemCritical()) {
+        return member == null ? NO_QUEUE : OTHER_QUEUE;
+      }
+      return member == null || member.preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
+    };
+  }
+
+  VictimEligibility victimsOf(PodInfo preemptor, EvictionCause cause) {
+    return switch (cause) {
+      case PREEMPTION, RESIZE -> victimsOf(preemptor);
+      case RECLAIM -> (unused, victim, node) -> victim.isSystemCritical() ? CRITICAL : preemptibility(victim);
+      case PLAN_MOVE -> VictimEligibility.ALL;
+      case PLAN_EVICTION -> victimsOf(preemptor)
+          .and((unused, victim, node) -> queues.counted(victim) == null || queues.priority(victim) < queues.priority(preemptor)
+              ? PreemptionEligibility.ELIGIBLE
+              : NOT_LOWER);
+    };
+  }
+
+  private PreemptionEligibility preemptibility(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return counted == null || accounting.membership(counted).preemptible() ? PreemptionEligibility.ELIGIBLE : PROTECTED;
+  }
+
+  List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod) {
+    String group = queues.counted(pod) == null ? "" : queues.job(pod).membership().podGroup();
+    KaiPodGroup object = group.isEmpty() ? null : podGroups.get(pod.namespace(), group);
+    return Stream.of(preemptibility(pod), object == null || object.isSafeToDisrupt() ? PreemptionEligibility.ELIGIBLE : NOT_SAFE)
+        .filter(PreemptionEligibility.NotEligible.class::isInstance).map(PreemptionEligibility.NotEligible.class::cast).toList();
+  }
+
+  @Nullable VictimGroup groupOf(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    PodGroupState gang = handle.podGroups().of(pod); // the scheduler's own rule knows subgroups
+    if (counted == null || !queues.mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
+      return null;
+    }
+    VictimGroup group = new RunningJobs(queues, handle).of(counted);
+    return group.minimum() > 1 || group.leaders() > 0 ? group : null;
+  }
+}
