@@ -2,6 +2,7 @@ package io.berth.whatif.internal.plan;
 
 import io.berth.app.page.internal.Markup;
 import io.berth.app.timeline.AmountText;
+import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pin;
@@ -9,31 +10,35 @@ import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.whatif.internal.report.Guesses;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** A report as one HTML file without scripts: the tables, and a bar for each resource of each node before and after the plan. */
 public final class PlanPage {
   private static final int MAX_UNCHANGED_NODES = 200;
+  private static final Comparator<ResourceName> GPUS_FIRST =
+      Comparator.comparing((ResourceName name) -> !GpuNames.USUAL.isResource(name)).thenComparing(Comparator.naturalOrder());
 
   private final StringBuilder html = new StringBuilder();
   private final PlanReport report;
   private final Map<String, Step> steps;
   private final Map<String, List<Step>> arrivals;
   private final Set<SnapshotNode> emptied;
-  private final Set<ResourceName> resources = new TreeSet<>();
+  private final Set<String> touched;
+  private final Set<ResourceName> resources = new TreeSet<>(GPUS_FIRST);
 
   private PlanPage(PlanReport report) {
     this.report = report;
     steps = report.played().steps().stream().collect(Collectors.toMap(step -> step.pod().uid(), step -> step));
     arrivals = report.played().arrivals().stream().collect(Collectors.groupingBy(Step::to));
     emptied = Set.copyOf(report.emptied());
+    touched = report.played().nodes();
     report.snapshot().pods().forEach(pod -> resources.addAll(pod.info().resources().incoming().names()));
   }
 
@@ -48,12 +53,14 @@ public final class PlanPage {
     report.notes().forEach(note -> element("p", note));
     html.append(guesses.html());
     report.tables().forEach(this::table);
-    Set<String> touched = report.played().nodes();
-    Predicate<SnapshotNode> affected = node -> touched.contains(node.name()) || emptied.contains(node);
-    List<SnapshotNode> others = report.snapshot().nodes().stream().filter(affected.negate()).toList();
-    nodes("Nodes in the plan", report.snapshot().nodes().stream().filter(affected).toList());
+    List<SnapshotNode> others = report.snapshot().nodes().stream().filter(node -> !isAffected(node)).toList();
+    nodes("Nodes in the plan", report.snapshot().nodes().stream().filter(this::isAffected).toList());
     String shown = others.size() > MAX_UNCHANGED_NODES ? " (the first " + MAX_UNCHANGED_NODES + " of " + others.size() + ")" : "";
     nodes("Unchanged nodes" + shown, others.stream().limit(MAX_UNCHANGED_NODES).toList());
+  }
+
+  private boolean isAffected(SnapshotNode node) {
+    return touched.contains(node.name()) || emptied.contains(node);
   }
 
   private void table(List<List<String>> rows) {
@@ -70,7 +77,7 @@ public final class PlanPage {
   private void nodes(String heading, List<SnapshotNode> nodes) {
     if (!nodes.isEmpty()) {
       element("h2", heading);
-      html.append("<div class=nodes>");
+      html.append(isAffected(nodes.get(0)) ? "<div class=nodes>" : "<div class=\"nodes unchanged\">");
       nodes.forEach(this::node);
       html.append("</div>\n");
     }
@@ -79,14 +86,16 @@ public final class PlanPage {
   private void node(SnapshotNode node) {
     html.append(emptied.contains(node) ? "<section class=emptied>" : "<section>");
     element("h3", node.name() + (node.unusable() == null ? "" : " " + node.unusable()));
-    List.of("", "before", "after").forEach(column -> element("small", column));
-    for (ResourceName name : resources) {
-      long capacity = node.allocatable().get(name);
-      row(node, name + " " + AmountText.forPeople(name, capacity), capacity, pod -> pod.holds().get(name), pod -> pod.requests().get(name));
+    if (isAffected(node)) {
+      List.of("", "before", "after").forEach(column -> element("small", column));
     }
     row(node, "devices " + node.devices().size(), (long) node.devices().size() * PodDevices.WHOLE,
         pod -> pod.devices().held().values().stream().mapToLong(Integer::longValue).sum(),
         pod -> pod.devices().demands().stream().mapToLong(PodDevices.Demand::leastTotal).sum());
+    for (ResourceName name : resources) {
+      long capacity = node.allocatable().get(name);
+      row(node, name + " " + AmountText.forPeople(name, capacity), capacity, pod -> pod.holds().get(name), pod -> pod.requests().get(name));
+    }
     html.append("</section>\n");
   }
 
@@ -103,9 +112,11 @@ public final class PlanPage {
     openBar.run();
     node.pods().stream().filter(pod -> steps.containsKey(pod.uid())).forEach(pod -> segment(pod, held.applyAsLong(pod), capacity));
     html.append("</div>");
-    openBar.run();
-    arrivals.getOrDefault(node.name(), List.of()).forEach(step -> segment(step.pod(), needed.applyAsLong(step.pod()), capacity));
-    html.append("</div>");
+    if (isAffected(node)) {
+      openBar.run();
+      arrivals.getOrDefault(node.name(), List.of()).forEach(step -> segment(step.pod(), needed.applyAsLong(step.pod()), capacity));
+      html.append("</div>");
+    }
   }
 
   private void segment(SnapshotPod pod, long amount, long capacity) {
