@@ -11,7 +11,7 @@
   };
   const device = name => [...$("panel").querySelectorAll("p")].map(p => p.textContent).find(text => text.startsWith(name + " "));
 
-  expect("nobody is preempted, and nothing is said of it", $("tab-preempted").hidden && !$("legend").textContent.includes("nominated"));
+  expect("nobody is preempted, and nothing is said of it", !$("tab-evictions") && !$("legend").textContent.includes("nominated"));
   key("x"); expect("nor does the key do anything", $("tab-pending").getAttribute("aria-selected") === "true");
   goTo(10);
   find("gpu-a", "gpu-a");

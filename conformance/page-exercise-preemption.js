@@ -12,8 +12,7 @@
   const picture = () => $("cluster").toDataURL();
 
   goTo(5);
-  expect("nobody is preempted yet", $("tab-preempted").textContent === "Preempted 0");
-  key("x"); expect("and that is said", panel().includes("No pod has been preempted"));
+  key("x"); expect("nobody is preempted yet", panel() === "No pod has been evicted until this moment.");
   find("n1", "n1"); expect("the device is the first pod's", /gpu-0 gpu\.example\.com, default\/nightly$/.test([...$("panel").querySelectorAll("p")].find(p => p.textContent.startsWith("gpu-0")).textContent.trim()));
   const before = picture();
 
@@ -21,7 +20,9 @@
   const during = picture();
   expect("a hold is drawn", during !== before && $("legend").textContent.includes("held for a waiting pod"));
   expect("the node's panel says for whom", /gpu-0 gpu\.example\.com, default\/nightly; held for default\/serving/.test(panel()));
-  key("x"); expect("X shows who was evicted", $("tab-preempted").getAttribute("aria-selected") === "true" && $("tab-preempted").textContent === "Preempted 1");
+  key("n"); expect("so does the list of nodes", panel().includes("n1 held for serving"));
+  key("x");
+  expect("X shows who was evicted", $("tab-evictions").getAttribute("aria-selected") === "true" && panel().startsWith("1 pod preempted"));
   for (const said of ["10s on n1", "default/serving", "priority 100, still pending", "default/nightly", "priority 0, on its way out", "cannot allocate all claims", "Held for it: gpu-0; now allocated to claim default/nightly"]) expect("it is told: " + said, panel().includes(said));
   [...$("panel").querySelectorAll("button")].find(b => b.textContent === "default/nightly").click();
   expect("the victim's details say for whom and why", panel().includes("Preempted at 10s for default/serving (priority 100 over 0)"));
@@ -33,7 +34,8 @@
   expect("it has its device and holds none", panel().includes("on a node: n1") && panel().includes("claim serve") && !panel().includes("Held for it"));
   find("n1", "n1"); expect("nothing is held any more", panel().includes("default/serving") && !panel().includes("held for"));
   expect("the curves have the driver's devices", $("curveLegend").textContent.includes("gpu.example.com 100%"));
-  key("Home"); expect("at the start there is nothing", $("summary").textContent.startsWith("0 nodes") && $("tab-preempted").textContent === "Preempted 0");
+  key("Home"); key("x");
+  expect("at the start there is nothing", $("summary").textContent.startsWith("0 nodes") && panel().startsWith("No pod has been evicted"));
   find("n1", "n1"); goTo(20); expect("going back shows the same again", picture() === during);
   document.documentElement.dataset.exercise = failures.join("; ") || "done";
 })();

@@ -1,12 +1,23 @@
 // Draws cards, the state of a feature's objects, as a tree. Amounts are thousandths of a bar; -1 stands for none.
-function gauge([label, text, exceeded, used, added, quota, limit, fair]) {
+const hasMark = ([, , , , , quota, limit, fair]) => quota >= 0 || limit >= 0 || fair > 0;
+
+function gauge(meter) {
+  const [label, text, exceeded, used, added, quota, limit, fair] = meter;
   const part = (name, width) => el("i", {class: name, style: "width:" + width / 10 + "%"});
   const mark = (name, at) => at < 0 ? null : el("b", {class: name, style: "left:" + at / 10 + "%"});
   // Without a mark a bar has no scale.
-  const bar = quota < 0 && limit < 0 && fair <= 0 ? null
+  const bar = !hasMark(meter) ? null
     : el("div", {class: "track", "aria-hidden": "true"}, part("used", used), part("added", added),
       mark("quota", quota), mark("limit", limit), mark("fair", fair));
   return el("div", {class: exceeded ? "gauge over" : "gauge"}, label + " ", el("span", {class: exceeded ? "bad" : "dim"}, text), bar);
+}
+
+const isUsed = ([, , exceeded, , added, , , , [used]]) => exceeded || added > 0 || used > 0;
+
+// A queue's meters, GPUs first. A resource that the queue does not use is left out, unless it is in demand and has a bound or a share.
+function selectMeters(meters, isInDemand) {
+  const selected = meters.filter(meter => isUsed(meter) || (hasMark(meter) && isInDemand(meter[0])));
+  return selected.sort(([a], [b]) => (b === "GPU") - (a === "GPU"));
 }
 
 function cardBox([id, , status, tone, lines, meters], depth, chart) {

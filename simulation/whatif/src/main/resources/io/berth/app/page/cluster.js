@@ -1,28 +1,13 @@
 // The nodes, drawn: as cards while they are few, as tanks that fill up when they are many.
 const view = {colour: "owner", fill: 0, zoom: 1, groupKey: usualGroupKey, cells: [], headings: [], room: new Map(), mode: "card", selected: null, hits: null, hover: -1};
+const PODS = 2;
 const isGpu = r => D.gpus.includes(D.resources[r][0]);
 // What nodes offer and some pod requests, GPUs first. While no pod requests anything: GPUs, CPU and memory.
 const resourcesShown = (() => {
-  const PODS = 2, offered = D.resources.map((_, r) => r).filter(r => totals.has[r].some(v => v > 0));
+  const offered = D.resources.map((_, r) => r).filter(r => totals.has[r].some(v => v > 0));
   const isRequested = r => r < R ? D.requests.some(amounts => amounts[r] > 0) : totals.share[r] > 0 || (C > 0 && isGpu(r));
   const idle = !offered.some(r => r !== PODS && isRequested(r));
   return offered.filter(r => r === PODS || isRequested(r) || (idle && (r < PODS || isGpu(r)))).sort((a, b) => isGpu(b) - isGpu(a));
-})();
-// What a node's card has a bar for: what it has, though not devices that are in no single node.
-const inNodes = resourcesShown.filter(r => r < R || deviceDriver.some((d, v) => d === r - R && deviceNode[v] >= 0));
-const barsOf = n => inNodes.filter(r => nodeHas(n, r) > 0 || state.used[n][r] > 0);
-// What each node ever has.
-const everHas = (() => {
-  const has = Array.from({length: N}, () => new Set());
-  for (let i = 0; i < M; i++) if (what[i] === W.nodeJoined || what[i] === W.nodeChanged) D.states[extra[i]][0].forEach((amount, r) => { if (amount > 0) has[subject[i]].add(r); });
-  deviceNode.forEach((n, v) => { if (n >= 0) has[n].add(R + deviceDriver[v]); });
-  return has;
-})();
-const mostBars = Math.max(1, ...everHas.map(has => inNodes.filter(r => has.has(r)).length));
-// What half of the nodes have, and is used most, is what tanks are filled with at first.
-const usual = (() => {
-  const often = inNodes.filter(r => 2 * everHas.filter(has => has.has(r)).length >= N), among = often.length ? often : inNodes;
-  return among.reduce((most, r) => totals.share[r] > totals.share[most] ? r : most, among[0] || 0);
 })();
 
 // The most pods that any node ever has.
@@ -35,6 +20,28 @@ const mostPods = (() => {
     if ((what[i] === W.gone || what[i] === W.ended) && on[s] >= 0) { count[on[s]]--; on[s] = -1; }
   }
   return most;
+})();
+
+// The number of pods gets bars and a curve only if it comes near a node's limit, or if pods request nothing else.
+const podsMatter = D.states.some(([has]) => has[PODS] > 0 && 2 * mostPods >= has[PODS])
+  || resourcesShown.every(r => r === PODS || !totals.share[r]);
+const resourcesDrawn = resourcesShown.filter(r => r !== PODS || podsMatter);
+// What a node's card has a bar for: what it has, though not devices that are in no single node.
+const inNodes = resourcesShown.filter(r => r < R || deviceDriver.some((d, v) => d === r - R && deviceNode[v] >= 0));
+const onCards = inNodes.filter(r => resourcesDrawn.includes(r));
+const barsOf = n => onCards.filter(r => nodeHas(n, r) > 0 || state.used[n][r] > 0);
+// What each node ever has.
+const everHas = (() => {
+  const has = Array.from({length: N}, () => new Set());
+  for (let i = 0; i < M; i++) if (what[i] === W.nodeJoined || what[i] === W.nodeChanged) D.states[extra[i]][0].forEach((amount, r) => { if (amount > 0) has[subject[i]].add(r); });
+  deviceNode.forEach((n, v) => { if (n >= 0) has[n].add(R + deviceDriver[v]); });
+  return has;
+})();
+const mostBars = Math.max(1, ...everHas.map(has => onCards.filter(r => has.has(r)).length));
+// What half of the nodes have, and is used most, is what tanks are filled with at first.
+const usual = (() => {
+  const often = inNodes.filter(r => 2 * everHas.filter(has => has.has(r)).length >= N), among = often.length ? often : inNodes;
+  return among.reduce((most, r) => totals.share[r] > totals.share[most] ? r : most, among[0] || 0);
 })();
 
 function drawCluster() {
@@ -150,11 +157,33 @@ function segments(g, n, r, x, y, w, h, across, ink, colours, group) {
   g.globalAlpha = 1;
 }
 
-function fitText(g, text, width) {
+// Shortens a text to a width. Names of nodes and pods differ at their ends, so by default the end is kept.
+function fitText(g, text, width, keepStart = false) {
   if (g.measureText(text).width <= width) return text;
+  const cut = length => keepStart ? text.slice(0, length) + "…" : "…" + text.slice(text.length - length);
   let lo = 0, hi = text.length;
-  while (lo < hi) { const mid = (lo + hi + 1) >> 1; if (g.measureText("…" + text.slice(-mid)).width <= width) lo = mid; else hi = mid - 1; }
-  return "…" + text.slice(text.length - lo);
+  while (lo < hi) { const mid = (lo + hi + 1) >> 1; if (g.measureText(cut(mid)).width <= width) lo = mid; else hi = mid - 1; }
+  return cut(lo);
+}
+
+// The pods for which room or devices of a node are held.
+const podsHeldFor = n => [...new Set([
+  ...(view.room.get(n) || []).map(place => place.pod),
+  ...state.nodeDevices[n].flatMap(v => state.heldFor[v].map(([p]) => p))])];
+
+function holdLabel(n) {
+  const pods = podsHeldFor(n);
+  return pods.length ? "held for " + D.pods.name[pods[0]] + (pods.length > 1 ? " and " + (pods.length - 1) + " more" : "") : "";
+}
+
+// The lines below a card's bars: for whom room is held, then the node's pods as far as they fit.
+function cardLines(n) {
+  const hold = podsHeldFor(n).slice(0, 1).map(pod => ({pod, text: holdLabel(n), held: true}));
+  const pods = state.nodePods[n], free = view.lines - hold.length;
+  if (!free) return hold;
+  const named = pods.slice(0, pods.length > free ? free - 1 : free).map(pod => ({pod, text: D.pods.name[pod]}));
+  const rest = pods.length - named.length;
+  return [...hold, ...named, ...(rest ? [{text: named.length ? "and " + rest + " more" : plural(rest, "pod")}] : [])];
 }
 
 function drawCard(g, n, x, y, ink, colours, group) {
@@ -166,30 +195,28 @@ function drawCard(g, n, x, y, ink, colours, group) {
   g.font = "600 13px system-ui, sans-serif"; g.fillStyle = here ? ink.ink : ink.dim;
   if (view.hits && !view.hits.nodes.has(n) && view.hits.nodes.size) g.fillStyle = ink.dim;
   const s = here ? D.states[state.node[n]] : null;
-  const note = !here ? "not there" : s[1] ? "cordoned" : view.room.has(n) ? "room held" : s[2].length ? plural(s[2].length, "taint") : "";
-  g.fillText(fitText(g, D.nodes[n], w - 24 - (note ? g.measureText(note).width : 0)), x + 12, y + 22);
-  if (note) { g.font = "12px system-ui, sans-serif"; g.textAlign = "right"; g.fillStyle = here && (s[1] || view.room.has(n)) ? ink.warn : ink.dim; g.fillText(note, x + w - 12, y + 22); g.textAlign = "left"; }
+  const note = !here ? "not there" : s[1] ? "cordoned" : s[2].length ? plural(s[2].length, "taint") : "";
+  g.fillText(fitText(g, D.nodes[n], w - 24 - (note ? g.measureText(note).width : 0)), x + 12, y + 19);
+  if (note) { g.font = "12px system-ui, sans-serif"; g.textAlign = "right"; g.fillStyle = here && s[1] ? ink.warn : ink.dim; g.fillText(note, x + w - 12, y + 19); g.textAlign = "left"; }
   if (!here) return;
   const bars = barsOf(n);
   bars.forEach((r, i) => {
-    const top = y + 34 + i * 34, has = nodeHas(n, r), used = state.used[n][r];
+    const top = y + CARD.title + i * CARD.bar, has = nodeHas(n, r), used = state.used[n][r];
     g.font = "12px system-ui, sans-serif"; g.fillStyle = ink.dim;
     const figures = amount(r, used) + " / " + amount(r, has);
     g.fillText(fitText(g, D.resources[r][0], w - 30 - g.measureText(figures).width), x + 12, top + 10);
     g.textAlign = "right"; g.fillText(figures, x + w - 12, top + 10); g.textAlign = "left";
-    segments(g, n, r, x + 12, top + 15, w - 24, 12, true, ink, colours, group);
+    segments(g, n, r, x + 12, top + 14, w - 24, 11, true, ink, colours, group);
   });
-  const pods = state.nodePods[n], first = y + 40 + bars.length * 34;
-  const listed = pods.length > view.names ? view.names - 1 : pods.length;
-  for (let i = 0; i < listed; i++) {
-    const p = pods[i], line = first + i * 20;
-    g.globalAlpha = dimmed(p) ? 0.25 : 1;
-    g.fillStyle = podColour(p, colours, group); g.beginPath(); g.roundRect(x + 12, line + 1, 10, 10, 2); g.fill();
-    g.font = (view.selected && view.selected.pod === p ? "600 " : "") + "12px system-ui, sans-serif"; g.fillStyle = ink.ink;
-    g.fillText(fitText(g, D.pods.name[p], w - 42), x + 28, line + 10);
+  cardLines(n).forEach(({pod, text, held}, i) => {
+    const top = y + linesTop(bars.length) + i * CARD.line, isPod = pod != null, left = isPod ? 27 : 12;
+    g.globalAlpha = isPod && dimmed(pod) ? 0.25 : 1;
+    if (held) hatch(g, x + 12, top + 3, 10, 10, podColour(pod, colours, group), ink);
+    else if (isPod) { g.fillStyle = podColour(pod, colours, group); g.beginPath(); g.roundRect(x + 12, top + 3, 10, 10, 2); g.fill(); }
+    g.font = (isPod && view.selected?.pod === pod ? "600 " : "") + "12px system-ui, sans-serif"; g.fillStyle = isPod ? ink.ink : ink.dim;
+    g.fillText(fitText(g, text, w - left - 6, held), x + left, top + 12);
     g.globalAlpha = 1;
-  }
-  if (listed < pods.length && view.names) { g.fillStyle = ink.dim; g.fillText("and " + (pods.length - listed) + " more", x + 28, first + listed * 20 + 10); }
+  });
 }
 
 function drawTank(g, n, x, y, ink, colours, group) {
@@ -202,7 +229,9 @@ function drawTank(g, n, x, y, ink, colours, group) {
   if (nodeHas(n, view.fill) > 0) segments(g, n, view.fill, x, y, w, tall, false, ink, colours, group);
   else { g.fillStyle = ink.tank; g.globalAlpha = 0.4; g.fillRect(x, y, w, tall); g.globalAlpha = 1; }
   if (s[1]) { g.strokeStyle = ink.warn; g.lineWidth = 2; g.beginPath(); g.moveTo(x, y); g.lineTo(x + w, y + tall); g.stroke(); }
-  if (view.room.has(n)) { g.strokeStyle = ink.warn; g.lineWidth = 2; g.strokeRect(x + 1, y + 1, w - 2, tall - 2); }
+  if (view.room.has(n)) {
+    g.strokeStyle = ink.ink; g.lineWidth = 2; g.setLineDash([3, 3]); g.strokeRect(x + 1, y + 1, w - 2, tall - 2); g.setLineDash([]);
+  }
   if (view.hits && view.hits.nodes.has(n) && view.hits.few) { g.strokeStyle = ink.select; g.lineWidth = 1.5; g.strokeRect(x + 0.75, y + 0.75, w - 1.5, tall - 1.5); }
   if (label) { g.font = "11px system-ui, sans-serif"; g.fillStyle = ink.dim; g.textBaseline = "alphabetic"; g.textAlign = "left"; g.fillText(fitText(g, D.nodes[n], w), x, y + h - 3); }
 }
@@ -214,9 +243,9 @@ function at(px, py) {
   const x = px - cellX(n), y = py - cellY(n);
   let r = view.fill, part;
   if (view.mode === "card") {
-    const bars = barsOf(n), i = Math.floor((y - 34) / 34), line = Math.floor((y - 37 - bars.length * 34) / 20), pods = state.nodePods[n];
-    if (i >= bars.length && line >= 0 && line < (pods.length > view.names ? view.names - 1 : pods.length)) return {node: n, pod: pods[line]};
-    if (i < 0 || i >= bars.length || (y - 34) % 34 < 13) return {node: n};
+    const bars = barsOf(n), i = Math.floor((y - CARD.title) / CARD.bar);
+    if (i >= bars.length) return {node: n, pod: cardLines(n)[Math.floor((y - linesTop(bars.length)) / CARD.line)]?.pod};
+    if (i < 0 || (y - CARD.title) % CARD.bar < 12) return {node: n};
     r = bars[i]; part = (x - 12) / (view.w - 24);
   } else {
     const tall = view.w >= 46 ? view.h - 14 : view.h;
@@ -227,6 +256,11 @@ function at(px, py) {
   let sum = 0;
   for (const p of state.nodePods[n]) { const v = has ? request(p, r) / has : 0; if (part >= sum && part < sum + v) return {node: n, pod: p}; sum += v; }
   return {node: n};
+}
+
+function tooltip({node, pod}) {
+  const lines = pod != null && state.podNode[pod] === node ? [podKey(pod) + " on " + D.nodes[node], sizeName(pod)] : [D.nodes[node]];
+  return [...lines, holdLabel(node) && "Room is " + holdLabel(node)].filter(Boolean).join("\n");
 }
 
 function legend() {

@@ -2,7 +2,15 @@
 let axis = D.length > 0 ? "time" : "step";
 const LEFT = 38;
 let curveImage = null;
-const curveColour = r => shade(resourcesShown.indexOf(r) % LIGHT.length);
+const PENDING_OPACITY = 0.18;
+
+// Colours stand for groups of pods, so resources differ by their lines: solid, dashed, dotted, then a dash with ever more dots.
+function curveDashes(r) {
+  const i = resourcesDrawn.indexOf(r);
+  return [[], [6, 3], [2, 3]][i] || [10, 3, ...Array(i - 2).fill([2, 3]).flat()];
+}
+const curveSample = r => svg("svg", {width: 33, height: 8, "aria-hidden": "true"},
+  svg("path", {d: "M0,4H33", stroke: "var(--ink)", "stroke-width": 1.5, "stroke-dasharray": curveDashes(r).join(" ")}));
 
 function axisPos(fraction) { return axis === "time" ? posAt(fraction * D.length) : Math.round(fraction * M); }
 function axisFraction() { return axis === "time" ? (D.length ? clock / D.length : 0) : (M ? state.pos / M : 0); }
@@ -16,10 +24,10 @@ function drawCurves() {
   const top = innerWidth <= 800 ? 6 : 20, bottom = h - 5, width = w - LEFT - 6;
   g.font = "11px system-ui, sans-serif"; g.fillStyle = css("--dim"); g.strokeStyle = css("--line"); g.lineWidth = 1; g.textAlign = "right"; g.textBaseline = "middle";
   // While little is used, the axis ends early.
-  const most = Math.max(...resourcesShown.map(r => totals.share[r]), 0), end = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5].find(e => most <= e) || 1;
+  const most = Math.max(...resourcesDrawn.map(r => totals.share[r]), 0), end = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5].find(e => most <= e) || 1;
   for (const p of [0, 50, 100]) { const y = bottom - p / 100 * (bottom - top); g.beginPath(); g.moveTo(LEFT, y); g.lineTo(LEFT + width, y); g.stroke(); g.fillText(p * end + "%", LEFT - 5, y); }
-  const line = (value, colour, dash) => {
-    g.strokeStyle = colour; g.lineWidth = 1.8; g.setLineDash(dash); g.beginPath();
+  const trace = value => {
+    g.beginPath();
     const lasting = pos => value(axis === "time" ? totals.settled[pos] : pos);
     let before = 0;
     for (let px = 0; px <= width; px++) {
@@ -32,10 +40,17 @@ function drawCurves() {
       const y = bottom - Math.min(1, best) * (bottom - top);
       if (px === 0) g.moveTo(LEFT, y); else g.lineTo(LEFT + px, y);
     }
-    g.stroke(); g.setLineDash([]);
   };
-  if (totals.peakPending > 0) line(pos => totals.pending[pos] / totals.peakPending, css("--bad"), [3, 3]);
-  resourcesShown.slice().reverse().forEach(r => line(pos => totals.has[r][pos] > 0 ? totals.used[r][pos] / totals.has[r][pos] / end : 0, curveColour(r), []));
+  if (totals.peakPending > 0) {
+    trace(pos => totals.pending[pos] / totals.peakPending);
+    g.lineTo(LEFT + width, bottom); g.lineTo(LEFT, bottom);
+    g.fillStyle = css("--bad"); g.globalAlpha = PENDING_OPACITY; g.fill(); g.globalAlpha = 1;
+  }
+  g.strokeStyle = css("--ink"); g.lineWidth = 1.5;
+  for (const r of resourcesDrawn) {
+    trace(pos => totals.has[r][pos] > 0 ? totals.used[r][pos] / totals.has[r][pos] / end : 0);
+    g.setLineDash(curveDashes(r)); g.stroke();
+  }
   drawCursor();
 }
 
@@ -48,9 +63,11 @@ function drawCursor() {
   g.drawImage(curveImage, 0, 0);
   const x = LEFT + axisFraction() * (w - LEFT - 6);
   g.setTransform(scale, 0, 0, scale, 0, 0);
-  g.strokeStyle = css("--accent"); g.lineWidth = 2; g.beginPath(); g.moveTo(x, innerWidth <= 800 ? 2 : 16); g.lineTo(x, h); g.stroke();
-  const parts = resourcesShown.map(r => el("span", {}, el("i", {class: "dot", style: "background:" + curveColour(r)}), D.resources[r][0] + " " + percent(totals.used[r][state.pos], totals.has[r][state.pos]) + "%"));
-  if (totals.peakPending) parts.push(el("span", {}, el("i", {class: "dot", style: "background:var(--bad)"}), "pending " + totals.pending[state.pos] + " (peak " + totals.peakPending + ")"));
+  g.strokeStyle = css("--ink"); g.lineWidth = 2; g.beginPath(); g.moveTo(x, innerWidth <= 800 ? 2 : 16); g.lineTo(x, h); g.stroke();
+  const parts = resourcesDrawn.map(r => el("span", {}, curveSample(r),
+    D.resources[r][0] + " " + percent(totals.used[r][state.pos], totals.has[r][state.pos]) + "%"));
+  if (totals.peakPending) parts.push(el("span", {}, el("i", {class: "dot", style: "background:var(--bad);opacity:" + PENDING_OPACITY}),
+    "pending " + totals.pending[state.pos] + " (peak " + totals.peakPending + ")"));
   $("curveLegend").replaceChildren(...parts);
   canvas.setAttribute("aria-label", "Utilisation now: " + parts.map(p => p.textContent).join(", "));
 }

@@ -11,3 +11,10 @@ function el(tag, attributes, ...children) {
   e.append(...children.filter(c => c != null));
   return e;
 }
+
+function svg(tag, attributes, ...children) {
+  const e = document.createElementNS("http://www.w3.org/2000/svg", tag);
+  for (const [key, value] of Object.entries(attributes)) e.setAttribute(key, value);
+  e.append(...children);
+  return e;
+}

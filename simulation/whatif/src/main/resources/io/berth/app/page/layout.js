@@ -1,5 +1,8 @@
 // Where each node is drawn: in rows, under the headings of a label's values if one is chosen.
 const HEADING = 22;
+// A node's card has a title, a bar for each resource, and lines that name pods.
+const CARD = {title: 26, bar: 28, line: 16, foot: 4, gap: 8, width: 240, minWidth: 150, maxWidth: 420, maxLines: 14};
+const linesTop = bars => CARD.title + bars * CARD.bar;
 
 // By node, its last labels.
 const nodeLabels = Array.from({length: N}, () => new Map());
@@ -26,9 +29,9 @@ function nodeGroups(key) {
   return [...groups].sort((a, b) => a[0].localeCompare(b[0], "en", {numeric: true}));
 }
 
-// Puts groups side by side while they fit, with so much space between them.
-function arrange(groups, width, w, h, gap, between) {
-  const columns = Math.max(1, Math.floor((width + gap + 0.5) / (w + gap))), cells = [], headings = [];
+// Puts groups side by side while they fit, with so much space between them. A group has at most `groupColumns` nodes in a row.
+function arrange(groups, width, w, h, gap, between, groupColumns = N) {
+  const columns = Math.max(1, Math.min(groupColumns, Math.floor((width + gap + 0.5) / (w + gap)))), cells = [], headings = [];
   let x = 0, y = 0, bottom = 0;
   for (const [name, nodes] of groups) {
     const across = Math.min(columns, nodes.length) * (w + gap) - gap;
@@ -39,35 +42,44 @@ function arrange(groups, width, w, h, gap, between) {
     bottom = Math.max(bottom, top + Math.ceil(nodes.length / columns) * (h + gap));
     x += across + between;
   }
-  return {cells, headings, height: bottom};
+  return {w, h, gap, cells, headings, height: bottom - gap};
+}
+
+// Before the reader has to scroll, cards list fewer pods, and then become narrower. Enlarged cards list as many pods as they may.
+function arrangeCards(groups, width, height) {
+  const {gap} = CARD, allLines = Math.min(CARD.maxLines, mostPods + (anyHolds ? 1 : 0));
+  const columnsOf = w => Math.max(1, Math.min(N, Math.floor((width + gap) / (w + gap))));
+  const cards = ({columns, groupColumns}, lines) => {
+    const w = Math.min((width + gap) / columns - gap, CARD.maxWidth * view.zoom), h = linesTop(mostBars) + lines * CARD.line + CARD.foot;
+    return {lines, ...arrange(groups, width, w, h, gap, gap, groupColumns)};
+  };
+  const grids = [];
+  for (let columns = columnsOf(CARD.width); columns <= columnsOf(CARD.minWidth); columns++) {
+    for (let groupColumns = columns; groupColumns > 0; groupColumns--) grids.push({columns, groupColumns});
+  }
+  const overflow = grid => Math.max(0, cards(grid, 1).height - height);
+  const best = grids.reduce((a, b) => overflow(b) < overflow(a) ? b : a);
+  const columns = Math.max(1, Math.round(best.columns / view.zoom));
+  const grid = columns === best.columns ? best : {columns: Math.min(columns, columnsOf(CARD.minWidth / 2))};
+  let lines = allLines;
+  while (view.zoom < 1.1 && lines > 1 && cards(grid, lines).height > height) lines--;
+  return cards(grid, lines);
+}
+
+// The largest tanks of which all can be seen at once, though not too small to point at.
+function arrangeTanks(groups, width, height) {
+  const tanks = w => arrange(groups, width, w, Math.round(w * 1.35), 3, 12);
+  let w = 90;
+  while (w > 9 && tanks(w).height > height) w--;
+  return tanks(Math.min(180, w * view.zoom));
 }
 
 function layout() {
   const box = $("scroll"), narrow = innerWidth <= 800;
   const width = Math.max(200, box.clientWidth - (narrow ? 20 : 28));
   const height = narrow ? Math.max(240, innerHeight * 0.3) : Math.max(200, box.clientHeight - 18);
-  const bars = mostBars;
   view.mode = N <= 40 ? "card" : "tank";
-  const groups = nodeGroups(view.groupKey), between = 12;
-  let w, h, gap;
-  if (view.mode === "card") {
-    gap = N <= 12 ? 12 : 6;
-    // While nodes are few, their pods have room for names.
-    view.names = N <= 12 ? Math.min(14, mostPods) : 0;
-    h = 34 + bars * 34 + (view.names ? 8 + view.names * 20 : 0);
-    // Cards become narrower before the reader has to scroll.
-    const wanted = Math.min(width, (N > 12 && arrange(groups, width, 250, h, gap, between).height > height ? 160 : 250) * view.zoom);
-    const columns = Math.max(1, Math.min(N, Math.floor((width + gap) / (wanted + gap))));
-    w = Math.min((width - gap * (columns - 1)) / columns, 420 * view.zoom);
-  } else {
-    gap = 3;
-    // The largest tanks of which all can be seen at once, though not too small to point at.
-    w = 90;
-    while (w > 9 && arrange(groups, width, w, w * 1.35, gap, between).height > height) w--;
-    w = Math.min(180, w * view.zoom);
-    h = Math.round(w * 1.35);
-  }
-  Object.assign(view, {w, h, gap}, arrange(groups, width, w, h, gap, between));
+  Object.assign(view, (view.mode === "card" ? arrangeCards : arrangeTanks)(nodeGroups(view.groupKey), width, height));
   const canvas = $("cluster"), scale = devicePixelRatio || 1;
   const cssWidth = width, cssHeight = Math.max(40, view.height);
   canvas.width = Math.round(cssWidth * scale); canvas.height = Math.round(Math.min(cssHeight, 16000 / scale) * scale);

@@ -12,7 +12,9 @@ function shown(cheap) {
   lastPanel = performance.now();
   const waiting = state.pending.size;
   $("summary").replaceChildren(el("b", {}, state.nodes.toLocaleString("en")), state.nodes === 1 ? " node, " : " nodes, ", el("b", {}, state.placed.toLocaleString("en")), (state.placed === 1 ? " pod on " : " pods on ") + (state.nodes === 1 ? "it, " : "them, "), el("b", {class: waiting ? "bad" : ""}, waiting.toLocaleString("en")), " pending");
-  $("now").textContent = state.pos ? sentence(state.pos - 1) : "Press play, or the space key.";
+  $("now").textContent = !state.pos ? "Press play, or the space key."
+    : results.includes(notes.get(state.pos - 1)) ? "The run has ended. Its results are in the tab Waits."
+    : firstSentence(sentence(state.pos - 1));
   showPanel();
 }
 
@@ -88,7 +90,7 @@ function controls() {
   view.fill = usual;
   $("fill").value = view.fill;
   $("fillLabel").hidden = N <= 40;
-  $("colour").onchange = e => { view.colour = e.target.value; legend(); shown(); };
+  $("colour").onchange = e => { view.colour = e.target.value; legend(); resize(); };
   $("fill").onchange = e => { view.fill = Number(e.target.value); shown(); };
   const zoom = by => { view.zoom = Math.max(0.4, Math.min(6, view.zoom * by)); layout(); drawCluster(); };
   $("less").onclick = () => zoom(1 / 1.3); $("more").onclick = () => zoom(1.3);
@@ -103,7 +105,7 @@ function controls() {
   $("search").oninput = find;
   $("search").onfocus = find;
   addEventListener("click", e => { if (!e.target.closest(".find")) $("found").hidden = true; });
-  for (const t of tabs) { $("tab-" + t).hidden = false; $("tab-" + t).onclick = () => showTab(t); }
+  for (const t of tabs) $("tab-" + t).onclick = () => showTab(t);
   document.querySelector(".tabs").onkeydown = e => {
     const by = {ArrowRight: 1, ArrowLeft: -1}[e.key];
     if (by) { showTab(tabs[(tabs.indexOf(tab) + by + tabs.length) % tabs.length], true); e.stopPropagation(); e.preventDefault(); }
@@ -112,7 +114,7 @@ function controls() {
   cluster.onclick = e => { const hit = at(e.offsetX, e.offsetY); select(hit ? (hit.pod != null ? {pod: hit.pod} : {node: hit.node}) : null); };
   cluster.onmousemove = e => {
     const hit = at(e.offsetX, e.offsetY);
-    cluster.title = !hit ? "" : hit.pod != null ? podKey(hit.pod) + " on " + D.nodes[hit.node] + "\n" + sizeName(hit.pod) : D.nodes[hit.node];
+    cluster.title = hit ? tooltip(hit) : "";
   };
   const seek = e => { const box = $("curves").getBoundingClientRect(); play(false); toFraction((e.clientX - box.left - LEFT) / (box.width - LEFT - 6)); };
   $("curves").onpointerdown = e => { $("curves").setPointerCapture(e.pointerId); seek(e); };
@@ -133,7 +135,8 @@ function keys(e) {
     " ": () => play(!playing), ArrowRight: () => step(e.shiftKey ? 20 : 1), ArrowLeft: () => step(e.shiftKey ? -20 : -1),
     Home: () => $("first").click(), End: () => $("last").click(), "/": () => $("search").focus(), "?": () => $("keys").showModal(),
     "+": () => $("more").click(), "-": () => $("less").click(), t: () => $("theme").click(),
-    p: () => showTab("pending"), x: () => showTab(preemptions.length ? "preempted" : "pending"), n: () => showTab("nodes"), e: () => showTab("events"), d: () => showTab("details"),
+    p: () => showTab("pending"), x: () => showTab(topics.has("evictions") ? "evictions" : "pending"),
+    n: () => showTab("nodes"), e: () => showTab("events"), d: () => showTab("details"),
   };
   const action = actions[e.key] || actions[e.key.toLowerCase()];
   if (action) { e.preventDefault(); action(); }
@@ -143,13 +146,14 @@ function keys(e) {
 function fromLink() {
   const link = new URLSearchParams(location.hash.slice(1)), units = {ms: 1, s: 1e3, m: 6e4, h: 36e5, d: 864e5};
   if (link.has("theme")) theme(link.get("theme"));
-  if (link.has("colour") && groupings[link.get("colour")]) { view.colour = $("colour").value = link.get("colour"); legend(); }
+  if (link.has("colour") && groupings[link.get("colour")]) { view.colour = $("colour").value = link.get("colour"); legend(); resize(); }
   if (["", ...groupKeys].includes(link.get("group"))) groupBy(link.get("group"));
   if (link.has("axis")) setAxis(link.get("axis") === "step" ? "step" : "time");
   if (link.has("event")) toPos(Number(link.get("event")) || 0);
   if (link.has("at")) toTime([...link.get("at").matchAll(/([\d.]+)(ms|s|m|h|d)/g)].reduce((sum, [, n, u]) => sum + n * units[u], 0));
   if (link.has("find")) { $("search").value = link.get("find"); find(); $("found").hidden = true; }
-  if (tabs.includes(link.get("tab"))) showTab(link.get("tab"));
+  const linkedTab = link.get("tab") === "preempted" ? "evictions" : link.get("tab");
+  if (tabs.includes(linkedTab)) showTab(linkedTab);
   if (link.has("pod")) { for (let p = P - 1; p >= 0; p--) if (podKey(p) === link.get("pod")) { select({pod: p}); break; } }
   if (link.has("node") && D.nodes.includes(link.get("node"))) select({node: D.nodes.indexOf(link.get("node"))});
 }

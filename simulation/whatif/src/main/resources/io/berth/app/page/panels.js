@@ -1,7 +1,6 @@
 // The side panel: who waits and why, nodes as text, what happened, and everything about one pod or node.
 let tab = "pending", nodesShown = 100;
-// Where nobody is ever preempted nothing is said of it.
-const tabs = ["pending", "preempted", ...topics.keys(), "nodes", "events", "details"].filter(t => t !== "preempted" || preemptions.length);
+const tabs = ["pending", ...topics.keys(), "nodes", "events", "details"];
 const podLink = p => el("button", {type: "button", class: "link", onclick: () => select({pod: p})}, podKey(p));
 const nodeLink = n => n < 0 ? "an unknown node" : el("button", {type: "button", class: "link", onclick: () => select({node: n})}, D.nodes[n]);
 const podDot = p => el("i", {class: "dot", style: "background:" + shade(groupings[view.colour].of(p))});
@@ -19,15 +18,20 @@ function showTab(name, focus) {
 
 function showPanel() {
   $("tab-pending").textContent = "Pending " + state.pending.size.toLocaleString("en");
-  if (preemptions.length) $("tab-preempted").textContent = "Preempted " + preempted().toLocaleString("en");
-  const content = topics.has(tab) ? topicPanel(tab)
-    : {pending: pendingPanel, preempted: preemptedPanel, nodes: nodesPanel, events: eventsPanel, details: detailsPanel}[tab]();
+  const panels = {pending: pendingPanel, evictions: evictionsPanel, nodes: nodesPanel, events: eventsPanel, details: detailsPanel};
+  const content = (panels[tab] || topicPanel)(tab);
   const panel = $("panel"), top = panel.scrollTop;
   panel.replaceChildren(...content);
   panel.scrollTop = top;
 }
 
 const whyPending = (i, p) => what[i] === W.gated || what[i] === W.note ? ownSentence(i, p).replace(/^is /, "") : D.texts[textOf[i]];
+
+// The first sentence of a reason, with the rest folded. The key tells equal reasons in one panel apart.
+function reason(text, key = "") {
+  const first = firstSentence(text), rest = text.slice(first.length).trim();
+  return el("div", {class: "reason"}, el("span", {}, first), rest ? section(key + ":" + text, false, "more", el("p", {}, rest)) : null);
+}
 
 function pendingPanel() {
   if (!state.pending.size) return [el("p", {class: "dim"}, state.pos ? "No pod waits at this moment." : "Nothing has happened yet.")];
@@ -39,8 +43,8 @@ function pendingPanel() {
     groups.get(said).push(p);
   }
   const cards = [...groups].sort((a, b) => b[1].length - a[1].length).slice(0, 40).map(([said, pods]) => el("div", {class: "card"},
-    el("p", {}, el("b", {}, plural(pods.length, "pod")), " ", el("span", {class: said.startsWith("has") ? "dim" : "bad"}, said)),
-    ...pods.slice(0, 8).map(p => el("div", {}, podDot(p), " ", podLink(p), state.holds.has(p) ? el("span", {class: "hold"}, "held for it: ", heldText(p)) : null)),
+    el("b", {class: said.startsWith("has") ? "dim" : "bad"}, plural(pods.length, "pod")), reason(said),
+    ...pods.slice(0, 8).map(p => el("div", {}, podDot(p), " ", podLink(p), state.holds.has(p) ? el("span", {}, "held for it: ", heldText(p)) : null)),
     pods.length > 8 ? more(pods.slice(8)) : null));
   return cards;
 }
@@ -53,24 +57,29 @@ function more(pods) {
 
 const preempted = () => { let count = 0; for (const one of preemptions) for (const i of one.victims) if (i < state.pos) count++; return count; };
 
-// Who was evicted for whom, when, and why, the latest first.
-function preemptedPanel() {
+// The victims of preemptions and reclaims, the latest first; then the brakes and all requests for room, also those of plans.
+function evictionsPanel() {
   const past = preemptions.filter(one => one.at < state.pos);
-  if (!past.length) return [el("p", {class: "dim"}, "No pod has been preempted until this moment.")];
-  const cards = past.slice(-60).reverse().map(preemptionCard);
-  return past.length > 60 ? [el("p", {class: "dim"}, "The last 60 of " + plural(past.length, "preemption")), ...cards] : cards;
+  const requests = topics.get("evictions").some(i => i < state.pos) ? topicPanel("evictions") : [];
+  if (!past.length) return requests.length ? requests : [el("p", {class: "dim"}, "No pod has been evicted until this moment.")];
+  const victims = section("victims", true, plural(preempted(), "pod") + " preempted",
+    past.length > 60 ? el("p", {class: "dim"}, "The last 60 of " + plural(past.length, "preemption")) : null,
+    ...past.slice(-60).reverse().map(preemptionCard));
+  return [victims, ...requests];
 }
 
 function preemptionCard(one) {
   const victims = one.victims.filter(i => i < state.pos);
+  const cause = D.texts[textOf[one.at]].replace(/^because |^for \S+(?: \((.*)\))?$/, "$1");
   // What follows is told in the preemption's message already.
   const said = one.said < 0 ? "" : D.texts[textOf[one.said]].replace(/ preemption: .*$/, "");
   return el("div", {class: "card"},
-    el("p", {}, el("span", {class: "dim"}, duration(times[one.at]) + " on "), nodeLink(one.node), el("span", {class: "dim"}, " for "),
+    el("p", {}, el("span", {class: "dim"}, duration(times[one.at]) + " on "), nodeLink(one.node), el("span", {class: "dim"}, " for "), el("br"),
       ...(one.by < 0 ? ["a pod that is not known"] : [podDot(one.by), " ", podLink(one.by), el("span", {class: "dim"}, " priority " + D.pods.priority[one.by] + ", " + stands(one.by))])),
     ...victims.slice(0, 12).map(i => el("p", {class: "victim"}, podDot(subject[i]), " ", podLink(subject[i]), el("span", {class: "dim"}, " priority " + D.pods.priority[subject[i]] + ", " + (state.pod[subject[i]] === PLACED ? "on its way out" : "gone")))),
     victims.length > 12 ? more(victims.slice(12).map(i => subject[i])) : null,
-    said ? el("p", {class: "dim"}, "It fitted nowhere: " + said) : null,
+    cause ? el("p", {}, "Cause: " + cause) : null,
+    said ? section("preemptor " + one.at, false, "why it needed room", el("p", {}, said)) : null,
     state.holds.has(one.by) ? el("p", {}, "Held for it: ", heldText(one.by)) : null);
 }
 const stands = p => state.pod[p] === PLACED ? "now on " + (state.podNode[p] < 0 ? "an unknown node" : D.nodes[state.podNode[p]]) : state.pod[p] === PENDING ? "still pending" : "gone by now";
@@ -91,7 +100,8 @@ function nodesPanel() {
   for (let n = 0; n < N; n++) if (state.node[n] >= 0) there.push(n);
   const r = view.fill, share = n => percent(state.used[n][r], nodeHas(n, r));
   const rows = there.slice(0, nodesShown).map(n => el("button", {type: "button", class: "row", onclick: () => select({node: n})},
-    el("span", {class: "grow"}, D.nodes[n], D.states[state.node[n]][1] ? el("span", {class: "dim"}, " cordoned") : null),
+    el("span", {class: "grow"}, D.nodes[n], D.states[state.node[n]][1] ? el("span", {class: "dim"}, " cordoned") : null,
+      holdLabel(n) ? el("span", {class: "dim"}, " " + holdLabel(n)) : null),
     el("span", {class: "dim"}, plural(state.nodePods[n].length, "pod")),
     el("span", {class: "meter mini"}, el("i", {style: "width:" + Math.min(100, share(n)) + "%"})),
     el("span", {class: "share"}, nodeHas(n, r) || state.used[n][r] ? share(n) + "%" : "none")));
@@ -102,7 +112,11 @@ function nodesPanel() {
     rest > 0 ? el("button", {type: "button", onclick: () => { nodesShown += 400; showPanel(); }}, "Show " + Math.min(400, rest) + " more of " + plural(rest, "node")) : null].filter(Boolean);
 }
 
-const storyLine = (i, later, own) => el("li", {class: (later ? "later " : "") + tone(i)}, el("time", {}, duration(times[i])), el("span", {}, own == null ? sentence(i) : ownSentence(i, own)));
+function storyLine(i, later, own) {
+  const text = own == null ? sentence(i) : ownSentence(i, own);
+  return el("li", {class: (later ? "later " : "") + tone(i)}, el("time", {}, duration(times[i])),
+    what[i] === W.rejected ? reason(text, i) : el("span", {}, text));
+}
 
 function eventsPanel() {
   const items = [];
@@ -115,7 +129,8 @@ function eventList(items, count) {
     const line = storyLine(i, false), s = subject[i];
     const reserved = (what[i] === W.claimReserved || what[i] === W.claimReleased) && extra[i] >= 0;
     const target = s < 0 ? null : NODE.has(what[i]) ? {node: s} : ofPod(i) ? {pod: s} : reserved ? {pod: extra[i]} : null;
-    if (target) line.lastChild.replaceChildren(el("button", {type: "button", class: "link", onclick: () => select(target)}, sentence(i)));
+    const text = line.querySelector("span");
+    if (target) text.replaceChildren(el("button", {type: "button", class: "link", onclick: () => select(target)}, text.textContent));
     return line;
   }));
   return [el("p", {class: "dim"}, plural(count, "event") + " so far, the latest first" + (count > 150 ? "; the last 150 are shown" : "")), list];
@@ -154,7 +169,7 @@ function podPanel(p) {
       ...[...claims].filter(c => state.claimPods[c].includes(p)).map(c => ["devices", devicesText(c), " ", el("span", {class: "dim"}, "claim " + D.texts[D.claims.name[c]])]),
     ]),
     ...preemptionFacts(p),
-    status === PENDING && said >= 0 ? el("p", {class: "bad"}, whyPending(said, p)) : null,
+    status === PENDING && said >= 0 ? reason(whyPending(said, p)) : null,
     section("story", shown.length <= 12, "What happened to it: " + plural(story.length, "event"),
       el("ol", {class: "story"}, ...shown.map(i => storyLine(i, i >= state.pos, p))),
       story.length > shown.length ? el("p", {class: "dim"}, plural(story.length - shown.length, "event") + " in the middle are left out") : null),
@@ -167,7 +182,7 @@ function preemptionFacts(p) {
   const at = evictedAt.get(p), evicted = (evictedFor.get(p) || []).filter(i => i < state.pos), parts = [];
   if (at != null && at < state.pos) parts.push(el("p", {class: "bad"}, "Preempted at " + duration(times[at]) + " ", ...(extra[at] < 0 ? [D.texts[textOf[at]]] : ["for ", podLink(extra[at]), D.texts[textOf[at]].replace(/^for \S+/, "")])));
   if (evicted.length) parts.push(el("p", {}, "Evicted for it: ", ...evicted.slice(0, 12).flatMap((i, k) => [k ? ", " : "", podLink(subject[i]), el("span", {class: "dim"}, " at " + duration(times[i]))]), evicted.length > 12 ? " and " + (evicted.length - 12) + " more" : ""));
-  if (state.holds.has(p)) parts.push(el("p", {class: "hold"}, "Held for it: ", heldText(p)));
+  if (state.holds.has(p)) parts.push(el("p", {}, "Held for it: ", heldText(p)));
   return parts;
 }
 
@@ -189,7 +204,7 @@ function explanation(p) {
   const [, cycle, message, count, rows, groups] = e, began = cycleBegan(p, cycle);
   const parts = [el("h3", {}, "Every plugin's word " + (cycle ? "in cycle " + cycle + (began < 0 ? "" : " at " + duration(times[began])) : "at the end"))];
   const known = state.pod[p] === PENDING && state.podSaid[p] >= 0 ? D.texts[textOf[state.podSaid[p]]] : "";
-  if (message && !known.includes(D.texts[message])) parts.push(el("p", {class: "bad"}, D.texts[message]));
+  if (message && !known.includes(D.texts[message])) parts.push(reason(D.texts[message], "cycle"));
   for (let i = 0; i < groups.length; i += 3) {
     const no = objections(groups[i]);
     parts.push(el("p", {}, el("b", {}, groups[i + 1].toLocaleString("en")), groups[i + 1] === 1 ? " node: " : " nodes: ",
@@ -228,7 +243,7 @@ const deviceLine = v => el("p", {}, deviceName(v) + " ", el("span", {class: "dim
 function holdersText(v) {
   const share = s => s === 0 ? " (looks on)" : s < 1 ? " (" + Math.round(s * 100) + "%)" : "";
   const now = state.holders[v].length ? state.holders[v].flatMap(([c, s], i) => [i ? ", " : "", ...(state.claimPods[c].length ? state.claimPods[c].flatMap((p, k) => [k ? ", " : "", podLink(p)]) : ["claim " + claimKey(c)]), share(s)]) : ["free"];
-  return now.concat(state.heldFor[v].flatMap(([p, s], i) => [i ? ", " : el("span", {class: "hold"}, "; held for "), podLink(p), share(s)]));
+  return now.concat(state.heldFor[v].flatMap(([p, s], i) => [i ? ", " : "; held for ", podLink(p), share(s)]));
 }
 
 function nodePanel(n) {
@@ -240,8 +255,8 @@ function nodePanel(n) {
     el("div", {class: "meter"}, el("i", {style: "width:" + Math.min(100, percent(state.used[n][r], nodeHas(n, r))) + "%"}))]);
   const devices = state.nodeDevices[n], held = heldRoom().get(n) || [];
   return [
-    el("h2", {}, D.nodes[n]), cordoned ? el("p", {class: "bad"}, "cordoned: takes no more pods") : null, ...bars,
-    ...held.slice(0, 12).map(place => el("p", {class: "hold"}, "Room is held for " + (place.standIn ? "the replacement of " : ""), podLink(place.pod))),
+    el("h2", {}, D.nodes[n]), cordoned ? el("p", {class: "hold"}, "cordoned: takes no more pods") : null, ...bars,
+    ...held.slice(0, 12).map(place => el("p", {}, "Room is held for " + (place.standIn ? "the replacement of " : ""), podLink(place.pod))),
     held.length > 12 ? el("p", {class: "dim"}, "and for " + plural(held.length - 12, "more pod")) : null,
     taints.length ? el("p", {}, "Taints: " + taints.join(", ")) : null,
     labels.length ? el("details", {}, el("summary", {}, plural(labels.length, "label")), ...labels.map(l => el("p", {}, l))) : null,

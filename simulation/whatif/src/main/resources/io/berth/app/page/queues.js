@@ -1,20 +1,26 @@
-// Each queue's GPUs over the whole run, against its quota.
+// The resources that queues show, and each queue's GPUs over the whole run, against its quota.
 const CHART = {columns: 320, height: 100};
+
+const queueNotes = [...notes].filter(([, note]) => note.topic === "Queues" && note.card);
+{
+  const label = r => isGpu(r) ? "GPU" : ["CPU", "memory"][r];
+  const used = queueNotes.flatMap(([, {card}]) => card[5].filter(isUsed).map(([name]) => name));
+  const inDemand = new Set([...resourcesShown.map(label), ...used]);
+  // An event's sentence lists the meters of its card.
+  const listed = meters => meters.map(([name, text]) => name + " " + text).join(", ");
+  for (const [i, {card}] of queueNotes) {
+    const all = listed(card[5]);
+    card[5] = selectMeters(card[5], name => inDemand.has(name));
+    if (all) D.texts[textOf[i]] = D.texts[textOf[i]].replace(all, () => listed(card[5]) || "nothing");
+  }
+}
 
 // By queue that ever has GPUs or a quota of them: from which position on it uses how many, and its quota or -1.
 const queueSeries = new Map();
-for (const [i, {topic, card}] of notes) {
-  if (topic !== "Queues" || !card) continue;
+for (const [i, {card}] of queueNotes) {
   const gpus = card[5].find(meter => meter[0] === "GPU"), [used, quota] = gpus ? gpus[8] : [0, -1];
   if (gpus && !queueSeries.has(card[0])) queueSeries.set(card[0], []);
   queueSeries.get(card[0])?.push({pos: i + 1, used, quota});
-}
-
-function svg(tag, attributes, ...children) {
-  const e = document.createElementNS("http://www.w3.org/2000/svg", tag);
-  for (const [key, value] of Object.entries(attributes)) e.setAttribute(key, value);
-  e.append(...children);
-  return e;
 }
 
 // For each column the quota and the highest use, so that no peak is lost.
@@ -36,7 +42,8 @@ function queueChart(name) {
   const top = 1.08 * Math.max(peak, ...columns.map(c => c.quota)) || 1, y = gpus => CHART.height * (1 - gpus / top);
   const area = gpus => "M0," + CHART.height + columns.map((c, x) => "V" + y(gpus(c)) + "H" + (x + 1)).join("") + "V" + CHART.height + "Z";
   const quota = columns.map((c, x) => c.quota < 0 ? "" : (columns[x - 1]?.quota >= 0 ? "V" : "M" + x + ",") + y(c.quota) + "H" + (x + 1)).join("");
-  const colour = shade(groupings.queue?.rank.get(name) ?? -1), caption = "GPUs: peak " + Math.round(peak * 100) / 100;
+  const colour = shade(view.colour === "queue" ? groupings.queue.rank.get(name) ?? -1 : -1);
+  const caption = "GPUs: peak " + Math.round(peak * 100) / 100;
   const borrows = columns.some(c => c.quota >= 0 && c.used > c.quota);
   return el("figure", {class: "chart"},
     svg("svg", {viewBox: "0 0 " + CHART.columns + " " + CHART.height, preserveAspectRatio: "none", role: "img", "aria-label": caption},

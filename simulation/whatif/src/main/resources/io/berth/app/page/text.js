@@ -24,6 +24,8 @@ function amount(r, value) {
 const percent = (used, has) => { const p = has > 0 ? 100 * used / has : 0; return p < 9.95 ? Math.round(10 * p) / 10 : Math.round(p); };
 const plural = (n, noun) => n.toLocaleString("en") + " " + noun + (n === 1 ? "" : "s");
 
+const firstSentence = text => text.split(/(?<=\.)\s+(?=\S)/, 1)[0];
+
 // The node of devices that are held.
 function where(i) { const n = deviceNode[D.allocations[extra[i]][0]]; return n == null || n < 0 ? "" : "on " + D.nodes[n] + " "; }
 
@@ -72,8 +74,9 @@ function sentence(i) {
 const tone = i => what[i] === W.note ? notes.get(i).tone
   : what[i] === W.rejected || what[i] === W.error || what[i] === W.preempted ? "bad" : what[i] === W.held || what[i] === W.holdEnded ? "hold" : what[i] === W.bound ? "good" : what[i] === W.step ? "step" : "";
 
-const LIGHT = ["#2f6fb7", "#c2571a", "#2e8b57", "#8a4fbf", "#b03a6f", "#7a6a12", "#1f8a94", "#a3413b", "#5560c8", "#5f7f1c", "#93582b"];
-const DARK = ["#6fb0f5", "#f29a5c", "#6fce97", "#c39bf0", "#f08ab8", "#d9c44f", "#5fd0da", "#f0877f", "#9aa4ff", "#abcf5c", "#d9a06f"];
+// The colours of groups of pods. Nothing else is drawn in them, and none is the red of a failure.
+const LIGHT = ["#2f6fb7", "#c2571a", "#2e8b57", "#8a4fbf", "#b03a6f", "#7a6a12", "#1f8a94", "#5560c8", "#5f7f1c", "#93582b"];
+const DARK = ["#6fb0f5", "#f29a5c", "#6fce97", "#c39bf0", "#f08ab8", "#d9c44f", "#5fd0da", "#9aa4ff", "#abcf5c", "#d9a06f"];
 const isDark = () => document.documentElement.dataset.theme === "dark";
 const shade = i => i < 0 ? (isDark() ? "#76838f" : "#6b7682") : (isDark() ? DARK : LIGHT)[i];
 const css = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();

@@ -1,15 +1,18 @@
 // A tab for each topic of the notes: its cards as they are now, and its events so far.
 const topics = new Map();
 let cardsShown = 100;
-for (const [i, note] of notes) {
-  if (!note.topic) continue;
-  const name = note.topic.toLowerCase();
+
+// Returns the positions of a topic's notes, and creates its tab if it has none.
+function openTopic(title) {
+  const name = title.toLowerCase();
   if (!topics.has(name)) {
     topics.set(name, []);
-    $("tab-nodes").before(el("button", {type: "button", role: "tab", id: "tab-" + name, "aria-controls": "panel"}, note.topic));
+    $("tab-nodes").before(el("button", {type: "button", role: "tab", id: "tab-" + name, "aria-controls": "panel"}, title));
   }
-  topics.get(name).push(i);
+  return topics.get(name);
 }
+if (preemptions.length) openTopic("Evictions");
+for (const [i, note] of notes) if (note.topic) openTopic(note.topic).push(i);
 
 // The results of the whole run, whatever moment is shown. Those of a job log come first.
 const results = (topics.get("waits") || []).map(i => notes.get(i)).filter(note => note.card);
