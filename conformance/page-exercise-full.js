@@ -10,7 +10,7 @@ addEventListener("load", () => {
   redraw();
   delete context.fillText;
   expect("the screen is a laptop's", innerWidth === 1440 && innerHeight === 800);
-  expect("twelve nodes are named", drawn.filter(({text}) => /^gpu-\d\d$/.test(text)).length === 12);
+  expect("twelve nodes are named, without their domain", drawn.filter(({text}) => /^gpu-\d\d$/.test(text)).length === 12);
   expect("all nodes fit", [$("scroll"), document.body].every(e => e.scrollHeight <= e.clientHeight && e.scrollWidth <= e.clientWidth));
 
   expect("one tab has the evictions", all("[role=tab]").filter(tab => /Evict|Preempt/.test(tab.textContent)).length === 1);

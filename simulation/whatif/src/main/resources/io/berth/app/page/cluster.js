@@ -157,6 +157,10 @@ function segments(g, n, r, x, y, w, h, across, ink, colours, group) {
   g.globalAlpha = 1;
 }
 
+// Nodes are drawn without their domains if that tells them apart. Otherwise every narrow card could read "…compute.internal".
+const hostNames = D.nodes.map(name => name.replace(/\.[a-z].*/, ""));
+const nodeTitles = new Set(hostNames).size === N ? hostNames : D.nodes;
+
 // Shortens a text to a width. Names of nodes and pods differ at their ends, so by default the end is kept.
 function fitText(g, text, width, keepStart = false) {
   if (g.measureText(text).width <= width) return text;
@@ -196,7 +200,7 @@ function drawCard(g, n, x, y, ink, colours, group) {
   if (view.hits && !view.hits.nodes.has(n) && view.hits.nodes.size) g.fillStyle = ink.dim;
   const s = here ? D.states[state.node[n]] : null;
   const note = !here ? "not there" : s[1] ? "cordoned" : s[2].length ? plural(s[2].length, "taint") : "";
-  g.fillText(fitText(g, D.nodes[n], w - 24 - (note ? g.measureText(note).width : 0)), x + 12, y + 19);
+  g.fillText(fitText(g, nodeTitles[n], w - 24 - (note ? g.measureText(note).width : 0)), x + 12, y + 19);
   if (note) { g.font = "12px system-ui, sans-serif"; g.textAlign = "right"; g.fillStyle = here && s[1] ? ink.warn : ink.dim; g.fillText(note, x + w - 12, y + 19); g.textAlign = "left"; }
   if (!here) return;
   const bars = barsOf(n);
@@ -233,7 +237,7 @@ function drawTank(g, n, x, y, ink, colours, group) {
     g.strokeStyle = ink.ink; g.lineWidth = 2; g.setLineDash([3, 3]); g.strokeRect(x + 1, y + 1, w - 2, tall - 2); g.setLineDash([]);
   }
   if (view.hits && view.hits.nodes.has(n) && view.hits.few) { g.strokeStyle = ink.select; g.lineWidth = 1.5; g.strokeRect(x + 0.75, y + 0.75, w - 1.5, tall - 1.5); }
-  if (label) { g.font = "11px system-ui, sans-serif"; g.fillStyle = ink.dim; g.textBaseline = "alphabetic"; g.textAlign = "left"; g.fillText(fitText(g, D.nodes[n], w), x, y + h - 3); }
+  if (label) { g.font = "11px system-ui, sans-serif"; g.fillStyle = ink.dim; g.textBaseline = "alphabetic"; g.textAlign = "left"; g.fillText(fitText(g, nodeTitles[n], w), x, y + h - 3); }
 }
 
 // What is under the pointer: a node, and perhaps a pod of it.

@@ -44,7 +44,8 @@ function pendingPanel() {
   }
   const cards = [...groups].sort((a, b) => b[1].length - a[1].length).slice(0, 40).map(([said, pods]) => el("div", {class: "card"},
     el("b", {class: said.startsWith("has") ? "dim" : "bad"}, plural(pods.length, "pod")), reason(said),
-    ...pods.slice(0, 8).map(p => el("div", {}, podDot(p), " ", podLink(p), state.holds.has(p) ? el("span", {}, "held for it: ", heldText(p)) : null)),
+    ...pods.slice(0, 8).map(p => el("div", {}, podDot(p), " ", podLink(p),
+      state.holds.has(p) ? el("span", {}, "held for it: ", heldText(p)) : null)),
     pods.length > 8 ? more(pods.slice(8)) : null));
   return cards;
 }
@@ -74,7 +75,8 @@ function preemptionCard(one) {
   // What follows is told in the preemption's message already.
   const said = one.said < 0 ? "" : D.texts[textOf[one.said]].replace(/ preemption: .*$/, "");
   return el("div", {class: "card"},
-    el("p", {}, el("span", {class: "dim"}, duration(times[one.at]) + " on "), nodeLink(one.node), el("span", {class: "dim"}, " for "), el("br"),
+    el("p", {}, el("span", {class: "dim"}, duration(times[one.at]) + " on "), nodeLink(one.node),
+      el("span", {class: "dim"}, " for "), el("br"),
       ...(one.by < 0 ? ["a pod that is not known"] : [podDot(one.by), " ", podLink(one.by), el("span", {class: "dim"}, " priority " + D.pods.priority[one.by] + ", " + stands(one.by))])),
     ...victims.slice(0, 12).map(i => el("p", {class: "victim"}, podDot(subject[i]), " ", podLink(subject[i]), el("span", {class: "dim"}, " priority " + D.pods.priority[subject[i]] + ", " + (state.pod[subject[i]] === PLACED ? "on its way out" : "gone")))),
     victims.length > 12 ? more(victims.slice(12).map(i => subject[i])) : null,
