@@ -174,6 +174,19 @@ class ComingRoomScenarioTest {
     assertThat(world.after(15).evicted()).hasSize(1);
   }
 
+  @Test
+  void aRolloutThatKeepsPlacingPodsInVainCountsAsStuckAfterTenMinutes() {
+    cluster(pod("fixed").cpu("5"), 30).replicaSets.stop();
+    world.world.cluster().create(numbered(1, revision("old", 1, 1)));
+    world.world.cluster().create(numbered(2, revision("new", 1, 1)));
+    world.create(waiting("web-old").ownerReference("apps/v1", "ReplicaSet", "old"));
+    for (int minute = 0; minute < 13; minute++) {
+      world.create(pod("web-new-" + minute).ownerReference("apps/v1", "ReplicaSet", "new")).after(60);
+    }
+
+    assertThat(world.evicted()).hasSize(1);
+  }
+
   private static ReplicaSet numbered(int revision, ReplicaSet set) {
     return set.edit().editMetadata().addToAnnotations("deployment.kubernetes.io/revision", "" + revision).endMetadata().build();
   }

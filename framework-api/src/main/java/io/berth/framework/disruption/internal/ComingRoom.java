@@ -34,7 +34,7 @@ public final class ComingRoom {
   /** The delay that a pod accepts to spare a victim. */
   private static final Duration ACCEPTED_DELAY = Duration.ofMinutes(1);
   /** In a busy cluster some pod is always terminating. A pod that keeps losing that room to others waits this much longer than foreseen. */
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration PATIENCE = Duration.ofMinutes(2);
   /** Creation timestamps are rounded down to seconds, so this is at least one second. */
   private static final Duration ROLLOUT_STEP = Duration.ofSeconds(2);
   private static final int REMEMBERED = 10_000;

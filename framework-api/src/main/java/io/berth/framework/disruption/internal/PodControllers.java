@@ -17,7 +17,9 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -48,8 +50,28 @@ public final class PodControllers {
   private final Lister<StatefulSet> statefulSets;
   /** The ReplicaSets of each Deployment by name, by the Deployment's {@code namespace/name}. */
   private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
-  /** By the UID of a ReplicaSet, when one of its pods last got a node, or a rollback made it the latest revision again. */
-  private final Map<String, Instant> latestSteps = new HashMap<>();
+  /** By the UID of a ReplicaSet. */
+  private final Map<String, Steps> latestSteps = new HashMap<>();
+
+  /**
+   * A series of steps of a rollout: a pod gets a node, or a rollback makes its revision the latest again. Only the first ten minutes of a
+   * series count as progress, since a pod whose binding keeps failing gets a node again and again. A pause ends the series.
+   */
+  private record Steps(Instant first, Instant last) {
+    private static final Duration LONGEST = Duration.ofMinutes(10);
+
+    static Steps at(Instant time) {
+      return new Steps(time, time);
+    }
+
+    Steps then(Steps next) {
+      return next.first.isAfter(last.plus(ComingRoom.PATIENCE)) ? next : new Steps(first, next.last);
+    }
+
+    Instant lastProgress() {
+      return Collections.min(List.of(last, first.plus(LONGEST)));
+    }
+  }
 
   /**
    * The identity that a pod of a service shares with its replacement.
@@ -73,7 +95,7 @@ public final class PodControllers {
         forget(before);
         onAdd(after);
         if (numberIn(after, AnnotationKeys.REVISION) > numberIn(before, AnnotationKeys.REVISION)) {
-          latestSteps.put(after.getMetadata().getUid(), handle.timers().now());
+          latestSteps.put(after.getMetadata().getUid(), Steps.at(handle.timers().now()));
         }
       }
 
@@ -235,13 +257,13 @@ public final class PodControllers {
   void notePlacement(PodInfo pod, Instant now) {
     ReplicaSet set = replicaSetOf(pod);
     if (set != null) {
-      latestSteps.put(set.getMetadata().getUid(), now);
+      latestSteps.merge(set.getMetadata().getUid(), Steps.at(now), Steps::then);
     }
   }
 
   /** Returns when the rollout to this ReplicaSet has begun, or has last made progress. */
   Optional<Instant> latestStepOf(ReplicaSet set) {
-    return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).or(() -> PodAges.creationOf(set));
+    return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).map(Steps::lastProgress).or(() -> PodAges.creationOf(set));
   }
 
   private static long numberIn(ReplicaSet set, String annotation) {
