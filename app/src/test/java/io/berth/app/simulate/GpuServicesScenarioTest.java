@@ -155,6 +155,17 @@ class GpuServicesScenarioTest {
     assertThat(outcome.minutes("preempted", "long")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPreemptorThatOnlySharesAVictimYieldsItsNominationToo(boolean claims) throws IOException {
+    GpuOutcome outcome = play(oneNode(claims, 8, -1).at("0s", job("old", "students", 8).priority("best-effort"))
+        .at("20m", job("guest", "students", 4).pods(2)).at("1210s", job("owner", "serving", 4)));
+
+    assertThat(outcome.minutes("roomAbandoned", "guest")).containsExactly(20);
+    assertThat(outcome.starts("owner")).containsExactly(20);
+    assertThat(outcome.starts("guest")).containsExactly(20);
+  }
+
   /** The guest is reclaimed at minute 10, and runs again from minute 18 on, protected for eight minutes. */
   private static GpuStory besideProtectedGuest(Work owner) {
     return oneNode(false, 8, -1).at("0s", job("guest", "students", 8).on("n0"))
@@ -203,6 +214,14 @@ class GpuServicesScenarioTest {
     assertThat(outcome.minutes("resized", "llm")).containsExactly(evictions == 0 ? 21 : 20);
   }
 
+  @Test
+  void aResizeAcceptsAGracePeriodOfFifteenMinutes() throws IOException {
+    GpuOutcome outcome = play(oneNode(false, 8, -1).at("0s", service("llm", Style.STATEFUL, 900).cpus(16), job("long", "serving", 0).cpus(32))
+        .step("10m", "scale: statefulset/llm, replicas: 1").step("605s", "resize: pod/llm-0, requests: {cpu: 32}"));
+
+    assertThat(outcome.minutes("resized", "llm")).containsExactly(25);
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void growthLeavesAPreemptorItsPartOfTheLimitOnlyWithTheArgument(boolean counts) throws IOException {
@@ -238,6 +257,15 @@ class GpuServicesScenarioTest {
 
   private static Work ofSize(int gpus, int pods, int graceSeconds) {
     return deployment("llm", "serving", gpus).pods(pods).priority("inference").spec("terminationGracePeriodSeconds: " + graceSeconds);
+  }
+
+  @Test
+  void twoLargerReplacementsDoNotWaitForTheSameRoom() throws IOException {
+    String allAtOnce = "rollingUpdate: {maxSurge: 0, maxUnavailable: 2}";
+    GpuOutcome outcome = play(oneNode(false, 16, -1).node(8, "").at("0s", job("guest", "students", 8).on("n1"))
+        .at("10s", ofSize(4, 2, 360).strategy(allAtOnce)).apply("20m", ofSize(8, 2, 360).strategy(allAtOnce)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 0, 20, 26);
   }
 
   @Test

@@ -155,6 +155,13 @@ public final class HeldRoom {
     room.notify(listener -> listener.holdChosen(hold.view()));
   }
 
+  /** As {@link #put}, for a change that leaves other pods no more room than before. They are retried after a later change. */
+  public void putWithoutRetry(JobRoom earlier, JobRoom hold) {
+    hold.keptOut.putAll(earlier.keptOut);
+    earlier.keptOut.clear();
+    put(earlier, hold);
+  }
+
   /** Changes a job's room in its queues, and retries the pods that the hold no longer keeps out. */
   public void amend(JobRoom hold, JobRoom.InQueues inQueues) {
     hold.inQueues = inQueues;
@@ -251,8 +258,12 @@ public final class HeldRoom {
   /** Returns whether a hold applies to a winner even on its {@linkplain #ownNode own node}. */
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
     OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
-    return slot != null && slot.reservation.owner == Owner.SERVICE && slot.reservation.request().victims().isEmpty()
-        && !slot.reservation.request().isResumed();
+    return slot != null && slot.reservation.owner == Owner.SERVICE && !hasVictims(slot.reservation.request());
+  }
+
+  /** A resumed reclaim names no victims, and awaits them instead. */
+  private static boolean hasVictims(RoomRequest request) {
+    return !request.victims().isEmpty() || (request.isResumed() && request.awaited().stream().anyMatch(Evictor::isEvicted));
   }
 
   /** Returns whether the pod replaces a replica that has left the node, and need not leave room for this winner there. */

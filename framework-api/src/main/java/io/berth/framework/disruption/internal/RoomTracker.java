@@ -611,10 +611,15 @@ public final class RoomTracker implements RoomService {
     return slot.reservation.awayNodes.mayReturn();
   }
 
-  /** Ends a request whose room a pod of higher priority needs. That does not count for the brake. */
-  public void endFor(PodInfo higher, Reservation reservation) {
-    ((OpenReservation) reservation).blame.excuse();
-    reservation.abandon("pod " + higher.key() + " has a higher priority, and needs the room in the queue");
+  /** Ends a request whose room a job with a better right needs. That does not count for the brake. */
+  public void revoke(Reservation reservation, String why) {
+    var own = (OpenReservation) reservation;
+    List<RoomRequest.Placement> nominatedByCycles = own.owner == Owner.POD ? own.placements() : List.of();
+    own.blame.excuse();
+    own.abandon(why);
+    for (RoomRequest.Placement preemptor : nominatedByCycles) {
+      profileOf(preemptor.pod().schedulerName()).planning().withdraw(preemptor.pod(), preemptor.node(), List.of());
+    }
   }
 
   /** Lets a victim of a plan stay, unless it has been evicted already. */

@@ -489,4 +489,24 @@ final class HandoverScenarioTest {
     add(replica.uid("new"));
     assertThat(running()).containsExactly("llm-0");
   }
+
+  @Test
+  void aResumedRequestThatOnlyWaitsLeavesAReplicaItsRoom() {
+    begin(-1);
+    cluster.create(new StatefulSetBuilder().withNewMetadata().withNamespace("default").withName("llm").endMetadata()
+        .withNewSpec().withReplicas(1).endSpec().build());
+    PodFixture replica = in("owner", "llm-0", 1).ownerReference("apps/v1", "StatefulSet", "llm");
+    add(replica, in("guest", "slow", 1));
+    cluster.delete(requireNonNull(cluster.pod("slow")));
+    add(in("guest", "next", 1));
+    assertThat(requireNonNull(cluster.pod("next")).getStatus().getNominatedNodeName()).isEqualTo("n");
+
+    kill();
+    lead();
+    cluster.delete(requireNonNull(cluster.pod("llm-0")));
+    remove("llm-0");
+    add(replica.uid("new"));
+
+    assertThat(running()).containsExactly("llm-0");
+  }
 }

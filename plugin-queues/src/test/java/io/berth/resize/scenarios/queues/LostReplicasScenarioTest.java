@@ -178,4 +178,22 @@ final class LostReplicasScenarioTest {
 
     assertThat(bound()).containsExactlyInAnyOrder("llm-0", shrinks ? "guest" : "llm-1");
   }
+
+  @Test
+  void aGangsReplicaKeepsItsQuotaFromHigherPrioritiesWhileItsNodeIsCordoned() {
+    PodFixture first = replica("llm-0", "StatefulSet").annotation(KaiPodGroup.ANNOTATION, "gang").priority(100);
+    PodFixture second = replica("llm-1", "StatefulSet").annotation(KaiPodGroup.ANNOTATION, "gang").priority(100);
+    begin(set(2), KaiPodGroup.of("default", "gang", "owner").withMinMember(2).withPreemptibility("non-preemptible"),
+        first.on("n0").obj(), second.on("n1").obj());
+    add(node("small").resource(GPU, "1").obj(),
+        in("owner", "book", 1).priority(200).label("kai.scheduler/preemptibility", "non-preemptible").obj());
+    cluster.update(node("n1").hostname().resource(GPU, "2").unschedulable(true).obj());
+    end("llm-1");
+    add(replica("llm-1", "StatefulSet").annotation(KaiPodGroup.ANNOTATION, "gang").priority(100).obj());
+    time.advance(Duration.ofSeconds(30));
+    cluster.update(node("n1").hostname().resource(GPU, "2").obj());
+    time.advance(Duration.ofSeconds(20));
+
+    assertThat(bound()).containsExactly("llm-0", "llm-1");
+  }
 }

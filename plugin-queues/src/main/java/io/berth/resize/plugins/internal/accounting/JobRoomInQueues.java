@@ -101,7 +101,7 @@ public final class JobRoomInQueues {
   /** Returns the holds in a queue that apply to the pod. A pod that has won room by a request passes them. */
   public Stream<JobRoom> against(PodInfo pod, String queue) {
     return List.copyOf(byHold.keySet()).stream()
-        .filter(hold -> HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED && queuesOf(hold).contains(queue)
+        .filter(hold -> queuesOf(hold).contains(queue) && HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED
             && handle.room().reservationOf(pod) == null);
   }
 

@@ -12,9 +12,13 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,6 +37,7 @@ public final class Vacancies {
   private final SchedulerQueues queues;
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
   private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
+  private final Map<String, Set<Vacancy>> byQueue = new LinkedHashMap<>();
   private Function<PodInfo, @Nullable Replica> identity = pod -> null;
 
   Vacancies(Handle handle, SchedulerQueues queues) {
@@ -52,6 +57,7 @@ public final class Vacancies {
       vacancy.predecessors = of(vacancy.replica.service()).stream().filter(earlier -> earlier.hasHeir(vacancy.pod))
           .flatMap(earlier -> Stream.concat(earlier.predecessors.stream(), Stream.of(earlier.pod.uid())))
           .filter(byUid::containsKey).toList();
+      byQueue.computeIfAbsent(vacancy.membership.queue(), unused -> new LinkedHashSet<>()).add(vacancy);
       byService.computeIfAbsent(vacancy.replica.service(), unused -> new CopyOnWriteArrayList<>()).add(vacancy);
     }
   }
@@ -59,6 +65,7 @@ public final class Vacancies {
   public void remove(Vacancy vacancy) {
     queues.outdateAnswers();
     byUid.remove(vacancy.pod.uid());
+    byQueue.computeIfPresent(vacancy.membership.queue(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
   }
 
@@ -87,7 +94,7 @@ public final class Vacancies {
   public Stream<Vacancy> openTo(PodInfo pod) {
     Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
     return replica == null ? Stream.empty() : of(replica.service()).stream()
-        .filter(each -> each.replica.equals(replica) && (each.heir == null || each.hasHeir(pod)))
+        .filter(each -> (each.heir == null || each.hasHeir(pod)) && each.replica.equals(replica))
         .filter(each -> each.membership.queue().equals(queues.job(pod).membership().queue()));
   }
 
@@ -114,9 +121,16 @@ public final class Vacancies {
         || (!group.isEmpty() && group.equals(other.membership.podGroup()) && pod.namespace().equals(other.pod.namespace()));
   }
 
+  /** Returns {@link #accessOf} for a hold. The places of a service mostly have the same rules, so one stands for its equals. */
+  public Function<PodInfo, JobRoom.Access> accessTo(List<Vacancy> ofOneService) {
+    Set<List<?>> rules = new HashSet<>();
+    List<Vacancy> samples = ofOneService.stream().filter(each -> rules.add(List.of(each.membership, each.priority))).toList();
+    return pod -> accessOf(pod, samples);
+  }
+
   /** Returns a pod's access to held places. A pod that could preempt the replicas if they ran may take their room. */
   public JobRoom.Access accessOf(PodInfo pod, List<Vacancy> held) {
-    if (isReplacement(pod) && held.stream().anyMatch(usableBy(pod))) {
+    if (held.stream().anyMatch(usableBy(pod))) {
       return JobRoom.Access.OPEN;
     }
     boolean couldPreempt = held.stream().allMatch(each -> each.membership.preemptible() && queues.priority(pod) > each.priority
@@ -166,14 +180,25 @@ public final class Vacancies {
             sumIn(queue, each -> each.state == Vacancy.State.AWAITS_CREATION).requested());
   }
 
-  /** Returns whether a held replica is within the quota of its queue. The pods that a reclaim would take before it do not count. */
-  public boolean isWithinQuota(Vacancy vacancy) {
-    String name = vacancy.membership.queue();
+  /** Gives up the held replicas that are above the quota of their queue, oldest first. */
+  public void giveUpAboveQuota() {
+    byQueue.forEach((queue, all) -> giveUpAboveQuota(queue, all.stream().filter(Vacancy::isHeld).toList()));
+  }
+
+  /** The pods that a reclaim would take before a replica do not count for it. */
+  private void giveUpAboveQuota(String name, List<Vacancy> held) {
     QueueInfo queue = queues.accounting().tree().queue(name);
-    QueueUsage usage = queues.planned().of(name).plus(sumIn(name, Vacancy::isHeld));
-    QueueAmounts used = vacancy.membership.preemptible() ? usage.allocated().minus(queues.placed().chargesBelow(name, vacancy.priority))
-        : usage.allocatedNonPreemptible();
-    return queue != null && QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(vacancy.charge)) == null;
+    QueueUsage usage = held.stream().map(Vacancy::usage).reduce(queues.planned().of(name), QueueUsage::plus);
+    Map<Integer, QueueAmounts> below = new HashMap<>();
+    for (Vacancy each : held) {
+      QueueAmounts used = each.membership.preemptible()
+          ? usage.allocated().minus(below.computeIfAbsent(each.priority, priority -> queues.placed().chargesBelow(name, priority)))
+          : usage.allocatedNonPreemptible();
+      if (queue == null || QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(each.charge)) != null) {
+        each.state = Vacancy.State.GIVEN_UP;
+        usage = usage.minus(each.usage());
+      }
+    }
   }
 
   private QueueUsage sumIn(String queue, Predicate<Vacancy> counts) {
@@ -182,6 +207,7 @@ public final class Vacancies {
 
   private Stream<Vacancy> in(String queue) {
     QueueTree tree = queues.accounting().tree();
-    return all().filter(each -> tree.path(each.membership.queue()).stream().anyMatch(level -> level.name().equals(queue)));
+    return byQueue.entrySet().stream().filter(leaf -> tree.path(leaf.getKey()).stream().anyMatch(level -> level.name().equals(queue)))
+        .flatMap(leaf -> leaf.getValue().stream());
   }
 }

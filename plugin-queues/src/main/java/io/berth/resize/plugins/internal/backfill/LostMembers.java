@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -139,8 +140,9 @@ final class LostMembers {
     return new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY), access);
   }
 
-  boolean holdsRoomOf(PodInfo pod) {
-    return losses.values().stream().anyMatch(loss -> loss.entry.isVacating(pod));
+  /** Returns the hold that keeps the room of a lost pod for its gang. */
+  Optional<JobRoom> holdOf(PodInfo lost) {
+    return losses.values().stream().map(Loss::entry).filter(hold -> hold.isVacating(lost)).findFirst();
   }
 
   private void hold(Loss loss) {

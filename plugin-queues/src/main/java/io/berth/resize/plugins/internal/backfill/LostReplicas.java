@@ -37,6 +37,7 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -51,6 +52,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -98,7 +100,7 @@ final class LostReplicas {
     vacancies.identifyWith(controllers::replicaOf);
     room = new ReplicaRoom(handle, queues, lostMembers);
     retried = new Batch(handle, Duration.ZERO, this::retry);
-    alarm = new Alarm(handle, () -> vacancies.services().forEach(this::review));
+    alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
@@ -278,7 +280,7 @@ final class LostReplicas {
       if (place.heir == null && waiting.hasNext()) {
         PodInfo next = waiting.next();
         place.state = Vacancy.State.AWAITS_START;
-        place.claimant = place.holdsNode() && isComingFree(place) ? next : null;
+        place.claimant = place.holdsNode() && isComingFree(place) && hasGpusFor(place, next) ? next : null;
       } else if (place.heir == null && uncreated > 0) {
         place.state = Vacancy.State.AWAITS_CREATION;
         uncreated--;
@@ -294,6 +296,12 @@ final class LostReplicas {
   private Set<String> claimantsOf(String service) {
     return vacancies.of(service).stream().flatMap(each -> Stream.ofNullable(each.claimant)).map(PodInfo::key)
         .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** A larger pod may need several places. It makes a request for them, so that its siblings do not wait for the same ones. */
+  private boolean hasGpusFor(Vacancy place, PodInfo replacement) {
+    QueueAmounts demand = queues.demandOf(List.of(replacement));
+    return demand.get(QueueResource.GPU).compareTo(place.charge.get(QueueResource.GPU)) <= 0;
   }
 
   private boolean isComingFree(Vacancy place) {
@@ -314,27 +322,31 @@ final class LostReplicas {
         .map(Charge::pod).filter(pod -> handle.room().reservationOf(pod) == null).toList();
   }
 
-  private void review(String service) {
+  private void review() {
     if (handle.planning().isClosed()) {
       return;
     }
     Instant now = handle.timers().now();
-    updateDueTimes(vacancies.of(service), now);
-    for (Vacancy each : vacancies.of(service)) {
-      if (!now.isBefore(each.due.plus(period))) {
-        vacancies.remove(each);
-        waitingIn(each.replica).forEach(pod -> retried.add(pod.key()));
-      } else if (each.isHeld() && !vacancies.isWithinQuota(each)) {
-        each.state = Vacancy.State.GIVEN_UP;
+    List<String> services = vacancies.services();
+    services.forEach(service -> removeExpired(service, now));
+    vacancies.giveUpAboveQuota();
+    giveUpUseless();
+    for (String service : services) {
+      holdAsManyAsNeeded(service);
+      if (vacancies.of(service).stream().allMatch(this::isSettled)) {
+        vacancies.of(service).forEach(vacancies::remove);
+      } else {
+        alarm.ringBy(now.plus(REVIEW_INTERVAL));
       }
     }
-    byPosition(service).forEach(this::giveUpUseless);
-    holdAsManyAsNeeded(service);
-    if (vacancies.of(service).stream().allMatch(this::isSettled)) {
-      vacancies.of(service).forEach(vacancies::remove);
-    } else {
-      alarm.ringBy(now.plus(REVIEW_INTERVAL));
-    }
+  }
+
+  private void removeExpired(String service, Instant now) {
+    updateDueTimes(vacancies.of(service), now);
+    List<Vacancy> expired = vacancies.of(service).stream().filter(each -> !now.isBefore(each.due.plus(period))).toList();
+    expired.forEach(vacancies::remove);
+    expired.stream().map(each -> each.replica).distinct().flatMap(replica -> waitingIn(replica).stream())
+        .forEach(pod -> retried.add(pod.key()));
   }
 
   /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */
@@ -361,20 +373,26 @@ final class LostReplicas {
     return isGone(vacancy) && !vacancy.isHeld() && (vacancy.heir == null || handle.podWait(vacancy.heir.uid()) == null);
   }
 
-  /** One pod of each revision stands for the others. A pod that waits for its claim or its gang cannot be judged yet. */
-  private void giveUpUseless(Replica replica, List<Vacancy> places) {
-    List<Vacancy> held = places.stream().filter(Vacancy::holdsNode).toList();
-    Set<String> revisions = new HashSet<>();
-    List<PodInfo> samples = waitingIn(replica).stream().filter(pod -> revisions.add(RoomService.workloadOf(pod))).toList();
-    if (!held.isEmpty() && !samples.isEmpty() && EnginePlanning.canBeginTrial(handle)
-        && samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner())) {
-      boolean needsQuota = samples.stream().anyMatch(vacancies::isReplacement);
-      for (Vacancy useless : room.uselessTo(samples, held)) {
-        useless.isNodeGivenUp = true;
-        if (!needsQuota) {
-          useless.state = Vacancy.State.GIVEN_UP;
-        }
+  /** One trial serves all services, since it has to remove all leaving pods. */
+  private void giveUpUseless() {
+    Map<Replica, List<PodInfo>> samples = new HashMap<>();
+    Function<Vacancy, List<PodInfo>> samplesFor = place -> samples.computeIfAbsent(place.replica, this::samplesIn);
+    List<Vacancy> awaited = vacancies.all().filter(place -> place.holdsNode() && !samplesFor.apply(place).isEmpty()).toList();
+    if (awaited.isEmpty() || !EnginePlanning.canBeginTrial(handle)) {
+      return;
+    }
+    for (Vacancy useless : room.uselessAmong(awaited, samplesFor)) {
+      useless.isNodeGivenUp = true;
+      if (samplesFor.apply(useless).stream().noneMatch(vacancies::isReplacement)) { // no pod needs its quota either
+        useless.state = Vacancy.State.GIVEN_UP;
       }
     }
+  }
+
+  /** Returns a waiting pod of each revision, or none if one of them cannot be judged yet, as it waits for its claim or its gang. */
+  private List<PodInfo> samplesIn(Replica replica) {
+    Set<String> revisions = new HashSet<>();
+    List<PodInfo> samples = waitingIn(replica).stream().filter(pod -> revisions.add(RoomService.workloadOf(pod))).toList();
+    return samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner()) ? samples : List.of();
   }
 }

@@ -15,11 +15,14 @@ import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,9 +46,9 @@ final class ReplicaRoom {
 
   /** Brings the entries of a service up to date. It leaves out the room that a gang holds already, or queues would count it twice. */
   void update(String service) {
-    List<Vacancy> held = vacancies.of(service).stream().filter(each -> each.isHeld() && !lostMembers.holdsRoomOf(each.pod)).toList();
+    List<Vacancy> held = vacancies.of(service).stream().filter(Vacancy::isHeld).toList();
     holdQuota(service, held.stream().filter(each -> each.isNodeGivenUp).toList());
-    holdNodes(service, held.stream().filter(Vacancy::holdsNode).toList());
+    holdNodes(service, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
   }
 
   private void holdQuota(String service, List<Vacancy> held) {
@@ -59,11 +62,18 @@ final class ReplicaRoom {
       queues.holdInQueues(earlier.room, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, Map.of(), pod -> vacancies.accessOf(pod, held));
+      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, Map.of(), pod -> accessToQuota(pod, held));
       quotaByService.put(service, new Entry(pods, room));
       queues.holdInQueues(room, true);
     }
     StoredState.of(handle).changed();
+  }
+
+  /** A gang's hold keeps the quota from lower priorities already, but admits higher ones once the replica has given up its node. */
+  private JobRoom.Access accessToQuota(PodInfo pod, List<Vacancy> held) {
+    boolean isKeptByGangs = held.stream()
+        .allMatch(each -> lostMembers.holdOf(each.pod).filter(hold -> hold.accessOf(pod) == JobRoom.Access.CLOSED).isPresent());
+    return isKeptByGangs ? JobRoom.Access.OPEN : vacancies.accessOf(pod, held);
   }
 
   private void holdNodes(String service, List<Vacancy> held) {
@@ -74,12 +84,27 @@ final class ReplicaRoom {
       HeldRoom.of(handle).end(earlier.room, "no replacement needs it or may keep it any longer");
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.pods.equals(pods))) {
-      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), pod -> vacancies.accessOf(pod, held))
+      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), vacancies.accessTo(held))
           .forReplicasWhile(() -> true);
       byService.put(service, new Entry(pods, room));
-      HeldRoom.of(handle).put(earlier == null ? null : earlier.room, room);
+      if (earlier != null && earlier.pods.stream().allMatch(this::staysTaken)) {
+        HeldRoom.of(handle).putWithoutRetry(earlier.room, room);
+      } else {
+        HeldRoom.of(handle).put(earlier == null ? null : earlier.room, room);
+      }
       StoredState.of(handle).changed();
     }
+  }
+
+  /** Returns whether an old pod's place is still held, or filled by an equal pod. Otherwise each new replica would retry all that wait. */
+  private boolean staysTaken(PodInfo old) {
+    Vacancy place = vacancies.leftBy(old);
+    if (place == null || !place.pod.nodeName().equals(old.nodeName())) {
+      return false;
+    }
+    PodInfo heir = place.heir;
+    return heir == null ? place.holdsNode()
+        : heir.nodeName().equals(old.nodeName()) && heir.resources().onNode().equals(old.resources().onNode());
   }
 
   /** An heir may have taken the devices of any place on its node. So those of its own stay held as long as another place there does. */
@@ -96,20 +121,26 @@ final class ReplicaRoom {
     return devices;
   }
 
-  /** Returns the places that none of these pending pods could use, even once the leaving pods have gone. */
-  List<Vacancy> uselessTo(List<PodInfo> replacements, List<Vacancy> places) {
+  /** Returns the places that none of their pending pods could use, even once the leaving pods have gone. */
+  List<Vacancy> uselessAmong(List<Vacancy> places, Function<Vacancy, List<PodInfo>> replacements) {
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK).without(queues.planned().leaving())
         .without(queues.ended().all());
+    Collection<List<Vacancy>> byPosition =
+        places.stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList())).values();
     return view.trial(handle,
-        trial -> places.stream().filter(place -> replacements.stream().noneMatch(pod -> mayUse(pod, place, trial))).toList());
+        trial -> byPosition.stream().flatMap(same -> uselessTo(replacements.apply(same.get(0)), same, trial)).toList());
+  }
+
+  private Stream<Vacancy> uselessTo(List<PodInfo> replacements, List<Vacancy> places, Trial trial) {
+    List<String> nodes = places.stream().map(each -> each.pod.nodeName()).distinct().toList();
+    Set<String> usable = replacements.stream().filter(vacancies::isReplacement).flatMap(pod -> trial.fits(pod, nodes).entrySet().stream())
+        .filter(node -> trial.snapshot().node(node.getKey()) != null && mayFit(node.getValue())).map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+    return places.stream().filter(each -> !usable.contains(each.pod.nodeName()));
   }
 
   /** A spread constraint or an affinity may admit the pod once its siblings run. */
-  private boolean mayUse(PodInfo pod, Vacancy place, Trial trial) {
-    if (!vacancies.isReplacement(pod) || trial.snapshot().node(place.pod.nodeName()) == null) {
-      return false;
-    }
-    Status status = trial.fits(pod, place.pod.nodeName());
+  private boolean mayFit(Status status) {
     return !status.isRejected() || UndecidedNodes.isUndecided(status) || switch (RejectionKinds.of(handle).kindOf(status)) {
       case SPREAD, POD_AFFINITY, PLAN -> true;
       default -> false;

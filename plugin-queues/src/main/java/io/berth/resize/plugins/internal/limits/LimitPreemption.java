@@ -262,7 +262,7 @@ public final class LimitPreemption implements QueueListener {
       if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), view.without(queues.ended().all()), leaving -> {}).isSuccess()) {
         break;
       }
-      RoomTracker.of(handle).endFor(lowest, lower);
+      RoomTracker.of(handle).revoke(lower, "pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
     }
     return true;
   }

@@ -178,7 +178,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   private List<PodInfo> leavingBeside(PodInfo pod) {
-    return leavingSoon(handle).stream().filter(other -> other.nodeName().equals(pod.nodeName()) && !other.uid().equals(pod.uid())).toList();
+    return ComingRoom.leavingBy(handle, handle.timers().now().plus(SOON)).stream()
+        .filter(other -> other.nodeName().equals(pod.nodeName()) && !other.uid().equals(pod.uid())).toList();
   }
 
   private void checkLater(PodInfo pod) {

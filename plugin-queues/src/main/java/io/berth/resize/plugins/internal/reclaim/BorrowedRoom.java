@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.reclaim;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.FairShare;
@@ -73,7 +74,7 @@ record BorrowedRoom(List<Reservation> requests) {
     return needed;
   }
 
-  void giveUpFor(String queue) {
-    requests.forEach(request -> request.abandon("queue " + queue + " needs the room within its quota"));
+  void giveUpFor(String queue, RoomTracker room) {
+    requests.forEach(request -> room.revoke(request, "queue " + queue + " needs the room within its quota"));
   }
 }

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
@@ -96,7 +97,7 @@ public final class Reclaims {
       return objection;
     }
     if (!handle.planning().isInTrial()) { // a fit check only rehearses its request
-      borrowed.giveUpFor(reclaims.get(0).queue());
+      borrowed.giveUpFor(reclaims.get(0).queue(), RoomTracker.of(handle));
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {
