@@ -177,7 +177,9 @@ const podsHeldFor = n => [...new Set([
 
 function holdLabel(n) {
   const pods = podsHeldFor(n);
-  return pods.length ? "held for " + D.pods.name[pods[0]] + (pods.length > 1 ? " and " + (pods.length - 1) + " more" : "") : "";
+  const isReplaced = (view.room.get(n) || []).some(place => place.pod === pods[0] && place.standIn);
+  const purpose = isReplaced ? "held to replace " : "held for ";
+  return pods.length ? purpose + D.pods.name[pods[0]] + (pods.length > 1 ? " and " + (pods.length - 1) + " more" : "") : "";
 }
 
 // The lines below a card's bars: for whom room is held, then the node's pods as far as they fit.
