@@ -29,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -158,6 +157,7 @@ public final class HeldRoom {
   /** As {@link #put}, for a change that leaves other pods no more room than before. They are retried after a later change. */
   public void putWithoutRetry(JobRoom earlier, JobRoom hold) {
     hold.keptOut.putAll(earlier.keptOut);
+    hold.closedNodes.addAll(earlier.closedNodes);
     earlier.keptOut.clear();
     put(earlier, hold);
   }
@@ -221,7 +221,7 @@ public final class HeldRoom {
     if (HeldDomains.hasRules(job)) {
       room.retry(job.keptOut);
     } else {
-      room.retryOn(nodesOf(job).collect(Collectors.toCollection(LinkedHashSet::new)), job.keptOut);
+      room.retryOn(job.closedNodes, job.keptOut);
     }
   }
 
@@ -261,9 +261,10 @@ public final class HeldRoom {
     return slot != null && slot.reservation.owner == Owner.SERVICE && !hasVictims(slot.reservation.request());
   }
 
-  /** A resumed reclaim names no victims, and awaits them instead. */
+  /** A resumed request may name no victims, and await them instead. A takeover keeps a request open only after evictions. */
   private static boolean hasVictims(RoomRequest request) {
-    return !request.victims().isEmpty() || (request.isResumed() && request.awaited().stream().anyMatch(Evictor::isEvicted));
+    return !request.victims().isEmpty() || request.plugin().equals(Takeover.NAME)
+        || (request.isResumed() && request.awaited().stream().anyMatch(Evictor::isEvicted));
   }
 
   /** Returns whether the pod replaces a replica that has left the node, and need not leave room for this winner there. */

@@ -7,6 +7,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,8 @@ public final class JobRoom implements RoomHold {
   private final Set<String> vacating;
   private final Function<PodInfo, Access> access;
   final Map<String, PodInfo> keptOut = new LinkedHashMap<>();
+  /** The nodes from which those pods may have been kept, also by the holds that this one continues. */
+  final Set<String> closedNodes = new LinkedHashSet<>();
   InQueues inQueues;
   boolean isKeptAfterLoss;
   private BooleanSupplier isForReplicas = () -> false;
@@ -63,6 +66,7 @@ public final class JobRoom implements RoomHold {
     this.inQueues = inQueues;
     this.access = access;
     byNode = view.placements().stream().collect(Collectors.groupingBy(RoomRequest.Placement::node));
+    view.placements().forEach(placement -> closedNodes.add(placement.node()));
     this.vacating = vacating.stream().map(PodInfo::uid).collect(Collectors.toSet());
   }
 

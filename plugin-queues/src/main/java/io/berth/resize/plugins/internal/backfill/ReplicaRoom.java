@@ -14,6 +14,7 @@ import io.berth.framework.planning.Trial;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.Collection;
 import java.util.HashMap;
@@ -33,9 +34,12 @@ final class ReplicaRoom {
   private final Vacancies vacancies;
   private final LostMembers lostMembers;
   private final Map<String, Entry> byService = new HashMap<>();
-  private final Map<String, Entry> quotaByService = new HashMap<>();
+  private final Map<QuotaKey, Entry> quotaByService = new HashMap<>();
 
   private record Entry(List<PodInfo> pods, JobRoom room) {}
+
+  /** The places that gangs hold too have an entry of their own, since it applies to fewer pods. */
+  private record QuotaKey(String service, boolean besideGangs) {}
 
   ReplicaRoom(Handle handle, SchedulerQueues queues, LostMembers lostMembers) {
     this.handle = handle;
@@ -47,23 +51,24 @@ final class ReplicaRoom {
   /** Brings the entries of a service up to date. It leaves out the room that a gang holds already, or queues would count it twice. */
   void update(String service) {
     List<Vacancy> held = vacancies.of(service).stream().filter(Vacancy::isHeld).toList();
-    holdQuota(service, held.stream().filter(each -> each.isNodeGivenUp).toList());
+    held.stream().filter(each -> each.isNodeGivenUp).collect(Collectors.partitioningBy(each -> lostMembers.holdOf(each.pod).isPresent()))
+        .forEach((besideGangs, places) -> holdQuota(new QuotaKey(service, besideGangs), places));
     holdNodes(service, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
   }
 
-  private void holdQuota(String service, List<Vacancy> held) {
+  private void holdQuota(QuotaKey key, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
-    Entry earlier = quotaByService.get(service);
+    Entry earlier = quotaByService.get(key);
     if (pods.equals(earlier == null ? List.of() : earlier.pods)) {
       return;
     }
     if (earlier != null) {
-      quotaByService.remove(service);
+      quotaByService.remove(key);
       queues.holdInQueues(earlier.room, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, Map.of(), pod -> accessToQuota(pod, held));
-      quotaByService.put(service, new Entry(pods, room));
+      JobRoom room = LostMembers.roomOf("a replica of " + key.service, pods, Map.of(), pod -> accessToQuota(pod, held));
+      quotaByService.put(key, new Entry(pods, room));
       queues.holdInQueues(room, true);
     }
     StoredState.of(handle).changed();
@@ -103,8 +108,10 @@ final class ReplicaRoom {
       return false;
     }
     PodInfo heir = place.heir;
-    return heir == null ? place.holdsNode()
-        : heir.nodeName().equals(old.nodeName()) && heir.resources().onNode().equals(old.resources().onNode());
+    if (heir == null) {
+      return place.holdsNode();
+    }
+    return heir.nodeName().equals(old.nodeName()) && queues.accounting().demand(QueuePod.of(heir), heir.nodeName()).equals(place.charge);
   }
 
   /** An heir may have taken the devices of any place on its node. So those of its own stay held as long as another place there does. */
