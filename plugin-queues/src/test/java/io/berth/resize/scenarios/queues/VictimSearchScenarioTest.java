@@ -296,15 +296,13 @@ final class VictimSearchScenarioTest {
   }
 
   @Test
-  void aSearchThatHasGivenUpIsRepeatedOnceAfterAPause() {
+  void aSearchThatHasGivenUpIsRepeatedOnlyAfterAChange() {
     submitGangWhoseSearchGivesUp(176);
     nodes.victims();
     DoubleSupplier searches = () -> nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim");
     double first = searches.getAsDouble();
     nodes.add(queue("c", "", 0));
     nodes.time.advance(Duration.ofSeconds(5));
-    assertThat(searches.getAsDouble()).isEqualTo(first);
-    nodes.time.advance(Duration.ofSeconds(15));
     assertThat(searches.getAsDouble()).isEqualTo(first + 1);
     nodes.time.advance(Duration.ofMinutes(3));
     assertThat(searches.getAsDouble()).isEqualTo(first + 1);
@@ -321,7 +319,7 @@ final class VictimSearchScenarioTest {
   }
 
   @Test
-  void aLaterJobDoesNotTakeTheQuotaOfOneWhoseSearchPauses() {
+  void aLaterJobDoesNotTakeTheQuotaOfOneWhoseSearchHasGivenUp() {
     submitGangWhoseSearchGivesUp(40);
     assertThat(nodes.victims()).isEmpty();
     nodes.cluster.update(queue("b", "", 0));

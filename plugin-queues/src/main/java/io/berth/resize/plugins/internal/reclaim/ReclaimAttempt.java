@@ -66,7 +66,6 @@ final class ReclaimAttempt {
   private final Lifted lifted;
   private final StepBudget steps;
   private final Refusers refusers;
-  private boolean hasSkippedSearch;
 
   /**
    * The rules that an attempt ignores.
@@ -185,7 +184,7 @@ final class ReclaimAttempt {
     }
     QueueAmounts freed = FreedQuota.atMost(job, own, givers.inventory.snapshot(), queues);
     Outcome outcome = search(mixed, own, freed);
-    if (outcome instanceof Refused && !hasSkippedSearch) {
+    if (outcome instanceof Refused) {
       ShortcutCheck.of(job.handle()).run(() -> checkBound(mixed, own, freed));
     }
     return outcome;
@@ -288,10 +287,6 @@ final class ReclaimAttempt {
       return new Refused(Refusal.NOT_NEEDED);
     }
     units.addAll(own);
-    Refused standing = standingRefusal(entitlement, units);
-    if (standing != null) {
-      return standing;
-    }
     VictimSearch.Result result = choose(units, offer, rule, trials);
     Choice choice = result.choice();
     if (!borrowed.requests().isEmpty() && (choice == null || !choice.victims().isEmpty())) {
@@ -302,7 +297,7 @@ final class ReclaimAttempt {
       }
     }
     if (choice == null) {
-      return result.gaveUp() ? gaveUp(entitlement, offer, units) : noRoom(offer);
+      return result.gaveUp() ? gaveUp(offer) : noRoom(offer);
     }
     return entitlement.preempts() && choice.units().stream().allMatch(rule::isPreempted) ? new Refused(Refusal.NOT_NEEDED)
         : new Found(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)), offer.firstEnd().isPresent() || !own.isEmpty(),
@@ -378,38 +373,11 @@ final class ReclaimAttempt {
         .anyMatch(node -> node.getValue().isSuccess() && (job.isResize() || capacity.hold(job.counted(), node.getKey()) == null));
   }
 
-  private Refused gaveUp(Entitlement entitlement, ReclaimOffer offer, List<PricedUnit> units) {
+  private Refused gaveUp(ReclaimOffer offer) {
     if (!lifted.rulesOfJob) {
       queues.publisher().searchGaveUp(EvictionCause.RECLAIM);
     }
-    var refusal = new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
-    if (lifted.equals(Lifted.NOTHING)) { // any other search may have had only the rest of a budget
-      shared.givenUp.add(keyOfSearch(entitlement), units, refusal, refusers);
-    }
-    return refusal;
-  }
-
-  /** Returns the refusal of the same search if that has {@linkplain GivenUpSearches just given up}, or {@code null}. */
-  private @Nullable Refused standingRefusal(Entitlement entitlement, List<PricedUnit> units) {
-    GivenUpSearches.Result known = lifted.rulesOfJob ? null : shared.givenUp.resultOf(keyOfSearch(entitlement), units);
-    if (known == null) {
-      return null;
-    }
-    hasSkippedSearch = true;
-    refusers.addAll(known.refusers());
-    if (!job.handle().planning().isInTrial()) {
-      shared.ticker.requestAt(shared.givenUp.endOfPause());
-    }
-    return known.refusal();
-  }
-
-  /** Returns whether the attempt has used such a refusal. */
-  boolean hasSkippedSearch() {
-    return hasSkippedSearch;
-  }
-
-  private Object keyOfSearch(Entitlement entitlement) {
-    return List.of(job.head().uid(), job.missing(), entitlement.scope);
+    return new Refused(ReclaimRefusals.gaveUp(noRoom(offer).alone, obstaclesOf(offer)), true, Refusal.NOT_NEEDED);
   }
 
   private Refused noRoom(ReclaimOffer offer) {

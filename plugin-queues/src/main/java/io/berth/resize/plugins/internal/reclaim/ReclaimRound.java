@@ -48,9 +48,6 @@ final class ReclaimRound {
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
-  /** By leaf, the first job whose search was {@linkplain GivenUpSearches skipped}, and all jobs that were refused after it. */
-  private final Map<QueueShare, Deque<AskingJob>> unsearched = new HashMap<>();
-
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
@@ -146,17 +143,10 @@ final class ReclaimRound {
   private ReclaimAttempt.@Nullable Found search(AskingJob job, Deque<AskingJob> later) {
     ReclaimAttempt attempt = newAttempt(job);
     ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    // This precedes all charges, which would count against the jobs that search again.
-    if (outcome instanceof ReclaimAttempt.Found && yieldsToUnsearched(job, later)) {
-      return null;
-    }
     if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), later, steps.forNextJob())) {
       outcome = outcomeOf(attempt, job);
     }
     if (outcome instanceof ReclaimAttempt.Refused refused) {
-      if (attempt.hasSkippedSearch() || unsearched.containsKey(job.queue())) { // an equal pod may have shared a skipped search
-        unsearched.computeIfAbsent(job.queue(), leaf -> new ArrayDeque<>()).push(job);
-      }
       starting.passed(job);
       refuse(job, refused);
       return null;
@@ -167,18 +157,6 @@ final class ReclaimRound {
       return null;
     }
     return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice()) ? null : found;
-  }
-
-  /** Puts the job back in line behind the earlier ones of its leaf that have not searched, if any. It would take their quota. */
-  private boolean yieldsToUnsearched(AskingJob job, Deque<AskingJob> line) {
-    Deque<AskingJob> latestFirst = unsearched.remove(job.queue());
-    if (latestFirst != null) {
-      shared.givenUp.endPause();
-      refusedAttempts.clear();
-      line.push(job);
-      latestFirst.forEach(line::push);
-    }
-    return latestFirst != null;
   }
 
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */

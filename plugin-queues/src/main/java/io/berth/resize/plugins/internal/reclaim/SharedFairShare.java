@@ -83,7 +83,6 @@ public final class SharedFairShare implements QueueListener {
   private final FairShareMetrics metrics;
   final ClusterTotal total;
   final StrayPods strays;
-  final GivenUpSearches givenUp;
   private final TaintedGpus tainted;
   private final Set<String> nodesWithGpus = new TreeSet<>();
   private final Usage<PodState> states;
@@ -115,7 +114,6 @@ public final class SharedFairShare implements QueueListener {
     this.args = args;
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
-    givenUp = new GivenUpSearches(handle.timers());
     tainted = new TaintedGpus(handle, queues.accounting(), () -> List.copyOf(nodesWithGpus).forEach(this::gpusChanged));
     replaced = new ReplacedPods(PodAges.of(handle)::since, StoredState.of(handle)::changed);
     if (args.savesWork()) {

@@ -38,8 +38,8 @@ public final class Refusers {
 
   /** Notes a node's status with all pods in place. */
   public void addFilter(Status status) {
-    if (status.isRejected() && status.plugin() != null && !ALWAYS_FOLLOWED.contains(kinds.kindOf(status))) {
-      plugins.add(status.plugin());
+    if (status.isRejected() && status.plugin() != null) {
+      addFilter(status.plugin());
     }
   }
 
@@ -62,11 +62,6 @@ public final class Refusers {
   /** Notes the plugins whose rules have protected a victim, or have kept the job from evicting. */
   public void addRules(VictimRules rules) {
     rules.refusedBy().stream().filter(name -> !name.equals(QueueCapacity.NAME) && !name.equals(FairShare.NAME)).forEach(plugins::add);
-  }
-
-  /** Notes the plugins that have refused an earlier search, whose result stands for this one. */
-  public void addAll(Refusers earlier) {
-    plugins.addAll(earlier.plugins);
   }
 
   /** Returns one rejection of each filter that has refused a node although its victims were gone. */
