@@ -325,6 +325,10 @@ def deep_tree(c):
         left = Counter()
         for it in c.running.values():
             left[it.queue] += 0 if it in played.victims else it.gpus
+        evicted = {it['pod']: it['seconds'] for it in played.report['preempted']}
+        for it in played.victims:  # a replacement that ran again before its queue's last eviction counts
+            last = max(evicted[other.name] for other in played.victims if other.queue == it.queue)
+            left[it.queue] += it.gpus * any(pod.startswith(it.name + '-') and at <= last for pod, at in played.bound.items())
         largest = lambda leaf: max(it.gpus for it in played.victims if it.queue == leaf)
         yield from [f'{leaf} has lost a job within its quota' for leaf in {it.queue for it in played.victims} if left[leaf] + largest(leaf) <= 8 * each]
         yield from [f'{gang} is told: {played.message(gang)[:130]}' for gang in gangs if played.kind(gang) in ('OnlyALoan', 'AboveShare')][:1]
