@@ -36,6 +36,28 @@ class LongQueueScenarioTest {
         .toArray(Work[]::new);
   }
 
+  /** A job that could preempt has a third cycle, after the check of its victims. */
+  @ParameterizedTest
+  @CsvSource({"1, train, false, 1", "2, train, false, 1", "1, best-effort, false, 3", "1, train, true, 2"})
+  void onlyAJobWithALaterRemedyHasASecondCycle(int members, String priorityOfOther, boolean plans, int cycles) throws IOException {
+    GpuStory story = cluster(2, false).queue("a", 16).at("0s", job("x", "a", 8).pods(2), job("other", "a", 0).priority(priorityOfOther))
+        .at("10m", job("new", "a", 8).gang(members));
+    GpuOutcome outcome = GpuOutcome.of(plans ? story.withPlans() : story, "11m", folder);
+    assertThat(outcome.minutes("cycle", "new")).hasSize(members * cycles);
+    assertThat(outcome.message("new")).contains("reclaim: ").doesNotContain("comes first");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void followersAreToldOfTheirFirstAnswerWithoutACycle(boolean folded) throws IOException {
+    GpuStory story = cluster(1, false).queue("a", 8).withConfig("foldReports: true", "foldReports: " + folded).at("0s", job("x", "a", 8))
+        .at("30s", job("w", "a", 8).pods(2 * MANY));
+    GpuOutcome outcome = GpuOutcome.of(story, "33s", folder);
+    assertThat(outcome.minutes("cycle", "w")).hasSize(2 * MANY);
+    assertThat(outcome.report().get("timeline").valueStream().filter(entry -> entry.path("text").asString("").contains("reclaim: "))
+        .map(entry -> entry.get("pod")).distinct()).hasSize(2 * MANY);
+  }
+
   @ParameterizedTest
   @CsvSource({"false, -1, false", "true, -1, false", "false, 64, false", "false, -1, true", "true, 64, true"})
   void onlyTheFirstJobThatFitsHasACycle(boolean claims, int limit, boolean lowerPriority) throws IOException {

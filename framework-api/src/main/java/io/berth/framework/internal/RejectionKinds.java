@@ -3,9 +3,11 @@ package io.berth.framework.internal;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
+import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,6 +22,7 @@ public final class RejectionKinds {
   private final Map<String, RejectionSource> byName = new HashMap<>();
   private final Map<String, PreFilterPlugin> spreadByProfile = new HashMap<>();
   private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
+  private final Set<String> profilesWithOtherRemedies = new HashSet<>();
 
   private RejectionKinds() {}
 
@@ -39,6 +42,10 @@ public final class RejectionKinds {
         if (source.rejectionKind() == RejectionKind.SPREAD && filters.contains(plugin) && plugin instanceof PreFilterPlugin spread) {
           spreadByProfile.put(profile, spread);
         }
+      }
+      boolean isPlannerOrUnknown = !(plugin instanceof FailureSigner) || kindOf(plugin.name()) == RejectionKind.PLAN;
+      if (isPlannerOrUnknown && (plugin instanceof PostFilterPlugin || plugin instanceof PodGroupPostFilterPlugin)) {
+        profilesWithOtherRemedies.add(profile);
       }
     }
   }
@@ -72,6 +79,11 @@ public final class RejectionKinds {
   /** Returns whether the pod's profile has a filter of this kind. */
   public boolean isChecked(RejectionKind kind, PodInfo pod) {
     return filtersByProfile.getOrDefault(pod.schedulerName(), Set.of()).contains(kind);
+  }
+
+  /** Returns whether the pod's profile answers a rejection with a plan, or with a user's PostFilter. */
+  public boolean hasOtherRemedies(PodInfo pod) {
+    return profilesWithOtherRemedies.contains(pod.schedulerName());
   }
 
   /** Returns the plugin that enforces the pod's spread constraints, unless its profile has none. */

@@ -199,7 +199,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return gang == null || !pod.nodeName().isEmpty() ? List.of(pod) : gang.pending();
   }
 
-  boolean hasVictims(PodInfo pod) {
+  public boolean hasVictims(PodInfo pod) {
     return !pod.isSystemCritical() && queues.placed().hasBelow(queues.job(pod).membership().queue(), queues.priority(pod));
   }
 

@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -60,6 +62,8 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean refusedWhileHeld;
     boolean askedAgain;
     boolean triedToPreempt;
+    /** True if the pod's last cycle has left nothing for a cycle after the round's answer. */
+    boolean cycleWasComplete;
     /** True if the present round passes over the pod, because its refusal stands. */
     boolean stands;
 
@@ -84,9 +88,9 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   /**
-   * Adds a pod that found no node. Returns whether a round has answered it. A refusal
-   * under a queue's bound expires when the pod is released. A pod that was told that it needs no reclaim may have lost its room to another,
-   * and asks again. It does so only once, because a round does not see every obstacle.
+   * Adds a pod that found no node. Returns whether its cycle may go on to the later remedies. A refusal under a queue's bound expires when
+   * the pod is released. A pod that was told that it needs no reclaim may have lost its room to another, and asks again. It does so only
+   * once, because a round does not see every obstacle.
    */
   public boolean add(PodInfo pod) {
     Entry entry = entry(pod);
@@ -101,7 +105,17 @@ public final class Backlog implements Remedies.Reclaiming {
       entry.askedAgain = true;
     }
     requestRoundFor(pod);
-    return isFinal(answerTo(pod));
+    entry.cycleWasComplete = refusals.lastAnswers(pod, Remedy.RECLAIM).isEmpty() && !needsCycleAfterAnswer(pod);
+    return entry.cycleWasComplete || isFinal(answerTo(pod));
+  }
+
+  /** Returns whether a later remedy could act for the pod, and so must wait. A surge pod gets its advice in that cycle. */
+  private boolean needsCycleAfterAnswer(PodInfo pod) {
+    boolean mayEvict = shared.hasPlaceholders() || shared.limits.remedies().hasVictims(pod);
+    boolean mayAwaitRoom = !queues.ended().all().isEmpty() || (!queues.savesWork() && !queues.planned().leaving().isEmpty());
+    boolean hasNode = pod.resizeDeferred() || !pod.nominatedNodeName().isEmpty();
+    return mayEvict || mayAwaitRoom || hasNode || pod.isSystemCritical() || RejectionKinds.of(handle).hasOtherRemedies(pod)
+        || PodControllers.of(handle).isSurge(pod);
   }
 
   /** Later remedies wait while a reclaim only waits for cheaper victims. */
@@ -343,13 +357,15 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   /**
-   * Records a round's answer. The first costs one cycle, in which the pod may preempt within its queue. A later one does only if the pod
-   * has begun or ceased to need a reclaim. For a follower, its leader's cycle is enough then.
+   * Records a round's answer. The first costs a cycle if the pod fits by now, or a later remedy may help it. A later answer does only if
+   * the pod has begun or ceased to need a reclaim. For a follower, its leader's cycle is enough then.
    */
   private void refuse(PodInfo pod, Refusal refusal) {
     served.add(pod.uid());
     Entry entry = entry(pod);
     entry.refusedWhileHeld = shared.limits.held().contains(pod);
+    boolean needsNoCycle = entry.cycleWasComplete && refusal.isNeeded() && !needsCycleAfterAnswer(pod);
+    entry.cycleWasComplete = false;
     Refusal before = answerTo(pod);
     refusals.record(pod, Remedy.RECLAIM, refusal);
     if (entry.refusedWhileHeld) {
@@ -369,7 +385,7 @@ public final class Backlog implements Remedies.Reclaiming {
     }
     if (entry.refusedWhileHeld) {
       shared.limits.preemption().held(pod);
-    } else {
+    } else if (!needsNoCycle) {
       handle.activate(pod);
     }
   }

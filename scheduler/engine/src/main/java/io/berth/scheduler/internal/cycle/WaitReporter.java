@@ -54,6 +54,8 @@ final class WaitReporter {
     /** Set while the first message waits for the answer of a remedy. */
     Timers.@Nullable Timer firstMessageDue;
     boolean hasWaitedForAnswer;
+    /** True until the pod is reported with an answer of each remedy that it has asked. */
+    boolean lacksFirstAnswer = true;
 
     Report(CycleFailure cycle) {
       this.cycle = cycle;
@@ -78,19 +80,19 @@ final class WaitReporter {
   /** Reports a failed cycle, and returns the message that the pod shows now. */
   String failed(PodInfo pod, CycleFailure failure, @Nullable String whyNoNodeIsNeeded, NominatingInfo nominating) {
     boolean isProvisional = isProvisional(pod);
-    boolean isFirst = !byUid.containsKey(pod.uid());
-    if (isProvisional && isFirst && whyNoNodeIsNeeded == null && PodStatusWriter.hasReason(pod, FailureHandler.UNSCHEDULABLE)) {
-      statuses.nominated(pod, nominating);
-      return PodStatusWriter.messageOf(pod);
-    }
     Report report = byUid.computeIfAbsent(pod.uid(), uid -> new Report(failure));
-    if (isFirst || !isProvisional) {
+    if (report.lacksFirstAnswer || !isProvisional) {
       report.cycle = failure;
       refusals.record(pod, Remedy.PLACEMENT,
           refusals.survey().ofPlacement(pod, failure.rejection().unschedulablePlugins(), context.cache().snapshot()));
     }
     report.whyNoNodeIsNeeded = whyNoNodeIsNeeded;
     changed.remove(pod.uid());
+    if (isProvisional && report.published.text().isEmpty() && whyNoNodeIsNeeded == null
+        && PodStatusWriter.hasReason(pod, FailureHandler.UNSCHEDULABLE)) {
+      statuses.nominated(pod, nominating);
+      return PodStatusWriter.messageOf(pod);
+    }
     if (isProvisional && refusals.foldsReports(pod) && report.published.text().isEmpty() && !report.hasWaitedForAnswer) {
       postponeFirstMessage(pod, report);
       statuses.nominated(pod, nominating);
@@ -145,7 +147,7 @@ final class WaitReporter {
     changed.clear();
     for (PodInfo known : pods) {
       Report report = byUid.get(known.uid());
-      if (report != null && restsAlone(known) && !(report.firstMessageDue != null && isProvisional(known))) {
+      if (report != null && isToldAtOnce(known, report)) {
         publish(known, report);
       }
     }
@@ -160,10 +162,13 @@ final class WaitReporter {
     }
   }
 
-  /** Returns whether the pod follows no other, and is not about to have a cycle. */
-  private boolean restsAlone(PodInfo pod) {
+  /** A pod that is about to have a cycle is told there. A follower is told only of its first answer. */
+  private boolean isToldAtOnce(PodInfo pod, Report report) {
     QueueEntry entry = context.queue().view().find(pod.uid());
-    return entry != null && entry.place() == QueuePlace.UNSCHEDULABLE && context.queue().view().leaderOf(pod.uid()) == null;
+    if (entry == null || entry.place() != QueuePlace.UNSCHEDULABLE || (report.published.text().isEmpty() && isProvisional(pod))) {
+      return false;
+    }
+    return report.lacksFirstAnswer || context.queue().view().leaderOf(pod.uid()) == null;
   }
 
   /** Returns the pod's message with its latest figures, which its condition may not have yet. */
@@ -178,6 +183,7 @@ final class WaitReporter {
 
   /** Composes the message, and returns whether it replaces the published one. */
   private boolean reword(PodInfo pod, Report report) {
+    report.lacksFirstAnswer &= isProvisional(pod);
     refusals.survey().check(pod);
     WaitReason reason = refusals.reasonOf(pod);
     String message = compose(reason, report);
