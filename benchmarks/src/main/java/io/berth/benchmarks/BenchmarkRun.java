@@ -3,12 +3,14 @@ package io.berth.benchmarks;
 import static java.util.Objects.requireNonNull;
 
 import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.ThreadMXBean;
 import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.Profile;
 import io.berth.framework.RealTime;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.FairShare;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
@@ -27,10 +29,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One cluster, from its first node to its last binding. Nodes and pods arrive by watch and all pods wait in the active queue before
@@ -43,11 +47,13 @@ final class BenchmarkRun {
   private static final int HANDOVERS = 3;
   private static final Duration ARRIVAL_TIMEOUT = Duration.ofMinutes(5);
   private static final OperatingSystemMXBean PROCESS = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+  private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
   private final Contender contender;
   private final Input input;
   private final int pods;
   private final Duration patience;
+  private BooleanSupplier isRoundDue = () -> false;
 
   /**
    * Describes a run.
@@ -99,10 +105,8 @@ final class BenchmarkRun {
       }
       cluster.createAll(input.pods());
       await(() -> scheduler.queue().count(PendingPod.Place.ACTIVE) >= pods, scheduler);
-      if (input.workload().hasBacklog()) {
-        tryAll(scheduler, timers, deliveries);
-      }
-      return measure(scheduler, timers, binder, () -> progress.accept(0));
+      RunResult.Arrival arrival = input.workload().hasBacklog() ? settle(scheduler, timers, deliveries) : null;
+      return measure(scheduler, timers, binder, () -> progress.accept(0), arrival);
     } finally {
       end(scheduling);
       end(controllers);
@@ -121,20 +125,41 @@ final class BenchmarkRun {
   }
 
   private Profile profile(CountingBinder binder) {
-    return contender.profile().disable("DefaultBinder").enable(CountingBinder.NAME, handle -> binder).build();
+    Profile.Builder profile = contender.profile().disable("DefaultBinder").enable(CountingBinder.NAME, handle -> binder);
+    profile.build().plugins().stream().filter(plugin -> plugin.name().equals(FairShare.NAME))
+        .forEach(plugin -> profile.replace(FairShare.NAME, handle -> {
+          var fairShare = (FairShare) plugin.factory().create(handle);
+          isRoundDue = fairShare::isRoundDue;
+          return fairShare;
+        }));
+    return profile.build();
   }
 
-  /** Returns when all pods are unschedulable, and the writes of their status have come back. */
-  private void tryAll(Scheduler scheduler, RealTime timers, Executor deliveries) throws InterruptedException {
+  /** Runs cycles until all pods are unschedulable, no round of reclaims is due, and the writes of their status have come back. */
+  private RunResult.Arrival settle(Scheduler scheduler, RealTime timers, Executor deliveries) throws InterruptedException {
     Executor thread = scheduler.schedulingExecutor();
-    IntSupplier tried = () -> scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE);
-    CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, tried, pods, patience);
-    thread.execute(pump);
-    pump.done().await();
-    for (int i = 0; i < HANDOVERS; i++) {
-      ask(() -> true, deliveries);
-      ask(() -> true, thread);
-    }
+    IntSupplier resting = () -> scheduler.queue().count(PendingPod.Place.UNSCHEDULABLE);
+    long cpuBefore = ask(THREADS::getCurrentThreadCpuTime, thread);
+    long bytesBefore = ask(THREADS::getCurrentThreadAllocatedBytes, thread);
+    long start = System.nanoTime();
+    int cycles = 0;
+    do {
+      if (System.nanoTime() - start > ARRIVAL_TIMEOUT.toNanos()) {
+        throw new IllegalStateException("the backlog did not settle within " + ARRIVAL_TIMEOUT);
+      }
+      CyclePump pump = new CyclePump(thread, timers, scheduler::scheduleOne, resting, pods, patience);
+      thread.execute(pump);
+      pump.done().await();
+      cycles += pump.latencies().size();
+      await(() -> resting.getAsInt() < pods || !isRoundDue.getAsBoolean(), scheduler);
+      for (int i = 0; i < HANDOVERS; i++) {
+        ask(() -> true, deliveries);
+        ask(() -> true, thread);
+      }
+    } while (ask(() -> resting.getAsInt() < pods || isRoundDue.getAsBoolean(), thread));
+    long cpu = ask(THREADS::getCurrentThreadCpuTime, thread) - cpuBefore;
+    long bytes = ask(THREADS::getCurrentThreadAllocatedBytes, thread) - bytesBefore;
+    return new RunResult.Arrival((System.nanoTime() - start) / 1e9, (double) cycles / pods, cpu / 1e3 / pods, bytes / 1024.0 / pods);
   }
 
   private void apply(Input.Change change, InMemoryCluster cluster) {
@@ -163,7 +188,8 @@ final class BenchmarkRun {
     return CompletableFuture.supplyAsync(question, executor).join();
   }
 
-  private RunResult measure(Scheduler scheduler, RealTime timers, CountingBinder binder, Runnable firstChanges) throws InterruptedException {
+  private RunResult measure(Scheduler scheduler, RealTime timers, CountingBinder binder, Runnable firstChanges,
+      RunResult.@Nullable Arrival arrival) throws InterruptedException {
     System.gc();
     Executor thread = scheduler.schedulingExecutor();
     IntSupplier done =
@@ -186,7 +212,8 @@ final class BenchmarkRun {
         pump.bytes() / 1024.0 / Math.max(1, binder.bound()),
         latencies.percentile(50) / 1e3,
         latencies.percentile(99) / 1e3,
-        alive());
+        alive(),
+        arrival);
   }
 
   private static long alive() {

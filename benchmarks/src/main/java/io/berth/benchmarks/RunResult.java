@@ -1,5 +1,7 @@
 package io.berth.benchmarks;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * What one run came to.
  *
@@ -13,6 +15,7 @@ package io.berth.benchmarks;
  * @param p50Micros the median cycle, in microseconds
  * @param p99Micros the cycle that one in a hundred exceeds
  * @param heapMiB what was alive at the end: cluster, scheduler and all
+ * @param arrival what a backlog took to settle before the clock started, or {@code null} for other workloads
  */
 record RunResult(
     int bound,
@@ -23,7 +26,11 @@ record RunResult(
     double kibPerPod,
     double p50Micros,
     double p99Micros,
-    long heapMiB) {
+    long heapMiB,
+    @Nullable Arrival arrival) {
+  /** The time from a backlog's first cycle until it has settled, and the work of the scheduler's thread for each waiting pod. */
+  record Arrival(double seconds, double cyclesPerPod, double cpuMicrosPerPod, double kibPerPod) {}
+
   double podsPerSecond() {
     return seconds == 0 ? 0 : bound / seconds;
   }

@@ -5,7 +5,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The runs of one contender, in their order. */
@@ -67,11 +69,22 @@ final class Series {
     line.put("heapMiB", run.heapMiB());
     line.put("warmups", warmups);
     line.put("rates", measured.stream().map(each -> round(each.podsPerSecond(), 10)).toList());
+    if (run.arrival() != null) {
+      line.put("cyclesPerPodOfRuns", measured.stream().map(each -> round(each.cyclesPerPod(), 100)).toList());
+      line.put("arrivalSeconds", ofArrivals(RunResult.Arrival::seconds));
+      line.put("arrivalCyclesPerPod", ofArrivals(RunResult.Arrival::cyclesPerPod));
+      line.put("arrivalCpuMicrosPerPod", ofArrivals(RunResult.Arrival::cpuMicrosPerPod));
+      line.put("arrivalKibPerPod", ofArrivals(RunResult.Arrival::kibPerPod));
+    }
     if (baseline != this) {
       line.put("ratio", ratio(baseline, RunResult::podsPerSecond));
       line.put("cpuRatio", ratio(baseline, RunResult::cpuMicrosPerPod));
     }
     return line;
+  }
+
+  private double ofArrivals(Function<RunResult.Arrival, Double> figure) {
+    return round(median(measured.stream().flatMap(run -> Stream.ofNullable(run.arrival())).map(figure).toList()), 100);
   }
 
   private RunResult middle() {

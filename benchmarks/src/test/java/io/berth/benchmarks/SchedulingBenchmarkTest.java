@@ -140,7 +140,8 @@ class SchedulingBenchmarkTest {
   @MethodSource("backlogs")
   void aFullClusterBindsAsManyPodsAsEnd(String name) throws InterruptedException {
     assertThat(run(name, "--nodes", "50", "--pods", "12", "--warmups", "0")).isZero();
-    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"pods\":12,\"bound\":12");
+    assertThat(out.toString(StandardCharsets.UTF_8)).contains("\"pods\":12,\"bound\":12")
+        .contains("\"arrivalCyclesPerPod\":" + (name.startsWith("gang") ? "0.25," : "1.0,"));
     assertThat(run(name, "--nodes", "50", "--pods", "304")).isEqualTo(2);
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("at most 300 on 50 nodes");
   }
