@@ -83,8 +83,8 @@ final class GroupWakeUps {
     changes.computeIfAbsent(group, Change::new).members = true;
   }
 
-  void regrouped(PodInfo pending) {
-    regrouped.add(pending);
+  void regrouped(PodInfo unbound) {
+    regrouped.add(unbound);
   }
 
   private void run() {

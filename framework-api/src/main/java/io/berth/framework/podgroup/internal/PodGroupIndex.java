@@ -419,10 +419,12 @@ public final class PodGroupIndex implements PodGroups {
     }
   }
 
+  /** A member on its way to a binding may still fail with its former siblings, whose next cycle would no longer include it. */
   private void regrouped(Member member) {
-    if (member.phase == Member.Phase.PENDING) {
+    if (member.phase == Member.Phase.PENDING || member.phase == Member.Phase.ASSUMED) {
       wakeUps.regrouped(member.pod);
-    } else if (member.isPlaced()) {
+    }
+    if (member.isPlaced()) {
       nodeChanges.changed(member.pod.nodeName()); // cached dry runs of preemption depend on groups
     }
   }

@@ -409,8 +409,8 @@ public final class Turns implements HeldRoom.TurnGiver {
       return true;
     }
     for (Turn rival : rivalsOf(first.lane())) {
-      holders.remove(rival);
-      end(rival, job.name() + " has a higher priority");
+      boolean isHigher = queues.priority(job.head()) > queues.priority(requireNonNull(holders.remove(rival)).head());
+      end(rival, job.name() + (isHigher ? " has a higher priority" : " goes before elastic members"));
     }
     next.rivals.add(first.lane());
     holders.put(next, job);
@@ -429,7 +429,8 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   /** The order of queues changes with every pod, so it alone ends no turn. */
   private boolean displaces(PodInfo other, PodInfo holder) {
-    return queues.priority(other) > queues.priority(holder) && waiting.compareRanks(other, holder) < 0;
+    boolean isMinimumBeforeElastic = waiting.isElastic(holder) && !waiting.isElastic(other);
+    return (isMinimumBeforeElastic || queues.priority(other) > queues.priority(holder)) && waiting.compareRanks(other, holder) < 0;
   }
 
   /** Ends each turn, or has its room chosen anew. Returns the jobs of those that go on. */

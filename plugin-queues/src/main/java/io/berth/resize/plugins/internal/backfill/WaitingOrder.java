@@ -9,6 +9,7 @@ import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -25,12 +26,15 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pending pods in the order of their turns: by the fair share of their queues if there is one, then by priority, then by age. The
  * scheduling queue orders only its active pods. Finding the first pod costs one look at each lane.
+ *
+ * <p>As in the scheduling queue, the elastic members of running gangs come after all other jobs, except lower priorities of their queue.
  */
 final class WaitingOrder {
   private static final Comparator<Waiter> OLDEST_FIRST = Comparator.comparing(Waiter::created).thenComparing(waiter -> waiter.pod.key());
@@ -52,7 +56,7 @@ final class WaitingOrder {
   private boolean lanesOutdated;
 
   /** The pods of a lane have one place in the order apart from their age, and compete for the same nodes and bounds. */
-  record Lane(String queue, int priority, NodeNeeds needs, List<String> bounds, NodeConfinement.@Nullable Rule pool) {}
+  record Lane(String queue, int priority, boolean elastic, NodeNeeds needs, List<String> bounds, NodeConfinement.@Nullable Rule pool) {}
 
   private record Waiter(PodInfo pod, Lane lane, Instant created) {}
 
@@ -97,8 +101,12 @@ final class WaitingOrder {
   }
 
   private Lane laneOf(PodInfo pod) {
-    return new Lane(queues.rankedQueueOf(pod), queues.priority(pod), NodeNeeds.of(pod), queues.boundsOf(pod),
+    return new Lane(queues.rankedQueueOf(pod), queues.priority(pod), isElastic(pod), NodeNeeds.of(pod), queues.boundsOf(pod),
         NodeConfinement.of(handle).ruleFor(pod));
+  }
+
+  boolean isElastic(PodInfo pod) {
+    return handle.podGroups() instanceof PodGroupIndex groups && groups.isElastic(pod);
   }
 
   private void leaveLane(Waiter waiter) {
@@ -141,6 +149,8 @@ final class WaitingOrder {
       lanesOutdated = false;
       all().filter(pod -> !changed.containsKey(pod.uid())).forEach(this::put);
     }
+    byUid.values().stream().filter(waiter -> waiter.lane.elastic != isElastic(waiter.pod))
+        .forEach(waiter -> changed.putIfAbsent(waiter.pod.uid(), waiter.pod));
     for (PodInfo pod : List.copyOf(changed.values())) {
       remove(pod);
       if (!queues.isPlaceholder(pod)) {
@@ -204,15 +214,23 @@ final class WaitingOrder {
 
   private @Nullable Waiter firstDue(BiPredicate<Lane, PodInfo> among) {
     Instant limit = handle.timers().now().minus(holdAfter);
-    return lanes.values().stream().map(NavigableSet::first)
+    Comparator<Waiter> order = Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST);
+    Map<String, Waiter> firstByQueue = new LinkedHashMap<>();
+    lanes.values().stream().map(NavigableSet::first)
         .filter(waiter -> !waiter.created.isAfter(limit) && !pauses.containsKey(waiter.lane) && among.test(waiter.lane, waiter.pod))
-        .min(Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST)).orElse(null);
+        .forEach(waiter -> firstByQueue.merge(waiter.lane.queue, waiter, BinaryOperator.minBy(order)));
+    return firstByQueue.values().stream().min(order).orElse(null);
   }
 
-  /** Compares two pods apart from their age. */
+  /** Compares two pods apart from their age. This is an order only within one queue, and among pods of different queues. */
   int compareRanks(PodInfo a, PodInfo b) {
-    int byQueue = queues.compareQueues(a, b);
-    return byQueue != 0 ? byQueue : Integer.compare(queues.priority(b), queues.priority(a));
+    int elasticLast = Boolean.compare(isElastic(a), isElastic(b));
+    int byPriority = Integer.compare(queues.priority(b), queues.priority(a));
+    if (queues.rankedQueueOf(a).equals(queues.rankedQueueOf(b))) {
+      return byPriority != 0 ? byPriority : elasticLast;
+    }
+    int byQueue = elasticLast != 0 ? elasticLast : queues.compareQueues(a, b);
+    return byQueue != 0 ? byQueue : byPriority;
   }
 
   /** Returns all pods that were known at the last {@link #refresh}, the oldest first. */

@@ -30,6 +30,7 @@ import io.berth.resize.plugins.internal.search.Trials;
 import io.berth.resize.plugins.internal.search.VictimRule;
 import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.berth.resize.queues.NodePools;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -95,7 +96,19 @@ public final class QueuePreemption implements QueueVictims.Search {
   public void refusedWithoutVictims(PodInfo pod, List<Status> rejections) {
     var refusers = new Refusers(handle);
     rejections.forEach(refusers::addFilter);
-    refusers.retryAtTheirEvents(List.of(pod));
+    retryAtEventsOf(refusers, List.of(pod));
+  }
+
+  /** The node pool is among the refusers if it keeps the job from a lower priority. A cycle sees only that such a node is full. */
+  private void retryAtEventsOf(Refusers refusers, List<PodInfo> job) {
+    PodInfo pod = job.get(0);
+    NodePools pools = NodePools.of(queues.accounting());
+    String queue = queues.job(pod).membership().queue();
+    if (queues.nodePoolOf(pod) != null
+        && queues.placed().below(queue, queues.priority(pod)).anyMatch(lower -> !pools.ofNode(lower.node()).equals(pools.ofQueue(queue)))) {
+      refusers.addNodePool();
+    }
+    refusers.retryAtTheirEvents(job);
   }
 
   /** With {@code leastLostWork} an evicted job keeps its place, so a gang without possible victims takes no room of leaving pods either. */
@@ -110,6 +123,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     StepBudget steps = StepBudget.ofTask(queues);
     var job = WaitingJob.ofGang(gang, members, core);
     if (job.isHopeless(handle, steps)) {
+      retryAtEventsOf(new Refusers(handle), members);
       return Optional.empty();
     }
     Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
@@ -142,7 +156,7 @@ public final class QueuePreemption implements QueueVictims.Search {
       job.pods().forEach(member -> Refusals.of(handle).record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
     }
     if (result.choice() == null) {
-      trials.refusers().retryAtTheirEvents(job.pods());
+      retryAtEventsOf(trials.refusers(), job.pods());
     }
     return Optional.ofNullable(result.choice());
   }

@@ -64,6 +64,11 @@ public final class Refusers {
     rules.refusedBy().stream().filter(name -> !name.equals(QueueCapacity.NAME) && !name.equals(FairShare.NAME)).forEach(plugins::add);
   }
 
+  /** Notes that possible victims run outside of the job's node pool. A node's new label starts a round, but no preemption. */
+  public void addNodePool() {
+    plugins.add(QueueCapacity.NAME);
+  }
+
   /** Returns one rejection of each filter that has refused a node although its victims were gone. */
   public List<Status> filters() {
     return List.copyOf(withoutVictims.values());

@@ -1,6 +1,7 @@
 package io.berth.scheduler.internal.events;
 
 import io.berth.framework.NominationLoss;
+import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.SchedulerCache;
@@ -132,6 +133,9 @@ public final class PodReactions {
     cache.setPod(newPod);
     for (ClusterEvent<PodInfo> event : changes.between(oldPod, newPod, false)) {
       queue.moveAllToActiveOrBackoffQueue(event, oldPod, newPod, null);
+      if (event.actions().intersects(ActionType.UPDATE_POD_SCALE_DOWN)) {
+        queue.roomMayHaveGrown();
+      }
       meter.handled(event, start);
     }
   }

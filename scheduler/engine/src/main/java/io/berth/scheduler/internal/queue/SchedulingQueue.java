@@ -472,8 +472,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   }
 
   /**
-   * Must be called after the events for a pod that has left its node and for a new or changed node, so that no gang waits longer for being
-   * a follower. Events that a failed attempt causes do not count, or two gangs could wake each other without a pause.
+   * Must be called after the events for a pod that has shrunk or left its node and for a new or changed node, so that no gang waits longer
+   * for being a follower. Events that a failed attempt causes do not count, or two gangs could wake each other without a pause.
    */
   public void roomMayHaveGrown() {
     if (places.cohorts.wouldStillBeRetrying()) {
