@@ -33,7 +33,6 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** One pass over the waiting jobs in queue order, right after a division. Each reclaim counts for the jobs after it. */
 final class ReclaimRound {
@@ -82,21 +81,40 @@ final class ReclaimRound {
 
   /** Serves the jobs, each leaf's in the given order. */
   End run(List<AskingJob> jobs, Mode mode) {
+    // 1. Rank the leaf queues by their shares, each with its first job.
     var turns = new PriorityQueue<Turn>((a, b) -> Shares.comparePaths(a.ranks, b.ranks));
     Map<QueueShare, Deque<AskingJob>> byLeaf = new LinkedHashMap<>();
     jobs.forEach(job -> byLeaf.computeIfAbsent(job.queue(), leaf -> new ArrayDeque<>()).add(job));
     byLeaf.values().forEach(ofLeaf -> turns.add(turn(ofLeaf)));
     while (!turns.isEmpty() && !steps.isSpent()) {
+      // 2. Take the next job of the first leaf, unless a reclaim has outdated that leaf's rank.
       Turn turn = turns.remove();
-      if (turn.reclaims == reclaims) {
-        AskingJob job = reclaims == 0 ? turn.jobs.remove() : turn.jobs.remove().renewed(shared);
-        ReclaimAttempt.Found found = search(job, turn.jobs);
-        if (found != null && mode == Mode.UP_TO_FIRST_RECLAIM) {
-          return End.AT_RECLAIM;
-        } else if (found != null) {
-          open(found, job.handle());
-        }
+      if (turn.reclaims != reclaims) {
+        turns.add(turn(turn.jobs));
+        continue;
       }
+      AskingJob job = reclaims == 0 ? turn.jobs.remove() : turn.jobs.remove().renewed(shared);
+
+      // 3. Search for victims. If other jobs are about to start in free room, charge them and search again.
+      ReclaimAttempt attempt = newAttempt(job);
+      ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
+      if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), turn.jobs, steps.forNextJob())) {
+        outcome = outcomeOf(attempt, job);
+      }
+
+      if (outcome instanceof ReclaimAttempt.Refused refused) {
+        // 4. Refuse a job that has no victims. It may then preempt in its own queue.
+        starting.passed(job);
+        refuse(job, refused);
+      } else if (outcome instanceof ReclaimAttempt.Found found && !refuseDespiteVictims(attempt, job, found)) {
+        // 5. Otherwise hold its room and evict, unless the room comes too late or cheaper victims are near.
+        if (mode == Mode.UP_TO_FIRST_RECLAIM) {
+          return End.AT_RECLAIM;
+        }
+        open(found, job.handle());
+      }
+
+      // 6. Rank the leaf again, with its next job.
       if (!turn.jobs.isEmpty()) {
         turns.add(turn(turn.jobs));
       }
@@ -139,24 +157,13 @@ final class ReclaimRound {
     return new Turn(jobs, shared.shares.rankPath(next.queue(), ShareAmounts.of(next.demandOfHead(shared.queues, ""))), reclaims);
   }
 
-  /** Returns the job's choice, or refuses it. The later jobs are those of its leaf. */
-  private ReclaimAttempt.@Nullable Found search(AskingJob job, Deque<AskingJob> later) {
-    ReclaimAttempt attempt = newAttempt(job);
-    ReclaimAttempt.Outcome outcome = outcomeOf(attempt, job);
-    if (outcome instanceof ReclaimAttempt.Found && starting.chargeThoseThatFit(job.queue(), later, steps.forNextJob())) {
-      outcome = outcomeOf(attempt, job);
-    }
-    if (outcome instanceof ReclaimAttempt.Refused refused) {
-      starting.passed(job);
-      refuse(job, refused);
-      return null;
-    }
-    var found = (ReclaimAttempt.Found) outcome;
+  /** Refuses a job that should not evict its victims now, and returns whether it has done so. */
+  private boolean refuseDespiteVictims(ReclaimAttempt attempt, AskingJob job, ReclaimAttempt.Found found) {
     if (job.isResize() && endsBeforeItsVictims(job.head(), found.choice())) {
       refusals.accept(job.head(), ReclaimRefusals.ENDS_FIRST);
-      return null;
+      return true;
     }
-    return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice()) ? null : found;
+    return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice());
   }
 
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */
