@@ -14,6 +14,7 @@ import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.queues.CapacityCheck;
@@ -185,16 +186,11 @@ public final class Gangs {
   private @Nullable Object inputsOf(PodInfo pod, @Nullable QueuePod counted) {
     Object admission = held.admissionOf(pod);
     if (counted == null || admission == null || handle.room().reservationOf(pod) != null || queues.planned().isReserved(counted)
-        || (counted.hasClaims() && namesAClaim(pod))) {
+        || (counted.hasClaims() && NodeNeeds.namedClaims(pod).findAny().isPresent())) {
       return null;
     }
     Membership member = queues.accounting().membership(counted);
     return List.of(member.queue(), member.preemptible(), queues.priority(pod), queues.accounting().demand(counted, ""), admission);
-  }
-
-  private static boolean namesAClaim(PodInfo pod) {
-    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
-        .anyMatch(claim -> claim.getResourceClaimName() != null);
   }
 
   /**

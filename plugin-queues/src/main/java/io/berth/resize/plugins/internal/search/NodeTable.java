@@ -120,10 +120,6 @@ final class NodeTable {
     return rows.keySet();
   }
 
-  int kinds() {
-    return columns.size();
-  }
-
   List<String> nodesOf(int kind) {
     return columns.get(kind).cells.stream().map(cell -> cell.row.node).toList();
   }
