@@ -299,6 +299,16 @@ class LeastLostWorkScenarioTest {
         .then(stage -> assertThat(stage.pod("misfit")).isPendingBecause("0/1 nodes are available")).run();
   }
 
+  /** The pod cannot start without its group, so a share for it would only stay with the queue that came first. */
+  @Test
+  void aPodEarnsAShareOnlyOnceItsGroupExists() {
+    saving(12).with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 4)).running(many("a", 12, "n0"))
+        .arrives(member("late", job("c", "early", 4))).arrives(many("b", 12)).after(SETTLE)
+        .then(placed("b", 6)).then(placed("early", 0))
+        .when("its group is created", stage -> stage.cluster().create(KaiPodGroup.of("default", "late", "c"))).after(SETTLE)
+        .then(placed("early", 1)).run();
+  }
+
   @Test
   void aFractionThatNoNodeCouldHoldDoesNotCostAnotherItsShare() {
     PodFixture half = pod("half").label("kai.scheduler/queue", "b").annotation("gpu-fraction", "0.5");
