@@ -51,11 +51,11 @@ class LongQueueScenarioTest {
   @ValueSource(booleans = {false, true})
   void followersAreToldOfTheirFirstAnswerWithoutACycle(boolean folded) throws IOException {
     GpuStory story = cluster(1, false).queue("a", 8).withConfig("foldReports: true", "foldReports: " + folded).at("0s", job("x", "a", 8))
-        .at("30s", job("w", "a", 8).pods(2 * MANY));
+        .at("20s", job("earlier", "a", 8).pods(MANY)).at("30s", job("w", "a", 8).pods(5));
     GpuOutcome outcome = GpuOutcome.of(story, "33s", folder);
-    assertThat(outcome.minutes("cycle", "w")).hasSize(2 * MANY);
+    assertThat(outcome.minutes("cycle", "w")).hasSize(5);
     assertThat(outcome.report().get("timeline").valueStream().filter(entry -> entry.path("text").asString("").contains("reclaim: "))
-        .map(entry -> entry.get("pod")).distinct()).hasSize(2 * MANY);
+        .map(entry -> entry.get("pod")).distinct()).hasSize(MANY + 5);
   }
 
   @ParameterizedTest

@@ -64,6 +64,7 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean triedToPreempt;
     /** True if the pod's last cycle has left nothing for a cycle after the round's answer. */
     boolean cycleWasComplete;
+    boolean cycleWasSigned;
     /** True if the present round passes over the pod, because its refusal stands. */
     boolean stands;
 
@@ -106,7 +107,13 @@ public final class Backlog implements Remedies.Reclaiming {
     }
     requestRoundFor(pod);
     entry.cycleWasComplete = refusals.lastAnswers(pod, Remedy.RECLAIM).isEmpty() && !needsCycleAfterAnswer(pod);
+    entry.cycleWasSigned = areCyclesSigned();
     return entry.cycleWasComplete || isFinal(answerTo(pod));
+  }
+
+  /** A pod that failed before the queue became long has no signature, and needs another cycle before freed room can pass over it. */
+  private boolean areCyclesSigned() {
+    return queues.pending().podKeys().size() > followers.fewestQueuedPods();
   }
 
   /** Returns whether a later remedy could act for the pod, and so must wait. A surge pod gets its advice in that cycle. */
@@ -364,7 +371,8 @@ public final class Backlog implements Remedies.Reclaiming {
     served.add(pod.uid());
     Entry entry = entry(pod);
     entry.refusedWhileHeld = shared.limits.held().contains(pod);
-    boolean needsNoCycle = entry.cycleWasComplete && refusal.isNeeded() && !needsCycleAfterAnswer(pod);
+    boolean needsNoCycle = entry.cycleWasComplete && refusal.isNeeded() && !needsCycleAfterAnswer(pod)
+        && (entry.cycleWasSigned || !areCyclesSigned());
     entry.cycleWasComplete = false;
     Refusal before = answerTo(pod);
     refusals.record(pod, Remedy.RECLAIM, refusal);
