@@ -25,7 +25,7 @@ import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
 import io.berth.resize.plugins.internal.search.Choice;
-import io.berth.resize.plugins.internal.search.Refusers;
+import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.CapacityCheck;
@@ -186,7 +186,7 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
-      var refusers = new Refusers(handle);
+      var refusers = new RefusingPlugins(handle);
       refusers.addRules(rules);
       refusers.retryAtTheirEvents(job.pods());
       return;

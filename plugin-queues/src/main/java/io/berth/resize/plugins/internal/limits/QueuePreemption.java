@@ -24,7 +24,7 @@ import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.CycleTrials;
 import io.berth.resize.plugins.internal.search.Inventory;
 import io.berth.resize.plugins.internal.search.PlanningTrials;
-import io.berth.resize.plugins.internal.search.Refusers;
+import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.Trials;
 import io.berth.resize.plugins.internal.search.VictimRule;
@@ -52,7 +52,7 @@ public final class QueuePreemption implements QueueVictims.Search {
   }
 
   /** Returns the running pods of the member's queue that it may preempt now, or by the horizon. */
-  public static List<PodInfo> possibleVictims(PodInfo member, Instant horizon, Handle handle, Refusers refusers, StepBudget steps) {
+  public static List<PodInfo> possibleVictims(PodInfo member, Instant horizon, Handle handle, RefusingPlugins refusers, StepBudget steps) {
     VictimRules rules = RoomTracker.of(handle).victimRulesAt(horizon, EvictionCause.PREEMPTION, member);
     Snapshot snapshot = handle.planning().currentSnapshot();
     int priority = rules.rankOf(member).priority();
@@ -75,7 +75,8 @@ public final class QueuePreemption implements QueueVictims.Search {
     Remedies.leavingSoon(handle).forEach(pod -> leaving.put(pod.uid(), pod));
     queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
     Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
-    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, List.copyOf(leaving.values()), new Refusers(handle), steps);
+    var trials =
+        new PlanningTrials(inventory, job, TrialView.PREEMPTING, List.copyOf(leaving.values()), new RefusingPlugins(handle), steps);
     return search(inventory, job, possibleVictims(member, horizon, handle, trials.refusers(), steps), trials, steps);
   }
 
@@ -88,19 +89,20 @@ public final class QueuePreemption implements QueueVictims.Search {
   public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
     Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);
-    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle, pod, dryRuns, new Refusers(handle), steps), steps)
+    return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle, pod, dryRuns, new RefusingPlugins(handle), steps),
+        steps)
         .map(choice -> new QueueVictims.Found(choice.placed(), choice.victims(), List.of()));
   }
 
   @Override
   public void refusedWithoutVictims(PodInfo pod, List<Status> rejections) {
-    var refusers = new Refusers(handle);
+    var refusers = new RefusingPlugins(handle);
     rejections.forEach(refusers::addFilter);
     retryAtEventsOf(refusers, List.of(pod));
   }
 
   /** The node pool is among the refusers if it keeps the job from a lower priority. A cycle sees only that such a node is full. */
-  private void retryAtEventsOf(Refusers refusers, List<PodInfo> job) {
+  private void retryAtEventsOf(RefusingPlugins refusers, List<PodInfo> job) {
     PodInfo pod = job.get(0);
     NodePools pools = NodePools.of(queues.accounting());
     String queue = queues.job(pod).membership().queue();
@@ -123,11 +125,11 @@ public final class QueuePreemption implements QueueVictims.Search {
     StepBudget steps = StepBudget.ofTask(queues);
     var job = WaitingJob.ofGang(gang, members, core);
     if (job.isHopeless(handle, steps)) {
-      retryAtEventsOf(new Refusers(handle), members);
+      retryAtEventsOf(new RefusingPlugins(handle), members);
       return Optional.empty();
     }
     Inventory inventory = newInventory(job.head(), handle.planning().currentSnapshot(), budgets, steps);
-    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, new Refusers(handle), steps);
+    var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, new RefusingPlugins(handle), steps);
     Optional<Choice> found = search(inventory, job, possible, trials, steps);
     if (found.isEmpty()) {
       HeldRoom.of(handle).retryAfterFirmHolds(job.head());

@@ -35,7 +35,7 @@ import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.EvictionOutlook;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
-import io.berth.resize.plugins.internal.search.Refusers;
+import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.QueueListener;
@@ -353,7 +353,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */
   private Optional<CheaperVictims> waitForMoreVictims(PodInfo member, StepBudget steps) {
     ToIntFunction<Instant> possible =
-        horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new Refusers(handle), steps).size();
+        horizon -> QueuePreemption.possibleVictims(member, horizon, handle, new RefusingPlugins(handle), steps).size();
     return CheaperVictims.of(member, queues, handle)
         .filter(rule -> possible.applyAsInt(rule.deadline()) > possible.applyAsInt(Instant.MIN));
   }

@@ -30,7 +30,7 @@ import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.PlanningTrials;
 import io.berth.resize.plugins.internal.search.PricedUnit;
-import io.berth.resize.plugins.internal.search.Refusers;
+import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
@@ -65,7 +65,7 @@ final class ReclaimAttempt {
   private final AskingJob job;
   private final Lifted lifted;
   private final StepBudget steps;
-  private final Refusers refusers;
+  private final RefusingPlugins refusers;
 
   /**
    * The rules that an attempt ignores.
@@ -107,7 +107,7 @@ final class ReclaimAttempt {
     this.job = job;
     this.lifted = lifted;
     this.steps = steps;
-    this.refusers = new Refusers(job.handle());
+    this.refusers = new RefusingPlugins(job.handle());
   }
 
   /** Returns an attempt that ignores the minimum run times which end by this time. It spends the same budget. */

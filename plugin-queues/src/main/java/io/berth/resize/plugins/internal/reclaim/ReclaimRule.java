@@ -14,7 +14,7 @@ import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.reasons.Obstacle;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.PricedUnit;
-import io.berth.resize.plugins.internal.search.Refusers;
+import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.RunningPod;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.VictimRule;
@@ -53,7 +53,7 @@ final class ReclaimRule implements VictimRule {
   private final VictimRules plugins;
   private final GiverOrder order;
   private final Map<String, Boolean> freesQuota = new HashMap<>();
-  private final Refusers refusers;
+  private final RefusingPlugins refusers;
   private final StepBudget steps;
 
   /**
@@ -61,7 +61,8 @@ final class ReclaimRule implements VictimRule {
    *
    * @param atBest the check by which parts of a set are judged, since later victims may yet free quota
    */
-  ReclaimRule(SharedFairShare shared, Givers givers, Entitlement entitlement, ReclaimCheck atBest, ReclaimOffer offer, Refusers refusers,
+  ReclaimRule(SharedFairShare shared, Givers givers, Entitlement entitlement, ReclaimCheck atBest, ReclaimOffer offer,
+      RefusingPlugins refusers,
       StepBudget steps) {
     this.shared = shared;
     this.givers = givers;

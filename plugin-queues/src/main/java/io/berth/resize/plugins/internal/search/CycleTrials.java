@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Answers the questions of a search by the dry runs of a single pod's cycle, in which it outranks the nominations of lower priorities. */
-public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRuns, Refusers refusers, StepBudget steps)
+public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRuns, RefusingPlugins refusers, StepBudget steps)
     implements
       Trials {
   @Override
@@ -20,7 +20,7 @@ public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRu
 
   @Override
   public Trials forCheck(StepBudget own) {
-    return new CycleTrials(handle, pod, dryRuns, new Refusers(handle), own);
+    return new CycleTrials(handle, pod, dryRuns, new RefusingPlugins(handle), own);
   }
 
   @Override

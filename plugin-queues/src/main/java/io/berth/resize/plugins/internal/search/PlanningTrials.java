@@ -44,12 +44,13 @@ public final class PlanningTrials implements Trials {
   private final TrialView view;
   private final StepBudget steps;
   private final SpreadWinners earlier;
-  private final Refusers refusers;
+  private final RefusingPlugins refusers;
   private final Map<String, PodInfo> unspread = new HashMap<>();
   private final Map<String, Map<String, Status>> statuses = new HashMap<>();
 
   /** Creates the trials of a job. The view says which holds count, and has no running pods that are gone. */
-  public PlanningTrials(Inventory inventory, WaitingJob job, TrialView view, List<PodInfo> leaving, Refusers refusers, StepBudget steps) {
+  public PlanningTrials(Inventory inventory, WaitingJob job, TrialView view, List<PodInfo> leaving, RefusingPlugins refusers,
+      StepBudget steps) {
     this.inventory = inventory;
     this.handle = inventory.handle;
     this.queues = inventory.queues;
@@ -80,13 +81,13 @@ public final class PlanningTrials implements Trials {
   }
 
   @Override
-  public Refusers refusers() {
+  public RefusingPlugins refusers() {
     return refusers;
   }
 
   @Override
   public Trials forCheck(StepBudget own) {
-    return new PlanningTrials(inventory, job, view.assuming(Assumption.ONLY_A_CHECK), leaving, new Refusers(handle), own);
+    return new PlanningTrials(inventory, job, view.assuming(Assumption.ONLY_A_CHECK), leaving, new RefusingPlugins(handle), own);
   }
 
   @Override

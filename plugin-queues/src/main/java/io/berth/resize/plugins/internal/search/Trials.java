@@ -46,7 +46,7 @@ public interface Trials {
   List<PodInfo> placeAnywhere(List<PodInfo> victims, ToLongFunction<String> nodeCost);
 
   /** Returns the filters that have refused so far. */
-  Refusers refusers();
+  RefusingPlugins refusers();
 
   /** Returns trials for a {@link ShortcutCheck}, which leave no trace in these. */
   Trials forCheck(StepBudget steps);

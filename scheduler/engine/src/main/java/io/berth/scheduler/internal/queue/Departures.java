@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Numbers the departures of {@link FreedRoom}, and keeps the last one of each node. A pod need only remember its first. */
+/** Numbers the departures of {@link RoomOffers}, and keeps the last one of each node. A pod need only remember its first. */
 final class Departures {
   private final NavigableMap<Long, String> nodes = new TreeMap<>();
   private final Map<String, Long> lastByNode = new HashMap<>();

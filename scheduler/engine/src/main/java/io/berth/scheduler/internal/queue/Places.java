@@ -39,7 +39,7 @@ final class Places {
   final UnschedulablePods pool;
   final InFlightEvents inFlight = new InFlightEvents();
   final Cohorts cohorts;
-  final FreedRoom freedRoom;
+  final RoomOffers offers;
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
@@ -67,7 +67,7 @@ final class Places {
     this.popFromBackoff = popFromBackoff;
     QueueSortPlugin sort = settings.order();
     PodHeap.Order order = (a, b) -> compare(sort, a, b);
-    this.freedRoom = new FreedRoom(this, hints, order);
+    this.offers = new RoomOffers(this, hints, order);
     this.active = sort instanceof GroupSortPlugin<?> groups ? new GroupedQueue<>(groups, order) : new PodHeap(order);
     this.backoff = new BackoffQueue(timers, settings.limits(), popFromBackoff, order);
     this.pool = new UnschedulablePods(settings.limits().podMaxInUnschedulablePods(), known::byKey);
@@ -282,7 +282,7 @@ final class Places {
   }
 
   private void addToPool(QueuedPod pod, String event) {
-    freedRoom.forget(pod.uid());
+    offers.forget(pod.uid());
     number(pod);
     pool.add(pod);
     metrics.incoming(QueueMetrics.UNSCHEDULABLE, event);
@@ -297,7 +297,7 @@ final class Places {
 
   /** Takes the head of the active queue, or else of the backoff queue if that is allowed, out of its place. */
   @Nullable QueuedPod poll() {
-    freedRoom.pull();
+    offers.pull();
     if (popFromBackoff && active instanceof GroupedQueue && (drained || active.isEmpty())) {
       endBackoffEarly();
     }
@@ -328,9 +328,9 @@ final class Places {
     }
   }
 
-  /** Returns a polled pod to the pool if it was {@linkplain FreedRoom woken in vain}, and returns whether it has done so. */
+  /** Returns a polled pod to the pool if it was {@linkplain RoomOffers woken in vain}, and returns whether it has done so. */
   boolean restAgainIfInVain(QueuedPod pod) {
-    Object signature = freedRoom.take(pod);
+    Object signature = offers.take(pod);
     if (signature != null) {
       remember(pod);
       addToPool(pod, QueueEvents.FREED_ROOM_TOO_SMALL);
@@ -351,7 +351,7 @@ final class Places {
 
   /** The pod is gone for good. */
   void forget(QueuedPod pod) {
-    freedRoom.keyChanged(pod);
+    offers.keyChanged(pod);
     known.remove(pod);
     cohorts.remove(pod);
     takeOut(pod);
@@ -365,7 +365,7 @@ final class Places {
   }
 
   private void takeOut(QueuedPod pod) {
-    freedRoom.forget(pod.uid());
+    offers.forget(pod.uid());
     if (!active.remove(pod) && !backoff.remove(pod)) {
       pool.remove(pod);
     }
@@ -395,7 +395,7 @@ final class Places {
     for (String uid : new LinkedHashSet<>(uids)) {
       QueuedPod pod = known.find(uid);
       if (pod != null) {
-        freedRoom.keyChanged(pod);
+        offers.keyChanged(pod);
         cohorts.release(pod);
       }
       if (pod != null && pod.place == QueuePlace.ACTIVE) {

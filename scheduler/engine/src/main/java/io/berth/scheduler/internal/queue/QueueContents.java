@@ -59,13 +59,13 @@ public final class QueueContents {
 
   /** Returns whether any pod is due for an attempt, now or after its backoff. */
   public boolean hasPodsInLine() {
-    return count(QueuePlace.ACTIVE) + count(QueuePlace.BACKOFF) > 0 || places.cohorts.hasWokenFollowers() || places.freedRoom.hasLines();
+    return count(QueuePlace.ACTIVE) + count(QueuePlace.BACKOFF) > 0 || places.cohorts.hasWokenFollowers() || places.offers.hasLines();
   }
 
   /** Returns whether the pod with this UID rests only until freed room is offered to it. */
   public boolean awaitsFreedRoom(String podUid) {
-    QueuedPod pod = places.freedRoom.hasLines() ? places.known.find(podUid) : null;
-    return pod != null && places.freedRoom.isInLine(pod);
+    QueuedPod pod = places.offers.hasLines() ? places.known.find(podUid) : null;
+    return pod != null && places.offers.isInLine(pod);
   }
 
   /** Returns the pod that is retried for the pod with this UID, or {@code null}. */

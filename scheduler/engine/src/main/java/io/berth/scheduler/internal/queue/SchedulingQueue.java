@@ -145,7 +145,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     nominator.updateNominatedPod(oldPod, newPod);
     if (places.pool.contains(pod)) {
       requeueByStrongestHint(pod, oldPod, events);
-      events.forEach(event -> wakeRefusedSearches(new FreedRoom.Change(event, oldPod, newPod, null), pod));
+      events.forEach(event -> wakeRefusedSearches(new RoomOffers.Change(event, oldPod, newPod, null), pod));
     }
     settle();
   }
@@ -190,7 +190,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** Returns whether {@link #pop()} may give a pod. */
   public boolean hasReadyPod() {
-    return !places.active.isEmpty() || places.freedRoom.hasLines() || (popFromBackoff && places.backoff.hasRejected());
+    return !places.active.isEmpty() || places.offers.hasLines() || (popFromBackoff && places.backoff.hasRejected());
   }
 
   /**
@@ -209,7 +209,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       metrics.unblocked(pod);
       headIsExtra = pod.extraAttempt;
       beginAttempt(pod);
-    } else if (places.freedRoom.isInUse()) {
+    } else if (places.offers.isInUse()) {
       settle(); // a pulled pod may have been gated, or be in its backoff
     }
     return pod;
@@ -221,7 +221,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     pod.startAttempt();
     places.inFlight.begin(pod);
     places.cohorts.popped(pod);
-    places.freedRoom.attemptBegins(pod);
+    places.offers.attemptBegins(pod);
     settle();
   }
 
@@ -237,14 +237,14 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     places.cohorts.useFrom(queuedPods);
   }
 
-  /** Sets the rule by which {@link FreedRoom} pulls pods, and the callback for each pod that it passes over. */
+  /** Sets the rule by which {@link RoomOffers} pulls pods, and the callback for each pod that it passes over. */
   public void judgeDeparturesBy(NeedlessCycles.Rule rule, Runnable onSpared) {
-    places.freedRoom.judgeBy(rule, onSpared);
+    places.offers.judgeBy(rule, onSpared);
   }
 
   /** Returns whether a signature is of use even if no other pod can have the same. */
   public boolean wantsUniqueSignatures() {
-    return places.freedRoom.isInUse();
+    return places.offers.isInUse();
   }
 
   /** Returns whether a failed attempt should come with a signature. */
@@ -396,7 +396,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     if (!isOfInterest(event)) {
       return;
     }
-    FreedRoom.Change change = places.freedRoom.note(event, oldObject, newObject);
+    RoomOffers.Change change = places.offers.note(event, oldObject, newObject);
     Narrowing narrowing = Narrowing.NONE;
     List<QueuedPod> candidates = List.of();
     if (event.isWildcard()) {
@@ -408,7 +408,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     }
     for (QueuedPod pod : candidates) {
       if (places.pool.contains(pod) && (preCheck == null || preCheck.test(pod.pod()))) {
-        QueueingStrategy strategy = places.freedRoom.strategyFor(pod, change, narrowing);
+        QueueingStrategy strategy = places.offers.strategyFor(pod, change, narrowing);
         if (strategy != QueueingStrategy.SKIP) {
           places.pool.remove(pod);
           places.requeue(pod, strategy, event.label());
@@ -434,7 +434,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    *
    * @param target the one pod that the event is about, or {@code null} for all
    */
-  private void wakeRefusedSearches(FreedRoom.Change change, @Nullable QueuedPod target) {
+  private void wakeRefusedSearches(RoomOffers.Change change, @Nullable QueuedPod target) {
     ClusterEvent<?> event = change.event();
     AwaitedEvents refused = awaited;
     if (refused == null || refused.isEmpty() || event.isWildcard()) {
@@ -447,8 +447,8 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
         QueuedPod retried = pod == null ? null : retriedFor(pod, hint.plugin());
         if (pod != null && retried != null && pod.pod().schedulerName().equals(profile)
             && hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) == QueueingHint.QUEUE
-            && !places.freedRoom.takesCareOf(retried, hint.plugin(), change)) {
-          places.freedRoom.forget(retried.uid());
+            && !places.offers.takesCareOf(retried, hint.plugin(), change)) {
+          places.offers.forget(retried.uid());
           if (places.pool.contains(retried)) {
             refused.remove(uid);
             places.pool.remove(retried);
@@ -494,7 +494,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   @Override
   public void activate(Collection<PodInfo> pods) {
     for (PodInfo pod : pods) {
-      places.freedRoom.forget(pod.uid());
+      places.offers.forget(pod.uid());
       QueuedPod waiting = places.known.find(pod.uid());
       if (waiting == null) {
         if (places.inFlight.contains(pod.uid())) {
@@ -511,13 +511,13 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** Activates those of the pods that could use these nodes, whose hold has ended. */
   public void offer(List<PodInfo> keptOut, Set<String> nodes) {
-    places.freedRoom.offer(keptOut, nodes, pod -> activate(List.of(pod)));
+    places.offers.offer(keptOut, nodes, pod -> activate(List.of(pod)));
     settle();
   }
 
   @Override
   public void keysChanged(Collection<String> podUids) {
-    podUids.forEach(places.freedRoom::forget);
+    podUids.forEach(places.offers::forget);
     places.repositionAll(podUids);
   }
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, 1,000 different jobs wait in 20 queues, and one GPU comes free. Each queue's first job of one GPU is woken, and the first
  * of these 20 takes it. The other 19 rest again, and 980 jobs have only had their sizes compared with that node.
  */
-final class FreedRoom {
+final class RoomOffers {
   private final Places places;
   private final HintRunner hints;
   private final Comparator<QueuedPod> order;
@@ -68,7 +68,7 @@ final class FreedRoom {
     String event = "";
   }
 
-  FreedRoom(Places places, HintRunner hints, PodHeap.Order podOrder) {
+  RoomOffers(Places places, HintRunner hints, PodHeap.Order podOrder) {
     this.places = places;
     this.hints = hints;
     this.order = ((Comparator<QueuedPod>) podOrder::compare).thenComparingLong(pod -> pod.sequence);
@@ -98,7 +98,7 @@ final class FreedRoom {
   /** Returns the node of a departure, or the empty string. A pod that has lost its nomination counts as deleted. */
   private static String nodeFreedBy(ClusterEvent<?> event, @Nullable Object before, @Nullable Object after) {
     if (before instanceof ResourceClaim) {
-      List<String> nodes = Stream.concat(allocationOf(before), allocationOf(after)).map(FreedRoom::onlyNodeOf).distinct().toList();
+      List<String> nodes = Stream.concat(allocationOf(before), allocationOf(after)).map(RoomOffers::onlyNodeOf).distinct().toList();
       return nodes.size() == 1 ? nodes.get(0) : "";
     }
     if (!(before instanceof PodInfo pod) || !event.resource().equals(EventResource.ASSIGNED_POD)) {

@@ -19,7 +19,7 @@ import java.util.TreeSet;
  * The plugins that have stood in the way of one search. A job that finds no victims is retried at their events, and its message names the
  * filters among them. Free room, the order of jobs and the queues themselves are left out, since their changes start a search anyway.
  */
-public final class Refusers {
+public final class RefusingPlugins {
   private static final Set<RejectionKind> ALWAYS_FOLLOWED = Set.of(RejectionKind.RESOURCES, RejectionKind.CLOSED_NODE,
       RejectionKind.NODE_SELECTION, RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN);
 
@@ -31,7 +31,7 @@ public final class Refusers {
   private final Set<String> plugins = new TreeSet<>();
   private final Map<String, Status> withoutVictims = new TreeMap<>();
 
-  public Refusers(Handle handle) {
+  public RefusingPlugins(Handle handle) {
     this.handle = handle;
     kinds = RejectionKinds.of(handle);
   }
