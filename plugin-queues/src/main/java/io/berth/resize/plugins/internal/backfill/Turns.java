@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  *  waiting --first in order, and room can come free--&gt; its turn --placed, deleted, or wins room by evictions--&gt; over
  *     ^                                                  |  ^
  *     |                                                  '--' a pod ends: sooner room replaces the held room
- *     '--a job of higher priority, no progress, or no room can come free any more--'
+ *     '--a job that goes before it, no progress, or no room can come free any more--'
  * </pre>
  *
  * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that

@@ -34,10 +34,12 @@ import org.jspecify.annotations.Nullable;
  * Otherwise nearly every pod costs two reports. Also, only another cause or turn makes a new event there.
  *
  * <p>The later messages need no timer, since each waiting pod is retried every few minutes. A pod that follows an equal one gets its
- * new message only then. Otherwise one change could cost thousands of writes.
+ * first answer at once, and any later one only then. Otherwise one change could cost thousands of writes.
  */
 final class WaitReporter {
   private static final Duration FIRST_ANSWER_PATIENCE = Duration.ofSeconds(10);
+  /** One round may answer a whole backlog, and cycles should not wait for all its messages. */
+  private static final int MOST_PODS_IN_A_TASK = 100;
 
   private final CycleContext context;
   private final PodStatusWriter statuses;
@@ -143,8 +145,11 @@ final class WaitReporter {
   }
 
   private void publishChanges() {
-    List<PodInfo> pods = List.copyOf(changed.values());
-    changed.clear();
+    List<PodInfo> pods = changed.values().stream().limit(MOST_PODS_IN_A_TASK).toList();
+    pods.forEach(pod -> changed.remove(pod.uid()));
+    if (!changed.isEmpty()) {
+      context.thread().execute(this::publishChanges);
+    }
     for (PodInfo known : pods) {
       Report report = byUid.get(known.uid());
       if (report != null && isToldAtOnce(known, report)) {
@@ -164,8 +169,7 @@ final class WaitReporter {
 
   /** A pod that is about to have a cycle is told there. A follower is told only of its first answer. */
   private boolean isToldAtOnce(PodInfo pod, Report report) {
-    QueueEntry entry = context.queue().view().find(pod.uid());
-    if (entry == null || entry.place() != QueuePlace.UNSCHEDULABLE || (report.published.text().isEmpty() && isProvisional(pod))) {
+    if (!context.queue().view().mayRestWithoutCycle(pod.uid()) || (report.published.text().isEmpty() && isProvisional(pod))) {
       return false;
     }
     return report.lacksFirstAnswer || context.queue().view().leaderOf(pod.uid()) == null;

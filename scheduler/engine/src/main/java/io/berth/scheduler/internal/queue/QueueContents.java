@@ -68,6 +68,12 @@ public final class QueueContents {
     return pod != null && places.offers.isInLine(pod);
   }
 
+  /** Returns whether the pod with this UID rests, or was woken only for freed room, which may be gone when it is next. */
+  public boolean mayRestWithoutCycle(String podUid) {
+    QueueEntry entry = find(podUid);
+    return entry != null && (entry.place() == QueuePlace.UNSCHEDULABLE || places.offers.hasWoken(podUid));
+  }
+
   /** Returns the pod that is retried for the pod with this UID, or {@code null}. */
   public @Nullable PodInfo leaderOf(String podUid) {
     QueuedPod pod = places.known.find(podUid);

@@ -224,6 +224,10 @@ final class RoomOffers {
     return inLines.containsKey(pod) && rests(pod);
   }
 
+  boolean hasWoken(String uid) {
+    return woken.containsKey(uid);
+  }
+
   /** Must be called before each poll. */
   void pull() {
     for (Line line : lines.isEmpty() ? List.<Line>of() : List.copyOf(lines.values())) {
