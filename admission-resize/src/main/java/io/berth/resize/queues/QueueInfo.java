@@ -5,12 +5,12 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.config.GoDurations;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.resize.kai.KaiQueue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -43,7 +43,7 @@ public final class QueueInfo {
     }
     hasLimits = !limits.isEmpty();
     reportedUsage = read(queue.getStatus());
-    created = instant(queue.getMetadata().getCreationTimestamp());
+    created = PodAges.creationOf(queue).orElse(Instant.EPOCH); // the age only breaks ties
   }
 
   /** Creates a copy in which a function has replaced each quota that is not unlimited. */
@@ -58,14 +58,6 @@ public final class QueueInfo {
     hasLimits = whole.hasLimits;
     reportedUsage = whole.reportedUsage;
     created = whole.created;
-  }
-
-  private static Instant instant(@Nullable String text) {
-    try {
-      return text == null ? Instant.EPOCH : Instant.parse(text);
-    } catch (DateTimeParseException e) {
-      return Instant.EPOCH; // the age only breaks ties
-    }
   }
 
   /** Reads a queue. */

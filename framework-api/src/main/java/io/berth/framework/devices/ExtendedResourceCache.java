@@ -1,10 +1,10 @@
 package io.berth.framework.devices;
 
 import io.berth.framework.cluster.ResourceEventHandler;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -86,14 +86,6 @@ final class ExtendedResourceCache implements DeviceClassResolver, ResourceEventH
 
   /** A class that does not say when it was created, or says it in no known way, is older than every other. */
   private static Instant created(DeviceClass deviceClass) {
-    String time = deviceClass.getMetadata().getCreationTimestamp();
-    if (time == null || time.isEmpty()) {
-      return Instant.MIN;
-    }
-    try {
-      return Instant.parse(time);
-    } catch (DateTimeParseException unknown) {
-      return Instant.MIN;
-    }
+    return PodAges.creationOf(deviceClass).orElse(Instant.MIN);
   }
 }

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -58,12 +57,8 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
 
   /** The start time is set anew when a suspended Job resumes. */
   private static Instant deadline(JobStatus status, @Nullable Long seconds) {
-    try {
-      return status.getStartTime() == null || seconds == null || seconds > Integer.MAX_VALUE
-          ? Instant.MAX
-          : Instant.parse(status.getStartTime()).plusSeconds(Math.max(0, seconds));
-    } catch (DateTimeParseException e) {
-      return Instant.MAX;
-    }
+    return seconds == null || seconds > Integer.MAX_VALUE
+        ? Instant.MAX
+        : PodAges.parseTime(status.getStartTime()).map(start -> start.plusSeconds(Math.max(0, seconds))).orElse(Instant.MAX);
   }
 }

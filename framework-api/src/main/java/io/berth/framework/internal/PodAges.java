@@ -55,8 +55,13 @@ public final class PodAges {
 
   /** Returns the object's creation timestamp, if it has a valid one. */
   public static Optional<Instant> creationOf(HasMetadata object) {
+    return parseTime(object.getMetadata().getCreationTimestamp());
+  }
+
+  /** Returns the time in a field of an object, unless it is absent or invalid. */
+  public static Optional<Instant> parseTime(@Nullable String text) {
     try {
-      return Optional.ofNullable(object.getMetadata().getCreationTimestamp()).map(Instant::parse);
+      return Optional.ofNullable(text).map(Instant::parse);
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }

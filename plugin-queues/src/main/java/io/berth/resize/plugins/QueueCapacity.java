@@ -46,6 +46,7 @@ import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.RelevantChange;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
@@ -64,7 +65,6 @@ import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -428,8 +428,8 @@ public final class QueueCapacity
 
   /** Returns the pod to check, or {@code null} if it does not use queues or is charged already. */
   private @Nullable QueuePod pending(PodInfo pod) {
-    QueuePod known = accounting.pod(pod.key());
-    if (known != null && known.uid().equals(pod.uid())) {
+    QueuePod known = queues.counted(pod);
+    if (known != null) {
       return known.placed() ? null : known;
     }
     return queues.uncounted(pod);
@@ -506,7 +506,7 @@ public final class QueueCapacity
         unlessHeld(EventResource.NODE, ActionType.ADD.or(ActionType.UPDATE_NODE_LABEL).or(ActionType.UPDATE_NODE_ALLOCATABLE),
             node -> List.of(node.labels(), node.allocatable())),
         ClusterEventWithHint.of(ResourceKind.RESOURCE_CLAIMS.events(), ActionType.UPDATE.or(ActionType.DELETE),
-            (pod, before, after) -> queueUnlessHeld(pod, isAllocated(before) != isAllocated(after))),
+            (pod, before, after) -> queueUnlessHeld(pod, NodeNeeds.isAllocated(before) != NodeNeeds.isAllocated(after))),
         unlessHeld(ResourceKind.RESOURCE_SLICES.events(), ActionType.ALL, slice -> slice.getSpec()),
         unlessHeld(KaiQueue.KIND.events(), ActionType.ALL, queue -> Arrays.asList(queue.getSpec(), queue.getMetadata().getLabels())),
         ClusterEventWithHint.of(KaiPodGroup.KIND.events(), ActionType.ALL, this::afterPodGroupChange),
@@ -523,10 +523,6 @@ public final class QueueCapacity
 
   private QueueingHint queueUnlessHeld(PodInfo pod, boolean hasChanged) {
     return hasChanged && !held.contains(pod) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
-  }
-
-  private static boolean isAllocated(@Nullable ResourceClaim claim) {
-    return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
   }
 
   /** Each job that comes or goes has a PodGroup. That of another queue has no victims for the pod, and matters only under a bound. */

@@ -6,10 +6,10 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -72,13 +72,14 @@ public final class LeavingPods {
     this.handle = handle;
   }
 
+  /** Returns when the grace period of a terminating pod ends. */
+  public static Optional<Instant> endOfGrace(PodInfo pod) {
+    return PodAges.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
+  }
+
   /** Returns when a terminating pod is overdue by the API server's clock. Decisions use {@link RoomTracker#hangsAt} instead. */
   public static Instant overdueAt(PodInfo pod) {
-    try {
-      return pod.terminating() ? Instant.parse(pod.pod().getMetadata().getDeletionTimestamp()).plus(OVERRUN) : Instant.MAX;
-    } catch (DateTimeParseException e) {
-      return Instant.MAX;
-    }
+    return pod.terminating() ? endOfGrace(pod).map(end -> end.plus(OVERRUN)).orElse(Instant.MAX) : Instant.MAX;
   }
 
   /** Returns the same for a leaving pod, whose grace period begins now if it has not begun. */

@@ -24,7 +24,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -282,7 +281,7 @@ public final class PodControllers {
   }
 
   private static boolean isScaledToZero(ReplicaSet set) {
-    return set.getSpec() != null && Objects.equals(set.getSpec().getReplicas(), 0);
+    return replicasOf(set) == 0;
   }
 
   private static boolean isAwaitedByJob(PodInfo pod, WatchedJobs jobs) {

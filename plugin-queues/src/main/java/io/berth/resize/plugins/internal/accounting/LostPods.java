@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
@@ -137,8 +138,7 @@ public final class LostPods {
   private Map<String, String> notes(List<PodInfo> charged) {
     Map<String, List<PodInfo>> byQueue = new TreeMap<>();
     for (PodInfo pod : charged) {
-      queues.accounting().tree().path(queues.job(pod).membership().queue())
-          .forEach(queue -> byQueue.computeIfAbsent(queue.name(), name -> new ArrayList<>()).add(pod));
+      queues.pathOf(pod).forEach(queue -> byQueue.computeIfAbsent(queue, name -> new ArrayList<>()).add(pod));
     }
     Map<String, String> notes = new TreeMap<>();
     byQueue.forEach((queue, pods) -> {
@@ -152,6 +152,6 @@ public final class LostPods {
   private static Instant chargedUntil(PodInfo pod) {
     ObjectMeta meta = pod.pod().getMetadata();
     long graceSeconds = Math.min(requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L), Integer.MAX_VALUE);
-    return RunningJobs.parseTime(meta.getDeletionTimestamp()).orElse(Instant.EPOCH).plusSeconds(graceSeconds);
+    return LeavingPods.endOfGrace(pod).orElse(Instant.EPOCH).plusSeconds(graceSeconds);
   }
 }

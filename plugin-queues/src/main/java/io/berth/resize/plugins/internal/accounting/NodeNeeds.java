@@ -9,8 +9,10 @@ import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a pod that decides which nodes it can use, apart from the amounts that it requests.
@@ -29,6 +31,11 @@ public record NodeNeeds(
   public static boolean hasClaims(PodInfo pod) {
     List<PodResourceClaim> claims = pod.pod().getSpec().getResourceClaims();
     return claims != null && !claims.isEmpty();
+  }
+
+  /** Returns whether the claim exists and has its devices. */
+  public static boolean isAllocated(@Nullable ResourceClaim claim) {
+    return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
   }
 
   /** Returns the names of the pod's claims that are not made from a template. */

@@ -29,12 +29,6 @@ public final class PlacementQuestions {
     return TrialView.REAL.assuming(Assumption.NO_BOUNDS).without(queues.ended().all());
   }
 
-  /** Returns the view for a question about one node. */
-  public TrialView nodeView(String node) {
-    return TrialView.REAL.assuming(Assumption.NO_BOUNDS)
-        .without(queues.ended().all().stream().filter(pod -> pod.nodeName().equals(node)).toList());
-  }
-
   /**
    * Returns the view in which to look for the nodes of waiting jobs, given a pod of each. The bounds of queues count only if they can
    * rule out some placements: those of a claim that takes more GPUs on one node than on another, or of a gang with spare members.

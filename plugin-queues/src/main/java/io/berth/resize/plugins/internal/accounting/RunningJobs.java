@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -108,16 +108,8 @@ public final class RunningJobs {
     }
     return Stream.ofNullable(stored.pod().getStatus()).flatMap(status -> Stream.ofNullable(status.getConditions())).flatMap(List::stream)
         .filter(condition -> "PodScheduled".equals(condition.getType()) && "True".equals(condition.getStatus()))
-        .flatMap(condition -> parseTime(condition.getLastTransitionTime()).stream()).findFirst()
+        .flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()).stream()).findFirst()
         .or(() -> Optional.ofNullable(pod.startTime()))
-        .or(() -> parseTime(stored.pod().getMetadata().getCreationTimestamp())).orElse(Instant.EPOCH);
-  }
-
-  public static Optional<Instant> parseTime(@Nullable String text) {
-    try {
-      return Optional.ofNullable(text).map(Instant::parse);
-    } catch (DateTimeParseException e) {
-      return Optional.empty();
-    }
+        .or(() -> PodAges.creationOf(stored.pod())).orElse(Instant.EPOCH);
   }
 }

@@ -277,7 +277,7 @@ public final class SchedulerQueues implements QueueListener {
   public boolean isAllocated(String key) {
     int slash = key.indexOf('/');
     ResourceClaim claim = slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
-    return claim != null && claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+    return NodeNeeds.isAllocated(claim);
   }
 
   /** Returns the holders of the GPUs that each serve one of these pending pods alone, and have no devices yet. */

@@ -8,6 +8,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.DecisionLog;
@@ -23,7 +24,6 @@ import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.Backfill;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
@@ -121,7 +121,7 @@ final class LostMembers {
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
     JobRoom entry = roomOf(gang, lost, devices);
     Instant now = handle.timers().now();
-    Instant gone = RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).filter(now::isBefore).orElse(now);
+    Instant gone = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
     hold(earlier == null
         ? new Loss(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
         : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));

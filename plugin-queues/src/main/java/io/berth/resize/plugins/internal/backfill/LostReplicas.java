@@ -8,6 +8,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomHold;
@@ -27,7 +28,6 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.internal.accounting.Batch;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
@@ -49,7 +49,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -129,7 +128,7 @@ final class LostReplicas {
     Instant created = PodAges.creationOf(pod.pod()).orElse(Instant.MIN);
     return vacancies.all().noneMatch(each -> each.hasHeir(pod)) && vacancies.openTo(pod).anyMatch(each -> {
       long grace = requireNonNullElse(each.pod.pod().getMetadata().getDeletionGracePeriodSeconds(), 0L);
-      return Duration.between(created, endOfGrace(each.pod).orElse(each.due)).toSeconds() <= grace;
+      return Duration.between(created, LeavingPods.endOfGrace(each.pod).orElse(each.due)).toSeconds() <= grace;
     });
   }
 
@@ -176,11 +175,7 @@ final class LostReplicas {
     QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
     List<AllocationResult> devices = HeldRoom.of(handle).devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
     Instant now = handle.timers().now();
-    return new Vacancy(replica, pod, membership, priority, charge, devices, endOfGrace(pod).filter(now::isBefore).orElse(now));
-  }
-
-  private static Optional<Instant> endOfGrace(PodInfo pod) {
-    return RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
+    return new Vacancy(replica, pod, membership, priority, charge, devices, LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now));
   }
 
   private void add(Vacancy vacancy) {

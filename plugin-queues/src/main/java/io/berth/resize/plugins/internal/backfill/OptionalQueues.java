@@ -169,11 +169,6 @@ public final class OptionalQueues {
     return job != null && job.usesQueues() ? job.priority() : pod.priority();
   }
 
-  /** Returns whether the usage of queues includes the assumptions of a trial. */
-  boolean isUsageAssumed() {
-    return handle.planning().isInTrial();
-  }
-
   /** Returns the pods whose devices are free in a {@link #nodeView}, although they are not released yet. */
   List<PodInfo> endedPods() {
     return queues == null ? List.of() : queues.ended().all();
@@ -287,7 +282,7 @@ public final class OptionalQueues {
   Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> gone, Predicate<PodInfo> among) {
     SharedFairShare shares = fairShare;
     TrialView view = TrialView.REAL.assuming(Assumption.NO_TURNS, Assumption.NO_PAUSES).without(gone);
-    return shares == null ? Optional.empty() : shares.owners.firstToReclaim(job, job, view, among, newBudget());
+    return shares == null ? Optional.empty() : shares.owners.firstToReclaim(job, job, List.of(), view, among, newBudget());
   }
 
   /** Returns whether the first pod still waits for victims, and the job of the second would still borrow. */

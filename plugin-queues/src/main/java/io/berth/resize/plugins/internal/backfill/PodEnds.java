@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +64,7 @@ final class PodEnds {
   @Nullable Instant of(PodInfo pod) {
     Instant now = handle.timers().now();
     Instant end = pod.terminating()
-        ? RunningJobs.parseTime(pod.pod().getMetadata().getDeletionTimestamp()).orElse(UNKNOWN)
+        ? LeavingPods.endOfGrace(pod).orElse(UNKNOWN)
         : deadlineOf(pod, now);
     if (stuck.contains(pod.uid()) && end.isAfter(now.plus(patience))) {
       return null;
@@ -110,7 +111,7 @@ final class PodEnds {
     Instant start = pod.startTime();
     return start != null ? start : Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getConditions().stream())
         .filter(condition -> "PodScheduled".equals(condition.getType()) && "True".equals(condition.getStatus()))
-        .flatMap(condition -> RunningJobs.parseTime(condition.getLastTransitionTime()).stream()).findFirst().orElse(now);
+        .flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()).stream()).findFirst().orElse(now);
   }
 
   private static Instant after(Instant start, @Nullable Long seconds) {

@@ -33,10 +33,8 @@ final class ReplicaRoom {
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final LostMembers lostMembers;
-  private final Map<String, Entry> byService = new HashMap<>();
-  private final Map<QuotaKey, Entry> quotaByService = new HashMap<>();
-
-  private record Entry(List<PodInfo> pods, JobRoom room) {}
+  private final Map<String, JobRoom> byService = new HashMap<>();
+  private final Map<QuotaKey, JobRoom> quotaByService = new HashMap<>();
 
   /** The places that gangs hold too have an entry of their own, since it applies to fewer pods. */
   private record QuotaKey(String service, boolean besideGangs) {}
@@ -58,17 +56,17 @@ final class ReplicaRoom {
 
   private void holdQuota(QuotaKey key, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
-    Entry earlier = quotaByService.get(key);
-    if (pods.equals(earlier == null ? List.of() : earlier.pods)) {
+    JobRoom earlier = quotaByService.get(key);
+    if (pods.equals(earlier == null ? List.of() : earlier.view().awaited())) {
       return;
     }
     if (earlier != null) {
       quotaByService.remove(key);
-      queues.holdInQueues(earlier.room, false);
+      queues.holdInQueues(earlier, false);
     }
     if (!held.isEmpty()) {
       JobRoom room = LostMembers.roomOf("a replica of " + key.service, pods, Map.of(), pod -> accessToQuota(pod, held));
-      quotaByService.put(key, new Entry(pods, room));
+      quotaByService.put(key, room);
       queues.holdInQueues(room, true);
     }
     StoredState.of(handle).changed();
@@ -83,19 +81,19 @@ final class ReplicaRoom {
 
   private void holdNodes(String service, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
-    Entry earlier = byService.get(service);
+    JobRoom earlier = byService.get(service);
     if (earlier != null && held.isEmpty()) {
       byService.remove(service);
-      HeldRoom.of(handle).end(earlier.room, "no replacement needs it or may keep it any longer");
+      HeldRoom.of(handle).end(earlier, "no replacement needs it or may keep it any longer");
       StoredState.of(handle).changed();
-    } else if (!held.isEmpty() && (earlier == null || !earlier.pods.equals(pods))) {
+    } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
       JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), vacancies.accessTo(held))
           .forReplicasWhile(() -> true);
-      byService.put(service, new Entry(pods, room));
-      if (earlier != null && earlier.pods.stream().allMatch(this::staysTaken)) {
-        HeldRoom.of(handle).putWithoutRetry(earlier.room, room);
+      byService.put(service, room);
+      if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
+        HeldRoom.of(handle).putWithoutRetry(earlier, room);
       } else {
-        HeldRoom.of(handle).put(earlier == null ? null : earlier.room, room);
+        HeldRoom.of(handle).put(earlier, room);
       }
       StoredState.of(handle).changed();
     }

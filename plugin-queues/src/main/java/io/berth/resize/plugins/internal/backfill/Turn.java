@@ -233,7 +233,7 @@ final class Turn {
 
   /** The searches of other jobs do not change whether this one borrows. */
   private QuotaStanding standing() {
-    if (!queues.isUsageAssumed()) {
+    if (!handle.planning().isInTrial()) { // in a trial, the usage of queues is only assumed
       standing = queues.standingOf(choice.nodes.placed().get(0));
     }
     return standing;

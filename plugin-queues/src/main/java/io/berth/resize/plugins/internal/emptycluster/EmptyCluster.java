@@ -18,6 +18,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.QueueListener;
@@ -90,7 +91,7 @@ public final class EmptyCluster {
     follow(ResourceKind.of(StorageClass.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
     SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
       claims = informer;
-      ObjectChanges.follow(informer, PodNeeds::isAllocated, (before, after) -> forgetCoresWithoutRoom());
+      ObjectChanges.follow(informer, NodeNeeds::isAllocated, (before, after) -> forgetCoresWithoutRoom());
     });
   }
 

@@ -45,15 +45,9 @@ public record PodNeeds(String profile, NodeNeeds nodes, Resources requests, Node
   }
 
   private static List<ResourceClaimSpec> claimsOf(PodInfo pod, Lister<ResourceClaim> claims) {
-    Stream<String> named =
-        pod.pod().getSpec().getResourceClaims().stream().flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()));
     Stream<String> generated = generatedClaims(pod).stream().flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()));
-    return Stream.concat(named, generated).flatMap(name -> Stream.ofNullable(claims.get(pod.namespace(), name)))
-        .filter(claim -> !isAllocated(claim)).map(ResourceClaim::getSpec).toList();
-  }
-
-  static boolean isAllocated(ResourceClaim claim) {
-    return claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+    return Stream.concat(NodeNeeds.namedClaims(pod), generated).flatMap(name -> Stream.ofNullable(claims.get(pod.namespace(), name)))
+        .filter(claim -> !NodeNeeds.isAllocated(claim)).map(ResourceClaim::getSpec).toList();
   }
 
   /** Returns the claims that the pod has got from its templates so far. */

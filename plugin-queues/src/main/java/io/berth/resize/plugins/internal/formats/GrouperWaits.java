@@ -1,9 +1,9 @@
 package io.berth.resize.plugins.internal.formats;
 
 import io.berth.framework.Handle;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ShortWaits;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -55,7 +55,7 @@ public final class GrouperWaits {
 
   private Instant startOf(PodInfo pod) {
     Instant now = handle.timers().now();
-    Instant created = RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).orElse(Instant.EPOCH);
+    Instant created = PodAges.creationOf(pod.pod()).orElse(Instant.EPOCH);
     String uid = pod.uid();
     if (created.isAfter(now) && firstSeen.putIfAbsent(uid, now) == null) {
       runAt(created.plus(LONGEST), () -> firstSeen.remove(uid));

@@ -3,9 +3,9 @@ package io.berth.resize.plugins.internal.limits;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
@@ -21,31 +21,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a team has run a gang for 20 hours, and has borrowed one more node 110 seconds ago. The node's owner could evict the gang
  * now. It waits for ten seconds, and evicts the borrower.
+ *
+ * @param deadline the end of the wait
  */
-public final class CheaperVictims {
+public record CheaperVictims(Instant deadline) {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
   // A wait must halve the loss, and save at least this much.
   private static final long GPU_SECONDS = Duration.ofHours(1).toSeconds();
   private static final long CPU_SECONDS = Duration.ofHours(10).toSeconds();
-
-  private final Instant deadline;
-
-  private CheaperVictims(Instant deadline) {
-    this.deadline = deadline;
-  }
 
   /** Returns the rule for a pod that may still wait. A fit check cannot. */
   public static Optional<CheaperVictims> of(PodInfo pod, SchedulerQueues queues, Handle handle) {
     if (!queues.savesWork() || handle.planning().isInTrial()) {
       return Optional.empty();
     }
-    return RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).map(created -> created.plus(LONGEST_WAIT))
+    return PodAges.creationOf(pod.pod()).map(created -> created.plus(LONGEST_WAIT))
         .filter(handle.timers().now()::isBefore).map(CheaperVictims::new);
-  }
-
-  /** Returns the end of the wait. */
-  Instant deadline() {
-    return deadline;
   }
 
   /**

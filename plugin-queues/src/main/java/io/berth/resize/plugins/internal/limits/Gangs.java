@@ -205,9 +205,8 @@ public final class Gangs {
     Map<String, QueueUsage> kept = new HashMap<>();
     start.kept().forEach((other, amounts) -> {
       Membership job = queues.job(other).membership();
-      queues.accounting().tree().path(job.queue())
-          .forEach(queue -> kept.merge(queue.name(), QueueUsage.placed(queues.accounting().amountsOf(amounts), job.preemptible()),
-              QueueUsage::plus));
+      QueueUsage usage = QueueUsage.placed(queues.accounting().amountsOf(amounts), job.preemptible());
+      queues.pathOf(other).forEach(queue -> kept.merge(queue, usage, QueueUsage::plus));
     });
     Answer gang = answer(pod);
     List<QueuePod> core = (gang == null ? missingCoreOf(pod) : gang.chosen).stream().map(queues::counted).filter(Objects::nonNull).toList();

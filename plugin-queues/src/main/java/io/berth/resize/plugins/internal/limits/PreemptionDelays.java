@@ -3,10 +3,10 @@ package io.berth.resize.plugins.internal.limits;
 import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.QueueCapacity;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.GroupObjects;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
@@ -53,7 +53,7 @@ public final class PreemptionDelays {
     Duration delay = pod.nodeName().isEmpty() ? delayOf(pod) : Duration.ZERO;
     return delay.isZero()
         ? Instant.MIN
-        : RunningJobs.parseTime(pod.pod().getMetadata().getCreationTimestamp()).orElse(Instant.EPOCH).plus(delay);
+        : PodAges.creationOf(pod.pod()).orElse(Instant.EPOCH).plus(delay);
   }
 
   private Duration delayOf(PodInfo pod) {

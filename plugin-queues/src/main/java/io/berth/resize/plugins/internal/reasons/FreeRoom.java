@@ -6,21 +6,19 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
  * The room for the equal pods of one job, by arithmetic on GPUs, CPU and memory. A <em>slot</em> is room for one such pod. For example, two
  * nodes with seven free GPUs each have two slots for pods of four GPUs, and none for a pod of eight.
+ *
+ * @param nodes those that suit the job and have some of its scarcest resource free
  */
-final class FreeRoom {
+record FreeRoom(Job job, List<Node> nodes) {
   private static final QueueResource[] RESOURCES = QueueResource.values();
   /** Keeps a quotient such as 0.3 / 0.1 from being rounded down to 2. */
   private static final double TOLERANCE = 1e-9;
-
-  private final Job job;
-  private final List<Node> nodes;
 
   /**
    * The pods to find room for.
@@ -44,20 +42,6 @@ final class FreeRoom {
   }
 
   record Node(NodeInfo info, QueueAmounts offered, QueueAmounts free) {}
-
-  /** Counts on these nodes, which suit the job and have some of its scarcest resource free. */
-  FreeRoom(Job job, List<Node> nodes) {
-    this.job = job;
-    this.nodes = nodes;
-  }
-
-  Job job() {
-    return job;
-  }
-
-  List<Node> nodes() {
-    return nodes;
-  }
 
   /** Returns for how many of the job's pods these amounts are enough. */
   int slots(QueueAmounts room) {
@@ -89,7 +73,7 @@ final class FreeRoom {
     return nodes.stream().map(node -> node.free.get(scarce)).reduce(BigDecimal.ZERO, BigDecimal::add);
   }
 
-  BigDecimal most(Function<Node, BigDecimal> amount) {
-    return nodes.stream().map(amount).reduce(BigDecimal.ZERO, BigDecimal::max);
+  BigDecimal mostFreeOnOneNode(QueueResource resource) {
+    return nodes.stream().map(node -> node.free.get(resource)).reduce(BigDecimal.ZERO, BigDecimal::max);
   }
 }

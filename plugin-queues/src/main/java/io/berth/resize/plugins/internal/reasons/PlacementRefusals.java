@@ -40,7 +40,7 @@ final class PlacementRefusals {
       return otherResource(room);
     }
     String pieces = job.pods() == 1
-        ? "at most " + Figures.number(scarce, room.most(node -> node.free().get(scarce))) + " on one node"
+        ? "at most " + Figures.number(scarce, room.mostFreeOnOneNode(scarce)) + " on one node"
         : "room for " + slots + " of these pods";
     return Refusal.of(RefusalKind.FRAGMENTED, scarce.key(),
         needs(job) + ", but the free room is fragmented: " + free + " in all, and " + pieces + WAY_OUT);

@@ -54,16 +54,12 @@ final class Givers {
    */
   record Entry(PricedUnit unit, Instant started, Duration earned, Instant firstReclaim) {}
 
-  private Givers(SharedFairShare shared, Inventory inventory) {
+  /** Creates the givers as the plugins of this profile see them. */
+  Givers(Handle profile, SharedFairShare shared, StepBudget steps) {
     this.shared = shared;
     this.queues = shared.queues;
-    this.inventory = inventory;
+    this.inventory = new Inventory(profile, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps);
     this.advice = new QuotaAdvice(shared);
-  }
-
-  /** Returns the givers as the plugins of this profile see them. */
-  static Givers seenBy(Handle profile, SharedFairShare shared, StepBudget steps) {
-    return new Givers(shared, new Inventory(profile, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps));
   }
 
   /** Returns the queues that run preemptible pods and may give them up, with stand-ins for placeholders and orphans. */

@@ -20,7 +20,7 @@ final class LiftedAttempts implements Remedies.LiftedReclaim {
     this.shared = shared;
     this.job = job;
     this.steps = steps;
-    givers = Givers.seenBy(job.handle(), shared, steps);
+    givers = new Givers(job.handle(), shared, steps);
   }
 
   private ReclaimAttempt attemptAt(Instant time) {

@@ -66,8 +66,4 @@ final class PoolShares {
   Optional<UsageHistory> history() {
     return Optional.ofNullable(history);
   }
-
-  Optional<Instant> nextUsageStep() {
-    return history().map(UsageHistory::nextStep);
-  }
 }

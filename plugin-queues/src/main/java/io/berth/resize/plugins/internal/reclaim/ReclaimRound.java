@@ -190,7 +190,7 @@ final class ReclaimRound {
   }
 
   private Givers giversFor(AskingJob job) {
-    return givers.computeIfAbsent(job.handle().profileName(), unused -> Givers.seenBy(job.handle(), shared, steps));
+    return givers.computeIfAbsent(job.handle().profileName(), unused -> new Givers(job.handle(), shared, steps));
   }
 
   /** A follower that is no gang's member has the shape of its leader. */

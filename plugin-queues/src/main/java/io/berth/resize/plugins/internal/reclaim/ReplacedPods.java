@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.disruption.internal.Evictor;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
@@ -260,7 +260,7 @@ public final class ReplacedPods {
 
   private void leftEarlier(PodInfo victim) {
     ObjectMeta meta = victim.pod().getMetadata();
-    Instant evicted = RunningJobs.parseTime(meta.getDeletionTimestamp()).orElse(Instant.EPOCH)
+    Instant evicted = LeavingPods.endOfGrace(victim).orElse(Instant.EPOCH)
         .minusSeconds(requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L));
     if (!Evictor.isPreempted(victim)) {
       victimsOfReclaims.put(victim.uid(), evicted);

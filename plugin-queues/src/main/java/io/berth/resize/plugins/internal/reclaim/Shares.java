@@ -198,7 +198,7 @@ public final class Shares {
   public BigDecimal leftByOthers(QueueShare own, QueueResource resource) {
     return byName.values().stream().filter(other -> !other.equals(own) && inSamePool(own, other) && tree.children(other.name()).isEmpty())
         .map(other -> other.fairShare().get(resource))
-        .reduce(latest(nodePools.ofQueue(own.name())).total().get(resource), BigDecimal::subtract);
+        .reduce(totalOf(own).get(resource), BigDecimal::subtract);
   }
 
   /** Returns each queue's past usage as a fraction of its pool; for a queue in several pools, the largest. */
@@ -208,7 +208,7 @@ public final class Shares {
 
   /** Returns when time-based weights change next, if they are enabled. */
   Optional<Instant> nextUsageStep() {
-    return pool(NodePools.DEFAULT).nextUsageStep();
+    return pool(NodePools.DEFAULT).history().map(UsageHistory::nextStep);
   }
 
   /** Ranks a queue by its planned usage in the node pool of the job's leaf. A queue that is newer than the division has only its quota. */

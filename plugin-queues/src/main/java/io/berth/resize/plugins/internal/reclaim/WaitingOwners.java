@@ -88,17 +88,12 @@ public final class WaitingOwners implements Remedies.Owners {
 
   /**
    * Returns the first of some owners that would reclaim from a job, once the arriving pods have replaced those that are gone in the view.
+   *
+   * <p>A borrower's victim that starts again elsewhere may take the room that an owner would have had, so the trial starts it. The trial
+   * skips this for a job that is within its quota without the victims. That job has a right to preempt, and a refusal would leave both jobs
+   * waiting.
    */
-  public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, TrialView view, Predicate<PodInfo> among,
-      StepBudget steps) {
-    return firstToReclaim(job, arriving, List.of(), view, among, steps);
-  }
-
-  /**
-   * A borrower's victim that starts again elsewhere may take the room that an owner would have had, so the trial starts it. The trial skips
-   * this for a job that is within its quota without the victims. That job has a right to preempt, and a refusal would leave both jobs waiting.
-   */
-  private Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
+  public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
       Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
         : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among).filter(pod -> !shared.backlog.awaitsRoom(pod))

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Code;
 import io.berth.framework.Handle;
-import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.disruption.internal.StartCheck;
@@ -37,7 +36,6 @@ public final class PlanningTrials implements Trials {
   private final Inventory inventory;
   private final Handle handle;
   private final SchedulerQueues queues;
-  private final Snapshot snapshot;
   private final WaitingJob job;
   private final List<PodInfo> leaving;
   private final Map<String, List<PodInfo>> leavingByNode;
@@ -54,7 +52,6 @@ public final class PlanningTrials implements Trials {
     this.inventory = inventory;
     this.handle = inventory.handle;
     this.queues = inventory.queues;
-    this.snapshot = inventory.snapshot;
     this.job = job;
     this.leaving = leaving;
     this.leavingByNode = leaving.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
@@ -110,7 +107,7 @@ public final class PlanningTrials implements Trials {
   }
 
   private Map<String, Status> statusesIn(TrialView seen, PodInfo member) {
-    List<String> nodes = job.isResize() ? List.of(member.nodeName()) : snapshot.nodes().stream().map(NodeInfo::name).toList();
+    List<String> nodes = job.isResize() ? List.of(member.nodeName()) : inventory.snapshot.nodes().stream().map(NodeInfo::name).toList();
     return seen.assuming(Assumption.NO_BOUNDS).without(queues.ended().all()).trial(handle, trial -> trial.fits(member, nodes));
   }
 
@@ -244,6 +241,7 @@ public final class PlanningTrials implements Trials {
   }
 
   private TrialView withoutLeavingPodsOn(String node) {
-    return view.without(queues.questions().nodeView(node).gone()).without(leavingByNode.getOrDefault(node, List.of()));
+    List<PodInfo> ended = queues.ended().all().stream().filter(pod -> pod.nodeName().equals(node)).toList();
+    return view.without(ended).without(leavingByNode.getOrDefault(node, List.of()));
   }
 }
