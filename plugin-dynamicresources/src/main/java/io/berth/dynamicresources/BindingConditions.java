@@ -2,12 +2,12 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
+import io.berth.framework.internal.PodAges;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocatedDeviceStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -126,14 +126,7 @@ final class BindingConditions {
       return null;
     }
     String since = allocation.result().getAllocationTimestamp();
-    if (since == null || since.isEmpty()) {
-      return null;
-    }
-    try {
-      return Instant.parse(since).plus(timeout);
-    } catch (DateTimeParseException e) {
-      return null; // no API server lets such a time in
-    }
+    return PodAges.parseTime(since).map(start -> start.plus(timeout)).orElse(null); // no API server lets an invalid time in
   }
 
   /** Whether the claim's time for binding has passed. */

@@ -255,8 +255,7 @@ public final class QueueTree {
   }
 
   private Vertex vertex(String name) {
-    Vertex known = vertices.get(name);
-    return known != null ? known : vertices.computeIfAbsent(name, Vertex::new);
+    return vertices.computeIfAbsent(name, Vertex::new);
   }
 
   private void dropIfUnused(Vertex vertex) {

@@ -283,10 +283,6 @@ public final class MinResources {
     return new UsableNodes(handle, snapshot, existing, needed).take(toCome, preferredNodes);
   }
 
-  private UsableNodes nodesOf(String group, Snapshot snapshot, Resources needed) {
-    return new UsableNodes(handle, snapshot, books().charges(group).stream().map(Charge::pod).toList(), needed);
-  }
-
   /** Rejects the first pod of a group for which its {@link UsableNodes} lack room. Resources that devices provide are not compared. */
   public PreFilterDecision check(PodInfo pod, Snapshot snapshot, Lister<DeviceClass> deviceClasses) {
     Start start = startOf(pod);
@@ -332,8 +328,9 @@ public final class MinResources {
 
   private boolean competes(String group, UsableNodes nodes, Snapshot snapshot) {
     Set<String> names = nodes.list().stream().map(NodeInfo::name).collect(Collectors.toSet());
-    return nodesOf(group, snapshot, minimums.getOrDefault(group, Resources.EMPTY)).list().stream().map(NodeInfo::name)
-        .anyMatch(names::contains);
+    List<PodInfo> members = books().charges(group).stream().map(Charge::pod).toList();
+    var usable = new UsableNodes(handle, snapshot, members, minimums.getOrDefault(group, Resources.EMPTY));
+    return usable.list().stream().map(NodeInfo::name).anyMatch(names::contains);
   }
 
   private static boolean isDevice(ResourceName name, Lister<DeviceClass> deviceClasses) {

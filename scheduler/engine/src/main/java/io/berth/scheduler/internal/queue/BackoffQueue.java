@@ -4,6 +4,7 @@ import io.berth.framework.Timers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,20 +33,14 @@ final class BackoffQueue {
    * @param windows whether pods may be popped early
    * @param order the active queue's order
    */
-  BackoffQueue(Timers timers, QueueSettings.Limits limits, boolean windows, PodHeap.Order order) {
+  BackoffQueue(Timers timers, QueueSettings.Limits limits, boolean windows, Comparator<QueuedPod> order) {
     this.timers = timers;
     this.initialNanos = limits.podInitialBackoff().toNanos();
     this.maxNanos = limits.podMaxBackoff().toNanos();
     this.windows = windows;
-    this.rejected =
-        new PodHeap(
-            windows
-                ? (a, b) -> {
-                  int byTime = byEnd(a, b);
-                  return byTime != 0 ? byTime : order.compare(a, b);
-                }
-                : this::byEnd);
-    this.failed = new PodHeap(this::byEnd);
+    Comparator<QueuedPod> byEnd = this::byEnd;
+    this.rejected = new PodHeap(windows ? byEnd.thenComparing(order) : byEnd);
+    this.failed = new PodHeap(byEnd);
   }
 
   /** Whether the pod must not be tried yet. */
@@ -55,8 +50,7 @@ final class BackoffQueue {
   }
 
   void add(QueuedPod pod) {
-    pod.inErrorBackoff = !pod.mayPopEarly();
-    (pod.inErrorBackoff ? failed : rejected).add(pod);
+    (pod.mayPopEarly() ? rejected : failed).add(pod);
   }
 
   boolean remove(QueuedPod pod) {
@@ -125,7 +119,7 @@ final class BackoffQueue {
       if (end(pod) == null) {
         found.add("backoff queue: " + pod + " has no backoff to wait for");
       }
-      if (pod.inErrorBackoff == pod.mayPopEarly()) {
+      if (failed.contains(pod) == pod.mayPopEarly()) {
         found.add("backoff queue: " + pod + " waits among the wrong kind");
       }
     }

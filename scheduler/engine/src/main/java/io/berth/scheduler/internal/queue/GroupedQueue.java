@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupedQueue<K> implements ActiveQueue {
   private final GroupSortPlugin<K> plugin;
-  private final PodHeap.Order podOrder;
+  private final Comparator<QueuedPod> podOrder;
   private final Group root;
   private final Map<String, List<Group>> byName = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
@@ -75,7 +75,7 @@ final class GroupedQueue<K> implements ActiveQueue {
     }
   }
 
-  GroupedQueue(GroupSortPlugin<K> plugin, PodHeap.Order podOrder) {
+  GroupedQueue(GroupSortPlugin<K> plugin, Comparator<QueuedPod> podOrder) {
     this.plugin = plugin;
     this.podOrder = podOrder;
     this.root = new Group("", null);

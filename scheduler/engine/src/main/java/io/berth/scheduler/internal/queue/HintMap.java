@@ -15,10 +15,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -57,16 +55,14 @@ public final class HintMap {
 
   private EventInterest matching(ClusterEvent<?> event) {
     Map<String, List<Hint<?>>> matching = new LinkedHashMap<>();
-    Set<String> plugins = new LinkedHashSet<>();
     byProfile.forEach(
         (profile, hints) -> {
           List<Hint<?>> matched = hints.stream().filter(hint -> event.matches(hint.registered().event())).toList();
           if (!matched.isEmpty()) {
             matching.put(profile, matched);
-            matched.forEach(hint -> plugins.add(hint.plugin()));
           }
         });
-    return new EventInterest(Collections.unmodifiableMap(matching), Collections.unmodifiableSet(plugins));
+    return new EventInterest(Collections.unmodifiableMap(matching));
   }
 
   /** Collects the plugins of all profiles. */

@@ -1,6 +1,5 @@
 package io.berth.scheduler.internal.queue;
 
-import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.PreQueueingHint;
 import io.berth.framework.internal.PluginExceptions;
 import java.util.IdentityHashMap;
@@ -28,7 +27,6 @@ final class Narrowing {
   /** Asks all pre-hints. They are not asked when both objects are unknown. */
   static Narrowing of(
       EventInterest interest,
-      ClusterEvent<?> event,
       @Nullable Object oldObject,
       @Nullable Object newObject,
       QueueMetrics metrics) {
@@ -39,7 +37,7 @@ final class Narrowing {
     for (List<Hint<?>> hints : interest.byProfile().values()) {
       for (Hint<?> hint : hints) {
         if (hint.narrows()) {
-          Set<String> only = ask(hint, event, oldObject, newObject, metrics);
+          Set<String> only = ask(hint, oldObject, newObject, metrics);
           if (only != null) {
             keys.put(hint, only);
           }
@@ -62,7 +60,6 @@ final class Narrowing {
 
   private static @Nullable Set<String> ask(
       Hint<?> hint,
-      ClusterEvent<?> event,
       @Nullable Object oldObject,
       @Nullable Object newObject,
       QueueMetrics metrics) {

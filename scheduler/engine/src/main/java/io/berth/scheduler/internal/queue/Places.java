@@ -13,11 +13,11 @@ import io.berth.scheduler.internal.holds.Holds;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -66,7 +66,7 @@ final class Places {
     this.observer = settings.observer();
     this.popFromBackoff = popFromBackoff;
     QueueSortPlugin sort = settings.order();
-    PodHeap.Order order = (a, b) -> compare(sort, a, b);
+    Comparator<QueuedPod> order = (a, b) -> compare(sort, a, b);
     this.offers = new RoomOffers(this, hints, order);
     this.active = sort instanceof GroupSortPlugin<?> groups ? new GroupedQueue<>(groups, order) : new PodHeap(order);
     this.backoff = new BackoffQueue(timers, settings.limits(), popFromBackoff, order);
@@ -160,10 +160,6 @@ final class Places {
 
   void classifyBy(Function<PodInfo, Role> function) {
     roles = function;
-  }
-
-  void reportGatesTo(BiConsumer<PodInfo, Boolean> callback) {
-    gatekeeper.reportGatesTo(callback);
   }
 
   private void classify(QueuedPod pod) {

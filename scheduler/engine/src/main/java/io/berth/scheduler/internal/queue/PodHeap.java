@@ -12,18 +12,11 @@ import org.jspecify.annotations.Nullable;
  * at a time. Equal pods come out in the order in which they came in.
  */
 final class PodHeap implements ActiveQueue {
-  /** The order of a heap. */
-  @FunctionalInterface
-  interface Order {
-    /** Negative if {@code a} comes first, positive if {@code b} does, zero if their sequence decides. */
-    int compare(QueuedPod a, QueuedPod b);
-  }
-
-  private final Order order;
+  private final Comparator<QueuedPod> order;
   private @Nullable QueuedPod[] slots = new QueuedPod[16];
   private int size;
 
-  PodHeap(Order order) {
+  PodHeap(Comparator<QueuedPod> order) {
     this.order = order;
   }
 

@@ -62,9 +62,6 @@ public final class QueuedPod implements QueuedPodInfo {
   /** When the backoff ends, or {@code null} when that has not been worked out. */
   @Nullable Instant backoffEnd;
 
-  /** Whether the pod waits among those that are never popped early. */
-  boolean inErrorBackoff;
-
   /** When the pod leaves the unschedulable pool at the latest. */
   Instant flushAt = Instant.MIN;
 

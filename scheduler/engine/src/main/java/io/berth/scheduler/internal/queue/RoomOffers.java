@@ -68,10 +68,10 @@ final class RoomOffers {
     String event = "";
   }
 
-  RoomOffers(Places places, HintRunner hints, PodHeap.Order podOrder) {
+  RoomOffers(Places places, HintRunner hints, Comparator<QueuedPod> podOrder) {
     this.places = places;
     this.hints = hints;
-    this.order = ((Comparator<QueuedPod>) podOrder::compare).thenComparingLong(pod -> pod.sequence);
+    this.order = podOrder.thenComparingLong(pod -> pod.sequence);
   }
 
   void judgeBy(NeedlessCycles.Rule value, Runnable whenSpared) {

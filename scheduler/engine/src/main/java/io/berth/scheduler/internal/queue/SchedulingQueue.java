@@ -270,7 +270,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** Sets a callback that hears, at each check of a pod, whether a plugin blocks it for a reason of its own, such as a scheduling gate. */
   public void reportGatesTo(BiConsumer<PodInfo, Boolean> callback) {
-    places.reportGatesTo(callback);
+    places.gatekeeper.reportGatesTo(callback);
   }
 
   /** Runs PreEnqueue again for those of the pods that are queued, and returns the ones that pass. The others are gated. */
@@ -403,7 +403,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       candidates = places.pool.all();
     } else if (places.pool.size() > 0) {
       EventInterest interest = hints.interestIn(event);
-      narrowing = preHints ? Narrowing.of(interest, event, oldObject, newObject, metrics) : Narrowing.NONE;
+      narrowing = preHints ? Narrowing.of(interest, oldObject, newObject, metrics) : Narrowing.NONE;
       candidates = places.pool.candidates(interest, narrowing);
     }
     for (QueuedPod pod : candidates) {

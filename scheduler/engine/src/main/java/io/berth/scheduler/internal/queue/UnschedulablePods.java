@@ -152,13 +152,9 @@ final class UnschedulablePods {
       pod.setPlace(QueuePlace.UNSCHEDULABLE);
       Map<String, Set<QueuedPod>> plugins = byRejector.computeIfAbsent(pod.pod().schedulerName(), name -> new HashMap<>());
       List<String> rejectors = pod.rejectors();
-      if (rejectors.size() == 1) {
-        pod.indexedIn = List.of(plugins.computeIfAbsent(rejectors.get(0), name -> new LinkedHashSet<>()));
-      } else {
-        List<Set<QueuedPod>> sets = new ArrayList<>(rejectors.size());
-        rejectors.forEach(plugin -> sets.add(plugins.computeIfAbsent(plugin, name -> new LinkedHashSet<>())));
-        pod.indexedIn = sets;
-      }
+      List<Set<QueuedPod>> sets = new ArrayList<>(rejectors.size());
+      rejectors.forEach(plugin -> sets.add(plugins.computeIfAbsent(plugin, name -> new LinkedHashSet<>())));
+      pod.indexedIn = sets;
     }
     for (Set<QueuedPod> pods : pod.indexedIn) {
       pods.add(pod);
