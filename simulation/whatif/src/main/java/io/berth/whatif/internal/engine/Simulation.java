@@ -204,6 +204,7 @@ public final class Simulation {
     settle();
     Set<String> earlier = podsOfHooks().map(Workloads::key).collect(Collectors.toSet());
     Supplier<Stream<Pod>> own = () -> podsOfHooks().filter(pod -> !earlier.contains(Workloads.key(pod)));
+    Set<String> incomplete = plane.shortfalls().stream().map(Shortfall::workload).collect(Collectors.toSet());
     apply(List.of(hook));
     settle();
     while (own.get().anyMatch(pod -> PodStates.phase(pod).equals("Running")) && plane.nextPodEnd().isPresent()) {
@@ -212,7 +213,8 @@ public final class Simulation {
     }
     List<Pod> pending = own.get().filter(pod -> !PodStates.isBound(pod)).limit(1).toList();
     Stream<String> refusals = plane.shortfalls().stream()
-        .filter(each -> each.isRefusal() && each.workload().startsWith(hook.subject())).map(Shortfall::reason);
+        .filter(each -> each.isRefusal() && each.workload().startsWith(hook.subject()) && !incomplete.contains(each.workload()))
+        .map(Shortfall::reason);
     Stream.concat(new PendingReasons(world, progress).of(pending, false).stream().map(PendingPod::message), refusals).findFirst()
         .ifPresent(reason -> noteStalled(hook, reason.replaceFirst("\\.? preemption: .*", "")));
   }
