@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * that exist now, and must not take the room that other pods get in this forecast.
  *
  * <p>For example, {@code db-1} terminates on n2, which therefore looks empty. In the forecast its replacement runs there. A plan that
- * removes n2 leaves the StatefulSet a pod short, so the search is repeated with n2 kept.
+ * removes n2 leaves the StatefulSet a pod short, so n2 is kept.
  */
 final class Forecast {
 
@@ -43,6 +43,7 @@ final class Forecast {
 
   private final UnderWay underWay;
   private final List<Arrival> arrivals;
+  private final Set<String> pendingNow;
   private final PlacedReplicas placed;
 
   /** The pods that would use each node that has not started. An autoscaler has often added the node for those very pods. */
@@ -52,11 +53,13 @@ final class Forecast {
   Forecast(UnderWay underWay) {
     this.underWay = underWay;
     arrivals = List.of();
+    pendingNow = Set.of();
     placed = PlacedReplicas.NONE;
   }
 
   /** Simulates the inquiry's input, and reports the changes whose end is in doubt. */
-  Forecast(Inquiry inquiry, Problems problems) {
+  Forecast(Inquiry inquiry, Set<String> pendingNow, Problems problems) {
+    this.pendingNow = pendingNow;
     underWay = inquiry.underWay();
     Set<String> late = new TreeSet<>(underWay.unstartedNodes());
     late.removeAll(underWay.startingNodes());
@@ -130,6 +133,11 @@ final class Forecast {
     usersOfUnstarted.forEach((node, pods) -> reasons.put(node, "is still starting, and " + TableReport.names(pods) + " would use it"));
     underWay.leavingNodes().forEach(node -> reasons.put(node, "is being removed already"));
     return reasons;
+  }
+
+  /** Returns the nodes that get pods which do not exist yet, so that no plan can place them. */
+  Map<String, String> nodesOfNewPods() {
+    return neededNodes(pendingNow);
   }
 
   /** Returns the nodes that get other pods than these, each with a phrase that follows its name. */

@@ -11,6 +11,7 @@ import io.berth.app.workload.internal.Fields;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.RecordingPlayer;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -144,15 +146,23 @@ public final class FrozenCluster implements AutoCloseable {
             name -> world.cluster().update(Fields.with(Objects.requireNonNull(world.cluster().node(name)), "spec.unschedulable", true)));
   }
 
+  /** Marks the nodes as a user would, so that a plan may move pods there, but does not propose to remove them. */
+  void forbidRemoval(Set<String> nodes) {
+    nodes.stream().flatMap(name -> Stream.ofNullable(world.cluster().node(name)))
+        .map(node -> node.edit().editMetadata().addToAnnotations(AnnotationKeys.SCALE_DOWN_DISABLED, "true").endMetadata().build())
+        .forEach(world.cluster()::update);
+  }
+
   /** Returns what happens without a plan, and reports what is doubtful about it. */
   Forecast forecast(SchedulerConfiguration configuration, Problems problems) {
-    boolean podsWait = world.cluster().list(ResourceKind.PODS).stream().anyMatch(pod -> !PodStates.isBound(pod) && PodStates.isActive(pod));
+    Set<String> pending = world.cluster().list(ResourceKind.PODS).stream().filter(pod -> !PodStates.isBound(pod) && PodStates.isActive(pod))
+        .map(Workloads::key).collect(Collectors.toSet());
     boolean nodesMayStart = !underWay.unstartedNodes().isEmpty() || !underWay.nodesWithoutGpus().isEmpty();
-    if (underWay.isEmpty() && !(podsWait && nodesMayStart)) {
+    if (underWay.isEmpty() && (pending.isEmpty() || !nodesMayStart)) {
       return new Forecast(underWay);
     }
     underWay.warnOfDoubts(problems);
-    return simulate(configuration, inquiry -> new Forecast(inquiry, problems));
+    return simulate(configuration, inquiry -> new Forecast(inquiry, pending, problems));
   }
 
   /** Returns what the question finds in new simulations of the input, whose warnings are dropped. */

@@ -32,6 +32,7 @@ import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.Renderer;
+import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ManualStep;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -61,8 +62,16 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
   private record Found(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<String, String> pending,
       Map<String, List<String>> kept, Steering.Procedure procedure) {}
 
-  /** A search, and the rehearsal of its plan. */
-  private record Attempt(Found found, Rehearsal.Outcome played) {}
+  /** A search, the rehearsal of its plan, and sentences on what the changes under way have cost it. */
+  private record Attempt(Found found, Rehearsal.Outcome played, List<String> notes) {
+    Attempt(Found found, Rehearsal.Outcome played) {
+      this(found, played, List.of());
+    }
+
+    int emptiedNodes() {
+      return emptied(found.goal, found.snapshot, found.result.plan()).size();
+    }
+  }
 
   /**
    * A plugin without extension points that gives the command a handle. It takes the place of the plugin that enforces plans.
@@ -94,12 +103,15 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       SchedulerConfiguration ordinary = configuration.without(SnapshotReader.PLUGIN);
       Forecast forecast = cluster.forecast(ordinary, problems);
       Probe probe = probes.get(probes.size() - 1); // an earlier scheduler may have served only to read the input
+      if (goal.choosesNodes()) {
+        cluster.forbidRemoval(forecast.nodesOfNewPods().keySet());
+      }
       prepare(cluster, probe);
       Function<Map<String, String>, Optional<Attempt>> attempt = keptNodes -> progress
           .during("searching for a plan", () -> find(cluster.time(), probe, forecast, keptNodes, problems))
           .map(found -> new Attempt(found, progress.during("playing the plan's steps", () -> play(found, forecast, cluster, ordinary))));
       return inTwoAttempts(forecast, attempt)
-          .map(each -> progress.during("playing the plan's steps", () -> complete(each.found, each.played, cluster, ordinary, problems)))
+          .map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems)))
           .orElse(null);
     } catch (FrozenCluster.UnplayableException e) {
       problems.error(ofFile("the plan cannot be simulated", String.valueOf(e.getMessage()), ""));
@@ -108,8 +120,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
   }
 
   /**
-   * The first search leaves it to the scheduler where the pods of the forecast go, since most have a choice. If its plan does not come
-   * true, a second search leaves their nodes alone. Nodes that the user has named are given up only if the first plan fails.
+   * The first search proposes no node for removal that gets a pod of the forecast, since that pod may arrive before the cordon. It may
+   * fill those nodes, since most such pods have a choice. If its plan does not come true, a second search leaves them alone. Nodes that the
+   * user has named are given up only if the first plan fails.
    */
   private Optional<Attempt> inTwoAttempts(Forecast forecast, Function<Map<String, String>, Optional<Attempt>> attempt) {
     Map<String, String> kept = new TreeMap<>(goal.choosesNodes() ? forecast.unremovableNodes() : Map.of());
@@ -122,8 +135,20 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         return Optional.of(first);
       }
       needed.forEach(kept::putIfAbsent);
-      return attempt.apply(kept);
+      return attempt.apply(kept).map(second -> new Attempt(second.found, second.played, costOfChanges(first, second)));
     });
+  }
+
+  private List<String> costOfChanges(Attempt first, Attempt second) {
+    List<String> notes = new ArrayList<>();
+    if (goal.choosesNodes() && first.emptiedNodes() > second.emptiedNodes()) {
+      notes.add("A plan that leaves no room for the changes under way would empty " + TableReport.count(first.emptiedNodes(), "node")
+          + ", but is not safe now.");
+    }
+    if (!second.played.comesTrue()) {
+      notes.add("Pods that start during the changes under way may take the room of a step, so ask again after those changes.");
+    }
+    return notes;
   }
 
   private void prepare(FrozenCluster cluster, Probe probe) {
@@ -145,8 +170,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     return found.join();
   }
 
-  private PlanReport complete(Found found, Rehearsal.Outcome played, FrozenCluster cluster, SchedulerConfiguration ordinary,
-      Problems problems) {
+  private PlanReport complete(Attempt attempt, FrozenCluster cluster, SchedulerConfiguration ordinary, Problems problems) {
+    Found found = attempt.found;
+    Rehearsal.Outcome played = attempt.played;
     PlanSnapshot snapshot = found.snapshot;
     Plan plan = found.result.plan();
     Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), plan.victims().stream().map(Step::pod));
@@ -161,7 +187,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods(), cluster.premises());
+        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods(),
+        Stream.concat(cluster.premises().stream(), attempt.notes.stream()).toList());
   }
 
   /**
@@ -184,7 +211,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Rehearsal.Outcome played = afterCordonOf.apply(emptied);
     List<ManualStep> steps = found.procedure.steps();
     if (forecast.hasArrivals() && !plan.isEmpty() && played.byHand().verdict() != ByHand.Verdict.FAILS) {
-      played = played.harming(Rehearsal.interruptions(steps).stream().map(before -> cluster.simulate(ordinary, inquiry -> {
+      played = played.harming(Rehearsal.interruptions(steps, emptied).stream().map(before -> cluster.simulate(ordinary, inquiry -> {
         Simulation simulation = inquiry.startUnsettled(emptied);
         rehearsal.apply(simulation).playInterrupted(steps, before, inquiry.underWay());
         return forecast.harmedBy(plan, simulation);
@@ -239,7 +266,11 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
           .forEach(pod -> whyNotPlanned(pod, snapshot, probe.handle()).ifPresent(why -> pending.put(pod.key(), "not planned: it " + why)));
       startingNodes.forEach((pod, node) -> pending.replace(pod, "it needs no move, and waits for node " + node + " to start"));
       PlanSnapshot seen = withMembersPending(snapshot);
-      return Optional.of(new Found(seen, valued, result, pending, kept(obstacles, snapshot), steer(probe, seen, result.plan())));
+      Map<String, List<String>> kept = kept(obstacles, snapshot);
+      if (goal.choosesNodes()) {
+        forecast.nodesOfNewPods().forEach((node, why) -> kept.replace(node, List.of("it " + keptNodes.getOrDefault(node, why))));
+      }
+      return Optional.of(new Found(seen, valued, result, pending, kept, steer(probe, seen, result.plan())));
     });
   }
 

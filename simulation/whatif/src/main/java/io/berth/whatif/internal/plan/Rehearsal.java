@@ -106,9 +106,11 @@ final class Rehearsal {
    * Returns the numbers of steps after which the changes under way are tried to end, besides before the first. A pod that comes back
    * between two evictions finds most nodes cordoned, and may take the room of a later move. Of many such moments, only a few are tried.
    */
-  static List<Integer> interruptions(List<ManualStep> steps) {
+  static List<Integer> interruptions(List<ManualStep> steps, Set<String> emptied) {
+    // The first rehearsal covers the moment at which only the emptied nodes are cordoned.
+    long covered = steps.stream().takeWhile(step -> step.action() == ManualStep.Action.CORDON && emptied.containsAll(step.nodes())).count();
     List<Integer> evictions =
-        IntStream.range(0, steps.size()).filter(i -> steps.get(i).action() == ManualStep.Action.EVICT).boxed().toList();
+        IntStream.range((int) covered + 1, steps.size()).filter(i -> steps.get(i).action() == ManualStep.Action.EVICT).boxed().toList();
     int tried = Math.min(evictions.size(), MOST_INTERRUPTIONS);
     Stream<Integer> spread = IntStream.range(0, tried).mapToObj(i -> evictions.get(i * evictions.size() / tried));
     return Stream.concat(Stream.of(steps.size()), spread).toList();
