@@ -1,13 +1,16 @@
 package io.berth.app.simulate;
 
+import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.whatif.WhatIf;
 import io.berth.whatif.internal.Session;
 import io.berth.whatif.internal.Setup;
 import io.berth.whatif.internal.engine.Simulation;
@@ -18,10 +21,10 @@ import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.result.ManualStep;
 import io.berth.whatif.result.PlanResult;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,33 +51,41 @@ import java.util.stream.Stream;
  */
 final class LivingCluster implements AutoCloseable {
 
+  /** Clusters from this seed on are mixed: they also have Jobs, gangs, priorities and GPUs. Those of lower seeds have only services. */
+  static final int FIRST_MIXED_SEED = 1000;
+
   private static final Duration TICK = Duration.ofSeconds(5);
 
   private record Event(Instant at, Runnable task) {}
 
-  private record App(String name, String kind, String fields, int replicas, int cpu, String spec) {
-
-    Sample manifest(int more, int revision) {
-      return new Sample().workload(kind, name, "replicas: " + (replicas + more) + ", " + fields, cpu, spec + ", subdomain: v" + revision);
-    }
-  }
-
   private final Random random;
+  private final boolean mixed;
+  private final boolean claimsGpus;
+  private final RandomApp extra;
+  private final SchedulerConfiguration configuration;
   private final World world;
   private final ControlPlane plane;
   private final InMemoryCluster cluster;
-  private final List<App> apps = new ArrayList<>();
+  private final List<RandomApp> apps = new ArrayList<>();
   private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparing(Event::at));
   private final Set<String> leaving = new TreeSet<>();
   private final List<String> story = new ArrayList<>();
 
-  LivingCluster(long seed) {
+  LivingCluster(int seed) {
     random = new Random(new SplittableRandom(seed).nextLong());
+    mixed = seed >= FIRST_MIXED_SEED;
+    claimsGpus = mixed && random.nextBoolean();
+    RandomApp plain = RandomApp.extra(1 + seed % 3);
+    extra = mixed ? plain.withPriorityAndGpus(claimsGpus, random) : plain;
     var setup = new Setup();
+    if (mixed) {
+      setup.configuration = problems -> SchedulerConfiguration.read(Path.of("src/test/resources/mixed-cluster.yaml"), problems);
+    }
     setup.input = List.of(input(firstState()));
     var session = new Session(setup, new Problems());
     SimulationInput input = session.read().orElseThrow();
-    world = World.of(session.configuration().orElseThrow(), input, seed);
+    configuration = session.configuration().orElseThrow();
+    world = World.of(configuration, input, seed);
     Simulation simulation = Objects.requireNonNull(Simulation.load(input, world, Progress.NONE, new Problems()));
     plane = simulation.controlPlane();
     cluster = world.cluster();
@@ -87,39 +99,64 @@ final class LivingCluster implements AutoCloseable {
 
   private Sample firstState() {
     Sample sample = new Sample().add("{apiVersion: v1, kind: Namespace, metadata: {name: default}}")
-        .workload("DaemonSet", "agent", "", 1, "tolerations: [{operator: Exists}]");
+        .workload("DaemonSet", "agent", "", 1,
+            "tolerations: [{operator: Exists}]" + (mixed ? ", priorityClassName: system-node-critical" : ""));
+    if (mixed) {
+      sample.add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: low}, value: -10}")
+          .add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 10}")
+          .add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}")
+          .add("""
+              {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: gpu},
+               spec: {spec: {devices: {requests: [{name: r, exactly: {deviceClassName: gpu}}]}}}}""")
+          .add("""
+              {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q},
+               spec: {resources: {cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}, gpu: {quota: -1, limit: -1}}}}""");
+    }
     int capacity = 0;
     for (int i = 0, nodes = 3 + random.nextInt(4); i < nodes; i++) {
       int cpu = 6 + random.nextInt(8);
-      sample.node("n" + i, "z" + i % 3, cpu, "");
+      sample.add(newNode("n" + i, "z" + i % 3, cpu, "").toString());
       capacity += cpu - 1;
     }
     for (int left = capacity * (35 + random.nextInt(50)) / 100; left > 0;) {
-      App app = randomApp("app" + apps.size());
+      RandomApp app = randomApp("app" + apps.size());
       apps.add(app);
       sample.add(app.manifest(0, 0).toString());
-      if (app.replicas > 1 && random.nextInt(3) == 0) {
-        sample.budget(app.name, "maxUnavailable: 1");
+      if (app.replicas() > 1 && random.nextInt(3) == 0) {
+        sample.budget(app.name(), "maxUnavailable: 1");
       }
-      left -= app.replicas * app.cpu;
+      left -= app.replicas() * app.cpu();
     }
     return sample;
   }
 
-  private App randomApp(String name) {
-    boolean stateful = random.nextInt(3) == 0;
-    String fields = anyOf(stateful ? List.of("", "", "podManagementPolicy: Parallel")
-        : List.of("", "minReadySeconds: 20", "strategy: {type: Recreate}", "strategy: {rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}"));
-    String spec = "terminationGracePeriodSeconds: " + anyOf(List.of(10, 30, 60, 90))
-        + (random.nextInt(6) == 0 ? ", nodeSelector: {topology.kubernetes.io/zone: z" + random.nextInt(3) + "}" : "");
-    return new App(name, stateful ? "StatefulSet" : "Deployment", fields, 1 + random.nextInt(3), 1 + random.nextInt(4), spec);
+  private RandomApp randomApp(String name) {
+    RandomApp service = RandomApp.service(name, random);
+    if (!mixed) {
+      return service;
+    }
+    return (random.nextInt(3) == 0 ? service.asJob(random) : service).withPriorityAndGpus(claimsGpus, random);
+  }
+
+  /** In a mixed cluster, a node with more than seven CPUs has two GPUs. */
+  private Sample newNode(String name, String zone, int cpu, String spec) {
+    Sample node = new Sample().node(name, zone, cpu, spec);
+    if (!mixed || cpu <= 7) {
+      return node;
+    }
+    if (!claimsGpus) {
+      return new Sample().add(node.toString().replace("allocatable: {", "allocatable: {nvidia.com/gpu: 2, "));
+    }
+    return node.add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.nvidia.com, nodeName: %1$s,
+         pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: [{name: a}, {name: b}]}}""".formatted(name));
   }
 
   private void change(int step) {
-    App app = anyOf(apps);
+    RandomApp app = anyOf(apps);
     String kind = anyOf(List.of("restart", "rollout", "scale", "crash", "join", "leave", "leave"));
-    story.add(kind + " " + app.name);
-    Optional<Pod> pod = pods().filter(each -> appOf(each).equals(app.name) && PodStates.isBound(each)).findFirst();
+    story.add(kind + " " + app.name());
+    Optional<Pod> pod = pods().filter(each -> appOf(each).equals(app.name()) && PodStates.isBound(each)).findFirst();
     switch (kind) {
       case "restart" -> pod.ifPresent(each -> cluster.delete(ObjectRef.of(ResourceKind.PODS, each), null));
       case "rollout" -> apply(app.manifest(0, step));
@@ -143,7 +180,7 @@ final class LivingCluster implements AutoCloseable {
   }
 
   private void beginStart(String name) {
-    apply(new Sample().node(name, "z" + random.nextInt(3), 9, "taints: [{key: node.cilium.io/agent-not-ready, effect: NoSchedule}]"));
+    apply(newNode(name, "z" + random.nextInt(3), 9, "taints: [{key: node.cilium.io/agent-not-ready, effect: NoSchedule}]"));
     later(30 + random.nextInt(90), name, node -> cluster.update(node.edit().editSpec()
         .removeMatchingFromTaints(taint -> taint.getKey().startsWith("node.cilium.io")).endSpec().build()));
   }
@@ -218,12 +255,17 @@ final class LivingCluster implements AutoCloseable {
 
   /** Takes the steps as the plan's script does, and then deletes the emptied nodes with whatever runs there. */
   void carryOut(PlanResult plan) {
+    Set<String> saved = pods().map(Workloads::key).collect(Collectors.toSet());
+    Map<String, Long> boundAtFirst = podsByApp(true);
+    // The script waits for a pod that a controller has yet to create by the number of that controller's pods.
+    Predicate<Pod> isMissing = pod -> !saved.contains(Workloads.key(pod))
+        && podsByApp(true).getOrDefault(appOf(pod), 0L) <= boundAtFirst.getOrDefault(appOf(pod), 0L);
     for (ManualStep step : plan.byHand().steps()) {
       List<Pod> named = step.pods().stream().map(each -> each.pod().info().pod()).toList();
       switch (step.action()) {
         case CORDON, UNCORDON -> cordon(step.nodes(), step.action() == ManualStep.Action.CORDON);
         case EVICT -> named.forEach(pod -> cluster.evict(ObjectRef.of(ResourceKind.PODS, pod), null));
-        case WAIT -> passUntil(() -> named.stream().map(cluster::get)
+        case WAIT -> passUntil(() -> named.stream().noneMatch(isMissing) && named.stream().map(cluster::get)
             .allMatch(pod -> pod == null || (PodStates.isBound(pod) && !pod.isMarkedForDeletion())));
       }
     }
@@ -239,13 +281,18 @@ final class LivingCluster implements AutoCloseable {
   void buy(int count, Node like) {
     for (int i = 0; i < count; i++) {
       pass(Duration.ofMinutes(3));
-      apply(new Sample().node("bought" + i, like.getMetadata().getLabels().get("topology.kubernetes.io/zone"),
+      apply(newNode("bought" + i, like.getMetadata().getLabels().get("topology.kubernetes.io/zone"),
           like.getStatus().getAllocatable().get("cpu").getNumericalAmount().intValue(), ""));
     }
   }
 
-  List<HasMetadata> save() {
-    return world.objects();
+  /** Returns the manifest of a Deployment that the cluster does not have. */
+  Sample extra(int replicas) {
+    return extra.manifest(replicas, 0);
+  }
+
+  WhatIf save() {
+    return WhatIf.of(world.objects()).withConfiguration(configuration);
   }
 
   List<String> nodes() {
@@ -258,12 +305,22 @@ final class LivingCluster implements AutoCloseable {
 
   /** Returns the number of pending pods of each app that has any. */
   Map<String, Long> pending() {
-    return pods().filter(pod -> !PodStates.isBound(pod))
+    return podsByApp(false);
+  }
+
+  private Map<String, Long> podsByApp(boolean bound) {
+    return pods().filter(pod -> PodStates.isBound(pod) == bound)
         .collect(Collectors.groupingBy(LivingCluster::appOf, TreeMap::new, Collectors.counting()));
   }
 
+  /** Returns the pods of each node, for the message of a failure. */
+  String placement() {
+    return pods().collect(Collectors.groupingBy(PodStates::node, TreeMap::new,
+        Collectors.mapping(pod -> appOf(pod) + (pod.isMarkedForDeletion() ? " (terminating)" : ""), Collectors.toList()))).toString();
+  }
+
   private Stream<Pod> pods() {
-    return cluster.list(ResourceKind.PODS).stream().filter(pod -> !appOf(pod).equals("agent"));
+    return cluster.list(ResourceKind.PODS).stream().filter(pod -> !appOf(pod).equals("agent") && !PodStates.isFinished(pod));
   }
 
   private static String appOf(Pod pod) {

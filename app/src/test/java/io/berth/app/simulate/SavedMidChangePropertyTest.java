@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,57 +28,80 @@ import org.junit.jupiter.api.Test;
  */
 class SavedMidChangePropertyTest {
 
-  private static final int FIRST_SEED = Integer.getInteger("midChange.seed", 0);
+  private static final int FIRST_SEED = Integer.getInteger("midChange.seed", LivingCluster.FIRST_MIXED_SEED);
   private static final int SEEDS = Integer.getInteger("midChange.seeds", 1);
 
-  /**
-   * These always run: a yes to each question, a UID that is given twice, a node that leaves after a restart, a rollout that a drain stalls,
-   * a pod that returns between two moves, a node that starts between the ends of two pods, and a choice between equally good nodes.
-   */
-  private static final List<Integer> FIXED_SEEDS = List.of(52, 30, 45, 69, 100, 13, 73);
+  private enum Question {
+    DRAIN,
+    ZONE,
+    HEADROOM,
+    NODES,
+    PLANS
+  }
 
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
 
   @Test
   void noPodStaysPendingBecauseOfAYes() {
-    for (int seed : Stream.concat(FIXED_SEEDS.stream(), IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).boxed()).distinct().toList()) {
-      askAndCarryOut(seed);
-    }
+    askAndCarryOut(52, Question.values()); // a yes to each question
+    askAndCarryOut(30, Question.values()); // a UID that is given twice
+    askAndCarryOut(45, Question.values()); // a node that leaves after a restart
+    askAndCarryOut(69, Question.DRAIN); // a rollout that a drain stalls
+    askAndCarryOut(100, Question.PLANS); // a pod that returns between two moves
+    askAndCarryOut(13, Question.HEADROOM); // a node that starts between the ends of two pods
+    askAndCarryOut(73, Question.ZONE); // a choice between equally good nodes
+    askAndCarryOut(210, Question.HEADROOM); // pending pods of different sizes that wait for the same room
+    askAndCarryOut(1173, Question.DRAIN); // a gang whose Job is in its backoff
+    IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> askAndCarryOut(seed, Question.values()));
 
     assertThat(failures).as("among the yeses %s", counts).isEmpty();
     assertThat(counts).containsKeys("drain", "zone", "headroom", "nodes", "fewest-nodes", "empty-nodes");
   }
 
-  private void askAndCarryOut(int seed) {
+  private void askAndCarryOut(int seed, Question... questions) {
     try (var untouched = new LivingCluster(seed)) {
-      WhatIf saved = WhatIf.of(untouched.save());
-      String name = untouched.nodes().get(seed % untouched.nodes().size());
-      Node node = untouched.node(name);
+      WhatIf saved = untouched.save();
+      Node node = untouched.node(untouched.nodes().get(seed % untouched.nodes().size()));
       untouched.comeToRest();
-      Map<String, Long> anyway = untouched.pending();
+      Stream.of(questions).forEach(question -> askAndCarryOut(seed, question, saved, node, untouched));
+    }
+  }
 
-      DrainResult drain = saved.drain(name);
-      if (drain.drainable()) {
-        check(seed, "drain", drain, anyway, cluster -> cluster.drain(drain.order()));
+  private void askAndCarryOut(int seed, Question question, WhatIf saved, Node node, LivingCluster untouched) {
+    String name = node.getMetadata().getName();
+    Map<String, Long> anyway = untouched.pending();
+    switch (question) {
+      case DRAIN -> {
+        DrainResult drain = saved.drain(name);
+        if (drain.drainable()) {
+          check(seed, "drain", drain, anyway, cluster -> cluster.drain(drain.order()));
+        }
       }
-      ZoneLoss loss = saved.loseZone(node.getMetadata().getLabels().get("topology.kubernetes.io/zone"));
-      if (loss.survives()) {
-        check(seed, "zone", loss, anyway, cluster -> cluster.lose(loss.nodes()));
+      case ZONE -> {
+        ZoneLoss loss = saved.loseZone(node.getMetadata().getLabels().get("topology.kubernetes.io/zone"));
+        if (loss.survives()) {
+          check(seed, "zone", loss, anyway, cluster -> cluster.lose(loss.nodes()));
+        }
       }
-      IntFunction<Sample> extra = replicas -> new Sample().workload("Deployment", "extra", "replicas: " + replicas, 1 + seed % 3, "");
-      Headroom room = saved.headroom(LivingCluster.read(extra.apply(1)).get(0).object());
-      if (room.replicas() > 0) {
-        check(seed, "headroom", room, anyway, cluster -> cluster.apply(extra.apply(room.replicas())));
+      case HEADROOM -> {
+        Headroom room = saved.headroom(LivingCluster.read(untouched.extra(1)).get(0).object());
+        if (room.replicas() > 0) {
+          check(seed, "headroom", room, anyway, cluster -> cluster.apply(cluster.extra(room.replicas())));
+        }
       }
-      NodesNeeded needed = saved.nodesNeeded(name);
-      if (needed.pending().isEmpty()) {
-        check(seed, "nodes", needed, Map.of(), cluster -> cluster.buy(needed.nodes(), node));
+      case NODES -> {
+        NodesNeeded needed = saved.nodesNeeded(name);
+        if (needed.pending().isEmpty()) {
+          check(seed, "nodes", needed, Map.of(), cluster -> cluster.buy(needed.nodes(), node));
+        }
       }
-      for (Goal goal : List.of(Goal.FEWEST_NODES, Goal.empty(List.of(name)), Goal.PLACE_PENDING)) {
-        PlanResult plan = saved.plan(PlanRequest.of(goal));
-        if (plan.byHand().verdict() == ByHand.Verdict.COMES_TRUE && !(plan.plan().isEmpty() && plan.emptiedNodes().isEmpty())) {
-          check(seed, goal.name(), plan, anyway, cluster -> cluster.carryOut(plan));
+      case PLANS -> {
+        for (Goal goal : List.of(Goal.FEWEST_NODES, Goal.empty(List.of(name)), Goal.PLACE_PENDING)) {
+          PlanResult plan = saved.plan(PlanRequest.of(goal));
+          if (plan.byHand().verdict() == ByHand.Verdict.COMES_TRUE && !(plan.plan().isEmpty() && plan.emptiedNodes().isEmpty())) {
+            check(seed, goal.name(), plan, anyway, cluster -> cluster.carryOut(plan));
+          }
         }
       }
     }
@@ -88,11 +110,13 @@ class SavedMidChangePropertyTest {
   private void check(int seed, String question, Answer answer, Map<String, Long> allowed, Consumer<LivingCluster> action) {
     counts.merge(question, 1, Integer::sum);
     try (var cluster = new LivingCluster(seed)) {
+      String before = cluster.placement();
       action.accept(cluster);
       cluster.comeToRest();
       Map<String, Long> pending = cluster.pending();
       if (pending.entrySet().stream().anyMatch(app -> app.getValue() > allowed.getOrDefault(app.getKey(), 0L))) {
-        failures.add("seed %s (%s), %s: pending %s instead of %s%n%s".formatted(seed, cluster, question, pending, allowed, answer));
+        failures.add("seed %s (%s), %s: pending %s instead of %s%nbefore: %s%nafter: %s%n%s"
+            .formatted(seed, cluster, question, pending, allowed, before, cluster.placement(), answer));
       }
     }
   }

@@ -48,7 +48,9 @@ class UnderWayTest {
   }
 
   private String plan(String... options) {
-    return cluster.run("plan", options).out();
+    Ran ran = cluster.run("plan", options);
+    assertThat(ran.status()).as(ran.err()).isZero();
+    return ran.out();
   }
 
   @ParameterizedTest
@@ -140,7 +142,53 @@ class UnderWayTest {
     replicas("small", 1);
 
     assertThat(cluster.simulate("--headroom=small").out()).startsWith("There is room for 1 more")
-        .contains("too little room for ReplicaSet default/large; 4 may fit").doesNotContain("In doubt", "Guessed");
+        .contains("now, and for about 4 once", "the room that is needed for ReplicaSet default/large", "Limit after the changes: 0/2 nodes")
+        .doesNotContain("In doubt", "Guessed");
+    assertThat(io.berth.whatif.WhatIf.ofText(cluster.toString()).headroom("small")).satisfies(room -> {
+      assertThat(room.replicasAfterChanges()).isEqualTo(4);
+      assertThat(room.toMap()).containsEntry("replicas", 1).containsEntry("replicasAfterChanges", 4);
+    });
+  }
+
+  @Test
+  void replicasThatWouldPreemptRatherThanWaitForAStartingNodeAreNoHeadroomYet() {
+    node("fresh", YOUNG, NOT_READY);
+    replicas("web", 4, "n1", "n2");
+    cluster.add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: high}, value: 10}")
+        .workload("ReplicaSet", "urgent", "replicas: 0", 4, "priorityClassName: high");
+
+    assertThat(cluster.simulate("--headroom=urgent").out()).startsWith("There is room for 0 more")
+        .contains("for about 1 once", "may lead to preemptions");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"failed: 1 | 1 | true", "failed: 0 | 4 | false", "failed: 1, succeeded: 1 | 8 | false",
+    "failed: 1, conditions: [{type: Failed, status: 'True'}] | 8 | false"})
+  void replicasLeaveRoomForAJobInItsBackoff(String status, int replicas, boolean late) {
+    replicas("small", 1);
+    cluster.add(withStatus(new Sample().workload("Job", "train", "manualSelector: true", 4, "restartPolicy: Never"), status)
+        .replace("apps/v1", "batch/v1").replace("name: train", "name: train, uid: train"));
+
+    String out = cluster.simulate("--headroom=small").out();
+
+    assertThat(out).startsWith("There is room for " + replicas + " more");
+    assertThat(out.contains("Jobs replace lost pods after their backoff (default/train)")).isEqualTo(late);
+  }
+
+  @Test
+  void aPlanMovesPodsToTheNodeThatALeavingPodGets() {
+    node("n3", "", LEAVING);
+    replicas("web", 1, "n1", "n1", "n2", "n3");
+
+    assertThat(plan("--fewest-nodes")).contains("Empty afterwards: n1", "comes true").containsPattern("n2 +it is needed for ReplicaSet");
+  }
+
+  @Test
+  void aPlanSaysHowManyNodesTheChangesUnderWayCostIt() {
+    node("n3", "", LEAVING);
+    replicas("web", 1, "n1", "n1", "n1", "n2", "n3");
+
+    assertThat(plan("--fewest-nodes")).startsWith("0 of 3").contains("leaves no room for the changes under way would empty 1 node");
   }
 
   @Test

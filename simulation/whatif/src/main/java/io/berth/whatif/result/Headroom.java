@@ -10,6 +10,11 @@ public interface Headroom extends Answer {
   /** Returns the number of further replicas. */
   int replicas();
 
+  /** Returns the number that is expected to fit once the changes under way have ended; at least {@link #replicas}. */
+  default int replicasAfterChanges() {
+    return replicas();
+  }
+
   /** Returns the number of further replicas on each node that takes any. */
   Map<String, Integer> replicasByNode();
 

@@ -63,11 +63,15 @@ final class Departures {
     }
   }
 
-  private void collect(Pod pod) {
+  /** Removes the pod, if it still exists. */
+  void collect(Pod pod) {
     timers.schedule(Duration.ZERO, () -> {
       Pod there = cluster.get(pod);
       if (there != null && there.getMetadata().getUid().equals(pod.getMetadata().getUid())) {
-        cluster.remove(PodStates.isFinished(there) ? there : cluster.update(Fields.with(there, "status.phase", "Failed")));
+        if (!PodStates.isFinished(there)) {
+          cluster.update(Fields.with(there, "status.phase", "Failed")); // this removes a pod without a grace period
+        }
+        Optional.ofNullable(cluster.get(pod)).ifPresent(cluster::remove);
       }
     });
   }

@@ -56,7 +56,7 @@ public final class Fields {
     return value;
   }
 
-  static int number(Object root, String path, int otherwise) {
+  public static int number(Object root, String path, int otherwise) {
     return get(root, path) instanceof Integer number ? number : otherwise;
   }
 

@@ -165,12 +165,19 @@ public final class Kubelets implements KubeletEnvironment {
   }
 
   /** Lets the node's terminating pods end, also those that were loaded in that state. */
-  public void finishTerminations(String node) {
+  void finishTerminations(String node) {
     for (Pod pod : podsOn(node)) {
       if (pod.isMarkedForDeletion()) {
         departures.begin(pod);
         kubelet.recheck(pod);
       }
+    }
+  }
+
+  /** Ends a terminating pod before its grace period is over, unless its node is unreachable. */
+  public void endEarly(Pod pod) {
+    if (isReachable(cluster.node(PodStates.node(pod)))) {
+      departures.collect(pod);
     }
   }
 

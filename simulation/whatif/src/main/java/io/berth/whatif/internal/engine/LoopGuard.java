@@ -112,7 +112,7 @@ final class LoopGuard implements SimulationFeature {
       paused.put(pod.uid(), pause);
       assembly.time().schedule(FIRST_PAUSE.multipliedBy(1L << Math.min(failed.pauses++, MAX_DOUBLINGS)), () -> {
         if (paused.remove(pod.uid(), pause)) {
-          activate(pause);
+          activate(pause.pod);
         }
       });
     }
@@ -126,14 +126,15 @@ final class LoopGuard implements SimulationFeature {
     if (!failures.isEmpty()) {
       failures = new HashMap<>();
     }
-    paused.values().forEach(this::activate);
+    paused.values().forEach(pause -> activate(pause.pod));
     paused.clear();
   }
 
-  private void activate(Pause pause) {
+  /** Has the scheduler try a pending pod now. */
+  void activate(PodInfo pod) {
     Handle scheduler = handle;
     if (scheduler != null) {
-      scheduler.schedulingExecutor().execute(() -> scheduler.activator().activate(List.of(pause.pod)));
+      scheduler.schedulingExecutor().execute(() -> scheduler.activator().activate(List.of(pod)));
     }
   }
 

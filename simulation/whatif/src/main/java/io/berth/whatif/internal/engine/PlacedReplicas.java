@@ -20,10 +20,11 @@ import java.util.stream.Stream;
  * The number of pods with a node that each workload has. Two simulations of one input are compared by it, since their pods differ.
  *
  * @param waiting the workloads that have a pending pod
+ * @param preemptions the number of pods that have been preempted
  */
-public record PlacedReplicas(Map<String, Integer> byWorkload, Set<String> waiting) {
+public record PlacedReplicas(Map<String, Integer> byWorkload, Set<String> waiting, int preemptions) {
 
-  public static final PlacedReplicas NONE = new PlacedReplicas(Map.of(), Set.of());
+  public static final PlacedReplicas NONE = new PlacedReplicas(Map.of(), Set.of(), 0);
 
   /**
    * Counts the pods that run or have succeeded, except node agents. A pending pod counts against its workload's replicas, so a rollout
@@ -44,7 +45,7 @@ public record PlacedReplicas(Map<String, Integer> byWorkload, Set<String> waitin
         waiting.add(workload);
       }
     });
-    return new PlacedReplicas(counts, waiting);
+    return new PlacedReplicas(counts, waiting, simulation.world().preempted().size());
   }
 
   /** Returns the subject under which the pod is counted. Pods without a controller count together if their names were generated alike. */
@@ -58,10 +59,15 @@ public record PlacedReplicas(Map<String, Integer> byWorkload, Set<String> waitin
         .orElseGet(() -> prefix == null ? Workloads.subject(pod) : "Pod " + pod.getMetadata().getNamespace() + "/" + prefix + "*");
   }
 
+  /** Returns whether the workload has any pod, with or without a node. */
+  public boolean has(String workload) {
+    return byWorkload.containsKey(workload);
+  }
+
   /** Returns the workloads that have fewer pods with a node than in the other state, or that are new and have a pending pod. */
   public List<String> worseThan(PlacedReplicas other) {
     Stream<String> shrunk = other.byWorkload.entrySet().stream()
         .filter(there -> byWorkload.getOrDefault(there.getKey(), 0) < there.getValue()).map(Map.Entry::getKey);
-    return Stream.concat(shrunk, waiting.stream().filter(workload -> !other.byWorkload.containsKey(workload))).toList();
+    return Stream.concat(shrunk, waiting.stream().filter(workload -> !other.has(workload))).toList();
   }
 }

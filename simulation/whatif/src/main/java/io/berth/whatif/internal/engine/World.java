@@ -14,6 +14,7 @@ import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.KindCatalogue;
 import io.berth.framework.internal.refusals.WaitReason;
+import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.plugins.Backfill;
 import io.berth.scheduler.Explanation;
@@ -261,6 +262,11 @@ public final class World implements AutoCloseable {
       }
     });
     return this;
+  }
+
+  /** Has the scheduler try a pending pod now. If the attempt fails, the pod is the last of its priority in the scheduling queue. */
+  void retry(Pod pod) {
+    loopGuard.activate(PodInfo.of(pod, requests));
   }
 
   /** Lets time pass until then, and everything happen that is due. */

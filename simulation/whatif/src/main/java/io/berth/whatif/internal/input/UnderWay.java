@@ -132,7 +132,8 @@ public final class UnderWay {
 
   /** Returns whether pods may yet end, start or be evicted. A workload that is stuck changes none. */
   public boolean changesPods() {
-    return !terminatingPods.isEmpty() || !startingPods.isEmpty() || !failedNodes.isEmpty() || workloads.hasRollouts();
+    boolean nodesChange = !startingNodes.isEmpty() || !leavingNodes.isEmpty() || !failedNodes.isEmpty();
+    return nodesChange || !terminatingPods.isEmpty() || !startingPods.isEmpty() || workloads.createsPods();
   }
 
   /** Returns what an answer counts on: a clause for each kind of change, with the names of its objects. */

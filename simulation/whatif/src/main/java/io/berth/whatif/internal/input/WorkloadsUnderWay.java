@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.input;
 
+import io.berth.app.workload.internal.Fields;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
@@ -9,6 +10,8 @@ import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,10 +37,14 @@ public final class WorkloadsUnderWay {
   private final Map<String, String> awaitedPods = new TreeMap<>();
 
   private final Set<String> lackingPods = new TreeSet<>();
+  private final List<LateJob> lateJobs = new ArrayList<>();
   private final Set<String> refused = new TreeSet<>();
   private final Map<String, String> unexplainedRefusals = new HashMap<>();
   private final Set<String> namespacesWithQuota;
   private final Set<String> changed;
+
+  /** A Job that replaces lost pods after a backoff, whose length a dump does not show. Until then it has only its active pods. */
+  public record LateJob(Job job, int activePods) {}
 
   WorkloadsUnderWay(SimulationInput input, Set<String> changed) {
     this.changed = changed;
@@ -46,6 +53,7 @@ public final class WorkloadsUnderWay {
     Map<String, List<Pod>> podsByOwner = input.all(Pod.class).stream().collect(Collectors.groupingBy(WorkloadsUnderWay::ownerOrSelf));
     input.all(StatefulSet.class).forEach(set -> read(set, podsByOwner.getOrDefault(Workloads.subject(set), List.of())));
 
+    input.all(Job.class).forEach(job -> read(job, podsByOwner.getOrDefault(Workloads.subject(job), List.of())));
     Set<String> withRevision = new HashSet<>();
     for (ReplicaSet set : input.all(ReplicaSet.class)) {
       if (Workloads.replicas(set) > 0 && !withRevision.add(ownerOrSelf(set))) {
@@ -74,6 +82,25 @@ public final class WorkloadsUnderWay {
     if (awaitedPods.containsKey(subject) && (pods.size() < Workloads.replicas(set) || changed.contains(subject))) {
       lackingPods.add(subject);
     }
+  }
+
+  private void read(Job job, List<Pod> pods) {
+    boolean hasLostPods = Fields.number(job, "status.failed", 0) > 0 || pods.stream().anyMatch(Pod::isMarkedForDeletion);
+    int active = (int) pods.stream().filter(PodStates::isActive).count();
+    if (hasLostPods && active < wantedPods(job) && !changed.contains(Workloads.subject(job))) {
+      lateJobs.add(new LateJob(job, active));
+    }
+  }
+
+  /** Each condition of a Job means that it is suspended or ends. Without {@code completions}, it creates no pod after a success. */
+  private static int wantedPods(Job job) {
+    boolean hasCondition = job.getStatus() != null && job.getStatus().getConditions().stream().anyMatch(c -> "True".equals(c.getStatus()));
+    if (hasCondition || Objects.requireNonNullElse(job.getSpec().getSuspend(), false)) {
+      return 0;
+    }
+    int succeeded = Fields.number(job, "status.succeeded", 0);
+    int completions = Fields.number(job, "spec.completions", succeeded > 0 ? succeeded : Integer.MAX_VALUE);
+    return Math.min(Workloads.replicas(job), completions - succeeded);
   }
 
   private static boolean isRefusal(@Nullable String type, @Nullable String status, @Nullable String reason) {
@@ -111,12 +138,17 @@ public final class WorkloadsUnderWay {
     return Collections.unmodifiableMap(unexplainedRefusals);
   }
 
-  boolean hasRollouts() {
-    return !rollouts.isEmpty();
+  public List<LateJob> lateJobs() {
+    return Collections.unmodifiableList(lateJobs);
+  }
+
+  boolean createsPods() {
+    return !rollouts.isEmpty() || !lateJobs.isEmpty();
   }
 
   void describe(BiConsumer<String, Collection<String>> out) {
     out.accept("rollouts go on if they can", rollouts);
+    out.accept("Jobs replace lost pods after their backoff", lateJobs.stream().map(late -> Workloads.key(late.job)).toList());
     out.accept("missing pods wait for an earlier one", lackingPods.stream().map(set -> set + " for " + awaitedPods.get(set)).toList());
     out.accept("missing pods are refused", refused);
   }

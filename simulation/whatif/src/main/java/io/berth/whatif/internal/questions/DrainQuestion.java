@@ -7,7 +7,6 @@ import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;
@@ -89,12 +88,11 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
 
   /** Repeats the drains with the other timings. If a workload then lacks pods, returns the first drain that causes it. */
   private static @Nullable Drain drainDuringChanges(Inquiry inquiry, Simulation drained, List<String> order) {
-    var timings = new Timings(inquiry, Set.copyOf(order));
-    PlacedReplicas promised = timings.promisedBy(drained);
+    var timings = new Timings(inquiry, Set.copyOf(order), drained);
     IntFunction<Optional<Timings.Harm>> harmOfFirst = count -> timings.harmOf(other -> {
       order.subList(0, count).forEach(node -> other.controlPlane().nodes().cordon(node, true));
       order.subList(0, count).forEach(node -> drain(node, other));
-    }, promised);
+    });
     Optional<Timings.Harm> ofAll = order.isEmpty() ? Optional.empty() : harmOfFirst.apply(order.size());
     if (ofAll.isEmpty()) {
       return null;

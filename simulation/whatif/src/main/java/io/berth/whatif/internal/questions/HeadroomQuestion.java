@@ -78,13 +78,13 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       candidates.forEach(group -> refuseFixedPlacement(group, inquiry));
       candidates.forEach(group -> refuseOtherScheduler(podOf(group, Workloads.template(group)), simulation.world(), inquiry));
       simulation.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-      var safe = new SafeReplicas(inquiry, simulation);
-      Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
-      simulation.warnOfGaps(false, inquiry.problems());
-      return describe(inquiry, Workloads.subject(custom), safe.among(count, (other, replicas) -> {
+      var safe = new SafeReplicas(inquiry, simulation, (other, replicas) -> {
         other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
         CustomReplicas.add(custom, expansion.workloads(), inquiry, other, replicas);
-      }));
+      });
+      Count count = CustomReplicas.count(custom, expansion.workloads(), inquiry, simulation, MAX_REPLICAS);
+      simulation.warnOfGaps(false, inquiry.problems());
+      return describe(inquiry, Workloads.subject(custom), count, safe.among(count.nodes().size()));
     }
     HasMetadata subject = inquiry.single(candidates, "--headroom " + name, "pod or workload");
     if (custom != null && !name.isFile() && WorkloadNames.find(WorkloadNames.of(custom), cluster).size() > 1) {
@@ -106,7 +106,10 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
       giveOwnClaims(model, set);
     }
     refuseOtherScheduler(model, simulation.world(), inquiry);
-    var safe = new SafeReplicas(inquiry, simulation);
+    var safe = new SafeReplicas(inquiry, simulation, (other, replicas) -> {
+      other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
+      createAtOnce(other, withOwner(model, subject, file.isEmpty(), other.world().cluster()), replicas);
+    });
     List<Pod> copies = new ArrayList<>();
     Optional<String> refusal = fill(simulation, withOwner(model, subject, file.isEmpty(), cluster), copies);
     List<Pod> results = copies.stream().flatMap(copy -> Stream.ofNullable(cluster.get(copy))).toList();
@@ -125,10 +128,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
           "the cluster refuses its new pods, whatever room there is", "see its condition ReplicaFailure"));
     }
     var count = new Count(nodes, limit.or(() -> refusal).orElse("counting stops at " + MAX_REPLICAS));
-    return describe(inquiry, Workloads.subject(subject), safe.among(count, (other, replicas) -> {
-      other.apply(file.stream().filter(manifest -> !hasPods(manifest.object())).toList());
-      createAtOnce(other, withOwner(model, subject, file.isEmpty(), other.world().cluster()), replicas);
-    }));
+    return describe(inquiry, Workloads.subject(subject), count, safe.among(nodes.size()));
   }
 
   private void refuseFixedPlacement(HasMetadata subject, Inquiry inquiry) {
@@ -267,19 +267,27 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
         .filter(gang -> gang.pending().size() < gang.root().tree().mapToLong(PodGroupInfo::minPods).sum()).isPresent();
   }
 
-  private static Headroom describe(Inquiry inquiry, String subject, Count count) {
-    List<String> nodes = count.nodes();
-    String limit = count.limit();
+  private static Headroom describe(Inquiry inquiry, String subject, Count settled, SafeReplicas.Limit safe) {
+    int later = settled.nodes().size();
+    List<String> nodes = settled.nodes().subList(0, safe.replicas());
+    boolean lowered = nodes.size() < later;
+    String limit = lowered ? "more replicas, if created before the changes under way have ended, may " + safe.risk() : settled.limit();
     Map<String, Integer> perNode = nodes.stream().collect(Collectors.toMap(node -> node, node -> 1, Integer::sum, TreeMap::new));
     List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
-    Rendering rendering = inquiry.render(
-        "There is room for " + TableReport.count(nodes.size(), "more replica") + " of " + subject + ".",
-        (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + Printable.line(limit),
-        ReportTree.map("workload", subject, "replicas", nodes.size(), "nodes", perNode, "limit", limit));
-    return new Result(subject, nodes.size(), Collections.unmodifiableMap(perNode), limit, rendering);
+    String headline = "There is room for " + TableReport.count(nodes.size(), "more replica") + " of " + subject;
+    String details = (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + Printable.line(limit);
+    Map<String, Object> fields = ReportTree.map("workload", subject, "replicas", nodes.size(), "nodes", perNode, "limit", limit);
+    if (lowered) {
+      headline += " now, and for about " + later + " once the changes under way have ended";
+      details += "\nLimit after the changes: " + Printable.line(settled.limit());
+      fields.put("replicasAfterChanges", later);
+    }
+    Rendering rendering = inquiry.render(headline + ".", details, fields);
+    return new Result(subject, nodes.size(), later, Collections.unmodifiableMap(perNode), limit, rendering);
   }
 
-  private record Result(String workload, int replicas, Map<String, Integer> replicasByNode, String limitReason, Rendering rendering)
+  private record Result(
+      String workload, int replicas, int replicasAfterChanges, Map<String, Integer> replicasByNode, String limitReason, Rendering rendering)
       implements
         Headroom,
         Rendering.Rendered {

@@ -96,17 +96,16 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
 
   /** Returns the most that any of the other timings needs beyond these nodes. Doubts the answer if no number of nodes is enough there. */
   private static Growth reserve(Inquiry inquiry, NodeTemplate template, int nodes, Simulation settled) {
-    var timings = new Timings(inquiry, Set.of());
-    PlacedReplicas promised = timings.promisedBy(settled);
+    var timings = new Timings(inquiry, Set.of(), settled);
     var most = new Growth(0, 0);
     Set<String> unhelped = new TreeSet<>();
-    for (Timings.Timing timing : timings.toTry()) {
+    for (int timing = 0; timing < timings.count(); timing++) {
       Simulation other = timings.play(timing, each -> freeNames(each).limit(nodes).forEach(node -> add(template, node, each)));
       Growth more = grow(template, other);
       if (more.nodes > most.nodes) {
         most = more;
       }
-      unhelped.addAll(PlacedReplicas.in(other).worseThan(promised));
+      unhelped.addAll(timings.belowPromise(PlacedReplicas.in(other)));
     }
     if (!unhelped.isEmpty()) {
       String what = "depending on when the changes under way end, " + TableReport.names(List.copyOf(unhelped))

@@ -2,7 +2,6 @@ package io.berth.whatif.internal.questions;
 
 import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
-import io.berth.whatif.internal.questions.CustomReplicas.Count;
 import io.berth.whatif.internal.report.TableReport;
 import java.util.List;
 import java.util.Optional;
@@ -10,45 +9,73 @@ import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Lowers a number of further replicas until they can be created at once, in each of the {@link Timings}. Mostly a few less are enough, so
- * the search steps down by 1, 2, 4 and so on, and then bisects. Any result above 0 has been tried.
+ * Lowers a number of further replicas until they can be created at once, in each of the {@link Timings}. The timings take turns: one that
+ * finds a risk bisects the number, and the others then try the result. They run the whole scheduler, because a replica that finds no room
+ * yet does not wait for it if it can preempt.
  */
 final class SafeReplicas {
 
-  private final Timings timings;
-  private final PlacedReplicas promised;
+  /** Each step of a bisection simulates the whole cluster, so it ends when it could raise the result by only this part. */
+  private static final double PRECISION = 1.0 / 8;
 
-  /** Notes the pods of a simulation that has no further replica yet. */
-  SafeReplicas(Inquiry inquiry, Simulation simulation) {
-    timings = new Timings(inquiry.withoutEvictions(), Set.of());
-    promised = timings.promisedBy(simulation);
-  }
+  /** A number of replicas, and the risk of creating more at once; empty if no more fit anyway. */
+  record Limit(int replicas, String risk) {}
+
+  private final Timings timings;
+  private final ObjIntConsumer<Simulation> add;
 
   /**
-   * Returns the first of the replicas that fit after the changes under way, as many as are safe before their end.
+   * Notes the pods of a simulation that has no further replica yet.
    *
-   * @param add creates a number of replicas
+   * @param add creates a number of replicas in another simulation
    */
-  Count among(Count settled, ObjIntConsumer<Simulation> add) {
-    int most = settled.nodes().size();
+  SafeReplicas(Inquiry inquiry, Simulation simulation, ObjIntConsumer<Simulation> add) {
+    timings = new Timings(inquiry, Set.of(), simulation);
+    this.add = add;
+  }
+
+  /** Returns how many of the replicas that fit after the changes under way are safe before their end. */
+  Limit among(int most) {
+    var limit = new Limit(most, "");
+    int passed = 0;
+    for (int timing = 0; passed < timings.count() && limit.replicas > 0; timing = (timing + 1) % timings.count()) {
+      Optional<String> risk = riskOf(limit.replicas, timing);
+      if (risk.isPresent()) {
+        limit = bisect(limit.replicas, risk.get(), timing);
+        passed = 0;
+      }
+      passed++;
+    }
+    return limit;
+  }
+
+  /** Mostly a few replicas less are safe, so the first step is a tenth. */
+  private Limit bisect(int tooMany, String riskOfTooMany, int timing) {
     int safe = 0;
-    int unsafe = most + 1;
-    List<String> harmed = List.of();
-    while (unsafe - safe > 1) {
-      int step = Math.max(1, most + 1 - unsafe);
-      int replicas = Math.max(unsafe - step, (safe + unsafe) / 2);
-      Optional<Timings.Harm> harm = timings.harmOf(simulation -> add.accept(simulation, replicas), promised);
-      if (harm.isPresent()) {
-        unsafe = replicas;
-        harmed = harm.get().workloads();
+    int unsafe = tooMany;
+    String risk = riskOfTooMany;
+    while (unsafe - safe - 1 > safe * PRECISION) {
+      int middle = unsafe == tooMany ? tooMany - Math.max(1, tooMany / 10) : (safe + unsafe) / 2;
+      Optional<String> found = riskOf(middle, timing);
+      if (found.isPresent()) {
+        unsafe = middle;
+        risk = found.get();
       } else {
-        safe = replicas;
+        safe = middle;
       }
     }
-    if (safe == most) {
-      return settled;
+    return new Limit(safe, risk);
+  }
+
+  private Optional<String> riskOf(int replicas, int timing) {
+    PlacedReplicas placed = PlacedReplicas.in(timings.play(timing, simulation -> add.accept(simulation, replicas)));
+    List<String> harmed = timings.harmed(timing, placed);
+    if (!harmed.isEmpty()) {
+      List<String> others = harmed.stream().filter(timings.withoutAction(timing)::has).toList();
+      return Optional.of(others.isEmpty() ? "stay pending, depending on where other pods start"
+          : "take the room that is needed for " + TableReport.names(others));
     }
-    return new Count(settled.nodes().subList(0, safe), "one more, together with the changes under way, may leave too little room for "
-        + TableReport.names(harmed) + "; " + most + " may fit when those changes have ended");
+    boolean preempts = placed.preemptions() > 0 && placed.preemptions() > timings.withoutAction(timing).preemptions();
+    return preempts ? Optional.of("lead to preemptions") : Optional.empty();
   }
 }

@@ -4,72 +4,62 @@ import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.Transition;
 import io.berth.whatif.internal.input.UnderWay;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Tries an answer with other timings of the changes under way, since a dump does not show when they end. A question first acts after their
  * end, but a user may act at once. For example, further replicas may fit beside the pods of a leaving node, and yet take their room if they
- * are created first. Each timing has its own seed, since a scheduler does not repeat its choices among equally good nodes either.
+ * are created first.
+ *
+ * <p>Timings are numbered. In timing 0, no change goes on before the action is complete. In the others, each change ends at a random moment,
+ * and in every third the action is late too. Each has its own seed, since a scheduler does not repeat its choices among equally good nodes.
  *
  * <p>Each simulation that starts here closes the one before. The question's own simulation stays open.
  */
 final class Timings {
 
-  /** An order of the user's action and the changes under way. Slow nodes leave and start only when the pods have settled. */
-  enum Timing {
-    ACTION_FIRST,
-    ACTION_BEFORE_SLOW_NODES,
-    ACTION_AFTER_SLOW_NODES,
-    ACTION_BEFORE_INTERLEAVED_CHANGES
-  }
+  private static final int FEWEST = 2;
+  private static final int MOST = 12;
+
+  /** The number of nodes that all timings together may simulate, unless they are the {@link #FEWEST}. */
+  private static final int NODE_BUDGET = 240;
+
+  private static final int LATEST_ACTION_SECONDS = 240;
 
   /** The workloads that lack pods because of an action, and the timing in which they do. */
-  record Harm(Timing timing, List<String> workloads) {}
+  record Harm(int timing, List<String> workloads) {}
 
   private final Inquiry inquiry;
   private final UnderWay underWay;
   private final Set<String> spared;
-  private final Map<Timing, PlacedReplicas> withoutAction = new EnumMap<>(Timing.class);
+  private final PlacedReplicas promised;
+  private final Map<Integer, PlacedReplicas> withoutAction = new HashMap<>();
 
-  /** Creates the timings for an action that takes the {@code spared} nodes away itself. */
-  Timings(Inquiry inquiry, Set<String> spared) {
+  /** Creates the timings for an action that takes the {@code spared} nodes away. The pods that are placed in {@code answer} must stay so. */
+  Timings(Inquiry inquiry, Set<String> spared, Simulation answer) {
     this.inquiry = inquiry;
     this.spared = spared;
     underWay = inquiry.underWay();
+    promised = count() == 0 ? PlacedReplicas.NONE : PlacedReplicas.in(answer);
   }
 
-  /** Returns the timings that can make a difference; empty for a cluster at rest. */
-  List<Timing> toTry() {
-    if (!underWay.leavingNodes().isEmpty() || !underWay.startingNodes().isEmpty()) {
-      boolean canInterleave = underWay.terminatingPods().size() > 1;
-      return Stream.of(Timing.values()).filter(timing -> canInterleave || timing != Timing.ACTION_BEFORE_INTERLEAVED_CHANGES).toList();
-    }
-    return underWay.changesPods() ? List.of(Timing.ACTION_FIRST) : List.of();
+  /** Returns the number of timings; 0 for a cluster at rest. A small cluster gets more, since they are cheap and one pod decides more. */
+  int count() {
+    int affordable = NODE_BUDGET / Math.max(1, inquiry.input().nodes().size());
+    return underWay.changesPods() ? Math.max(FEWEST, Math.min(affordable, MOST)) : 0;
   }
 
-  /** Returns the pods that an answer from this simulation promises to keep placed. They are not counted if there is nothing to try. */
-  PlacedReplicas promisedBy(Simulation simulation) {
-    return toTry().isEmpty() ? PlacedReplicas.NONE : PlacedReplicas.in(simulation);
-  }
-
-  /** Returns the first timing in which a workload has pending pods or fewer than promised, and would do better without the action. */
-  Optional<Harm> harmOf(Consumer<Simulation> action, PlacedReplicas promised) {
-    for (Timing timing : toTry()) {
-      PlacedReplicas placed = PlacedReplicas.in(play(timing, action));
-      Set<String> lacking = new HashSet<>(placed.worseThan(promised));
-      lacking.addAll(placed.waiting());
-      if (lacking.isEmpty()) {
-        continue;
-      }
-      PlacedReplicas anyway = withoutAction.computeIfAbsent(timing, unused -> PlacedReplicas.in(play(timing, Simulation::settle)));
-      List<String> harmed = placed.worseThan(anyway).stream().filter(lacking::contains).toList();
+  /** Returns the first timing in which the action harms a workload. */
+  Optional<Harm> harmOf(Consumer<Simulation> action) {
+    for (int timing = 0; timing < count(); timing++) {
+      List<String> harmed = harmed(timing, PlacedReplicas.in(play(timing, action)));
       if (!harmed.isEmpty()) {
         return Optional.of(new Harm(timing, harmed));
       }
@@ -77,33 +67,36 @@ final class Timings {
     return Optional.empty();
   }
 
+  /** Returns the workloads that have pending pods or fewer than promised, and would do better in this timing without the action. */
+  List<String> harmed(int timing, PlacedReplicas placed) {
+    Set<String> lacking = new HashSet<>(belowPromise(placed));
+    lacking.addAll(placed.waiting());
+    return lacking.isEmpty() ? List.of() : placed.worseThan(withoutAction(timing)).stream().filter(lacking::contains).toList();
+  }
+
+  List<String> belowPromise(PlacedReplicas placed) {
+    return placed.worseThan(promised);
+  }
+
+  PlacedReplicas withoutAction(int timing) {
+    return withoutAction.computeIfAbsent(timing, unused -> PlacedReplicas.in(play(timing, Simulation::settle)));
+  }
+
   /** Returns a new simulation in which the action has been taken and the changes have ended. */
-  Simulation play(Timing timing, Consumer<Simulation> action) {
-    Simulation simulation = before(timing);
+  Simulation play(int timing, Consumer<Simulation> action) {
+    long seed = inquiry.seed() + 1 + timing;
+    Simulation simulation = inquiry.besideFirst(seed).load(true, Set.of());
+    var transition = new Transition(underWay, simulation);
+    transition.delayJobs();
+    simulation.start();
+    if (timing > 0) {
+      var random = new SplittableRandom(seed);
+      transition.beginAtRandom(spared, random);
+      int delay = timing % 3 == 0 ? random.nextInt(LATEST_ACTION_SECONDS) : 0;
+      simulation.world().goTo(simulation.controlPlane().now().plusSeconds(delay));
+    }
     action.accept(simulation);
-    finish(timing, simulation);
+    transition.finish(spared);
     return simulation;
-  }
-
-  /** Returns a new simulation at the moment of the action. */
-  Simulation before(Timing timing) {
-    Simulation simulation = inquiry.besideFirst(inquiry.seed() + 1 + toTry().indexOf(timing)).load(true, Set.of());
-    if (timing == Timing.ACTION_AFTER_SLOW_NODES) {
-      simulation.start(() -> new Transition(underWay, simulation).finishSlowly(spared));
-      simulation.settle();
-    } else {
-      simulation.start();
-    }
-    return simulation;
-  }
-
-  /** Ends the changes that are still under way after the action. */
-  void finish(Timing timing, Simulation simulation) {
-    switch (timing) {
-      case ACTION_FIRST -> new Transition(underWay, simulation).finish(spared);
-      case ACTION_BEFORE_SLOW_NODES -> new Transition(underWay, simulation).finishSlowly(spared);
-      case ACTION_BEFORE_INTERLEAVED_CHANGES -> new Transition(underWay, simulation).finishInterleaved(spared);
-      case ACTION_AFTER_SLOW_NODES -> simulation.settle();
-    }
   }
 }

@@ -24,6 +24,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,8 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     lose(lost, simulation);
     Displacement.Outcome displaced = displacement.outcome();
     if (displaced.pending().isEmpty() && displaced.notReplaced().isEmpty()) {
-      var timings = new Timings(inquiry, lost);
-      Optional<Timings.Harm> harm = timings.harmOf(other -> lose(lost, other), timings.promisedBy(simulation));
+      var timings = new Timings(inquiry, lost, simulation);
+      Optional<Timings.Harm> harm = timings.harmOf(other -> lose(lost, other));
       if (harm.isPresent()) {
         return describeHarm(inquiry, timings, harm.get(), lost, lostVolumes);
       }
@@ -70,12 +71,13 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
   /** A zone does not wait for the changes under way before it fails, so the report shows the timing that does harm. */
   private ZoneLoss describeHarm(Inquiry inquiry, Timings timings, Timings.Harm harm, Set<String> lost,
       Map<String, List<String>> lostVolumes) {
-    Simulation simulation = timings.before(harm.timing());
-    simulation.mark();
-    var displacement = new Displacement(simulation, lost, new Problems());
-    lose(lost, simulation);
-    timings.finish(harm.timing(), simulation);
-
+    List<Displacement> noted = new ArrayList<>();
+    Simulation simulation = timings.play(harm.timing(), other -> {
+      other.mark();
+      noted.add(new Displacement(other, lost, new Problems()));
+      lose(lost, other);
+    });
+    Displacement displacement = noted.get(0);
     InMemoryCluster cluster = simulation.world().cluster();
     Set<String> harmed = Set.copyOf(harm.workloads());
     List<Pod> pods =
