@@ -80,6 +80,15 @@ class HelmHooksTest {
   }
 
   @Test
+  void aHookIsNotBlamedForTheRefusedPodsOfAJobWithASimilarName() throws IOException {
+    cluster.add("{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {requests.cpu: 4}}}")
+        .add(job("migrate-all", "", 5).replace("helm.sh/hook", "note"));
+
+    assertThat(cluster.simulate("--apply", chart.add(job("migrate", "pre-install", 1)).writeTo(folder)).out())
+        .contains("migrate-all", "exceeded quota").doesNotContain("cannot start in its turn");
+  }
+
+  @Test
   void hooksRunByWeightAndThenByName() throws IOException {
     chart.add(job("b", "pre-install", 1)).add(job("a", "pre-install", 1))
         .pod("z", 1, "annotations: {helm.sh/hook: pre-install, helm.sh/hook-weight: '-5'}", "restartPolicy: Never");
