@@ -30,6 +30,8 @@ class SavedMidChangePropertyTest {
 
   private static final int FIRST_SEED = Integer.getInteger("midChange.seed", LivingCluster.FIRST_MIXED_SEED);
   private static final int SEEDS = Integer.getInteger("midChange.seeds", 1);
+  private static final Question[] QUESTIONS = Stream.of(Question.values())
+      .filter(question -> question.name().matches(System.getProperty("midChange.questions", ".*"))).toArray(Question[]::new);
 
   private enum Question {
     DRAIN,
@@ -53,7 +55,7 @@ class SavedMidChangePropertyTest {
     askAndCarryOut(73, Question.ZONE); // a choice between equally good nodes
     askAndCarryOut(210, Question.HEADROOM); // pending pods of different sizes that wait for the same room
     askAndCarryOut(1173, Question.DRAIN); // a gang whose Job is in its backoff
-    IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> askAndCarryOut(seed, Question.values()));
+    IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> askAndCarryOut(seed, QUESTIONS));
 
     assertThat(failures).as("among the yeses %s", counts).isEmpty();
     assertThat(counts).containsKeys("drain", "zone", "headroom", "nodes", "fewest-nodes", "empty-nodes");

@@ -9,14 +9,13 @@ import java.util.Set;
 import java.util.function.ObjIntConsumer;
 
 /**
- * Lowers a number of further replicas until they can be created at once, in each of the {@link Timings}. The timings take turns: one that
- * finds a risk bisects the number, and the others then try the result. They run the whole scheduler, because a replica that finds no room
- * yet does not wait for it if it can preempt.
+ * Lowers a number of further replicas until they can be created at once, in each of the {@link Timings}. Those run the whole scheduler,
+ * because a replica that finds no room yet does not wait for it if it can preempt.
+ *
+ * <p>The number falls by a tenth, and then by a third each time. Finer steps would cost many simulations of the whole cluster, and would
+ * end at a number that only just passes the few timings that are tried.
  */
 final class SafeReplicas {
-
-  /** Each step of a bisection simulates the whole cluster, so it ends when it could raise the result by only this part. */
-  private static final double PRECISION = 1.0 / 8;
 
   /** A number of replicas, and the risk of creating more at once; empty if no more fit anyway. */
   record Limit(int replicas, String risk) {}
@@ -38,33 +37,19 @@ final class SafeReplicas {
   Limit among(int most) {
     var limit = new Limit(most, "");
     int passed = 0;
-    for (int timing = 0; passed < timings.count() && limit.replicas > 0; timing = (timing + 1) % timings.count()) {
+    int timing = 0;
+    while (passed < timings.count() && limit.replicas > 0) {
       Optional<String> risk = riskOf(limit.replicas, timing);
-      if (risk.isPresent()) {
-        limit = bisect(limit.replicas, risk.get(), timing);
+      if (risk.isPresent()) { // the same timing is tried next, since it is the most likely to fail again
+        int step = limit.replicas == most ? most / 10 : limit.replicas / 3;
+        limit = new Limit(limit.replicas - Math.max(1, step), risk.get());
         passed = 0;
+      } else {
+        passed++;
+        timing = (timing + 1) % timings.count();
       }
-      passed++;
     }
     return limit;
-  }
-
-  /** Mostly a few replicas less are safe, so the first step is a tenth. */
-  private Limit bisect(int tooMany, String riskOfTooMany, int timing) {
-    int safe = 0;
-    int unsafe = tooMany;
-    String risk = riskOfTooMany;
-    while (unsafe - safe - 1 > safe * PRECISION) {
-      int middle = unsafe == tooMany ? tooMany - Math.max(1, tooMany / 10) : (safe + unsafe) / 2;
-      Optional<String> found = riskOf(middle, timing);
-      if (found.isPresent()) {
-        unsafe = middle;
-        risk = found.get();
-      } else {
-        safe = middle;
-      }
-    }
-    return new Limit(safe, risk);
   }
 
   private Optional<String> riskOf(int replicas, int timing) {

@@ -18,8 +18,9 @@ import java.util.function.Consumer;
  * end, but a user may act at once. For example, further replicas may fit beside the pods of a leaving node, and yet take their room if they
  * are created first.
  *
- * <p>Timings are numbered. In timing 0, no change goes on before the action is complete. In the others, each change ends at a random moment,
- * and in every third the action is late too. Each has its own seed, since a scheduler does not repeat its choices among equally good nodes.
+ * <p>Timings are numbered. In timing 0, no change goes on before the action is complete. In the others, each change ends at a random
+ * moment, and in every third the action is late too. Each has its own seed, since a scheduler does not repeat its choices among equally
+ * good nodes.
  *
  * <p>Each simulation that starts here closes the one before. The question's own simulation stays open.
  */
@@ -42,7 +43,7 @@ final class Timings {
   private final PlacedReplicas promised;
   private final Map<Integer, PlacedReplicas> withoutAction = new HashMap<>();
 
-  /** Creates the timings for an action that takes the {@code spared} nodes away. The pods that are placed in {@code answer} must stay so. */
+  /** Creates the timings for an action that takes the {@code spared} nodes away. The pods of {@code answer} must stay placed. */
   Timings(Inquiry inquiry, Set<String> spared, Simulation answer) {
     this.inquiry = inquiry;
     this.spared = spared;
