@@ -216,8 +216,9 @@ class GpuServicesScenarioTest {
 
   @Test
   void aResizeAcceptsAGracePeriodOfFifteenMinutes() throws IOException {
-    GpuOutcome outcome = play(oneNode(false, 8, -1).at("0s", service("llm", Style.STATEFUL, 900).cpus(16), job("long", "serving", 0).cpus(32))
-        .step("10m", "scale: statefulset/llm, replicas: 1").step("605s", "resize: pod/llm-0, requests: {cpu: 32}"));
+    GpuOutcome outcome =
+        play(oneNode(false, 8, -1).at("0s", service("llm", Style.STATEFUL, 900).cpus(16), job("long", "serving", 0).cpus(32))
+            .step("10m", "scale: statefulset/llm, replicas: 1").step("605s", "resize: pod/llm-0, requests: {cpu: 32}"));
 
     assertThat(outcome.minutes("resized", "llm")).containsExactly(25);
   }

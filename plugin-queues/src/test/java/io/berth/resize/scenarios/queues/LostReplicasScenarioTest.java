@@ -5,6 +5,7 @@ import static io.berth.resize.scenarios.queues.SharedCluster.SETTLE;
 import static io.berth.resize.scenarios.queues.SharedCluster.in;
 import static io.berth.resize.scenarios.queues.SharedCluster.queue;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -195,5 +196,23 @@ final class LostReplicasScenarioTest {
     time.advance(Duration.ofSeconds(20));
 
     assertThat(bound()).containsExactly("llm-0", "llm-1");
+  }
+
+  @Test
+  void theLaterOfTwoServicesGivesUpANodeThatHasRoomForOnlyOne() {
+    mayReadOwners = false;
+    begin(in("owner", "other", 2).on("n0").obj(), small("early-v1-0").on("n1").obj(), small("late-v1-0").on("n1").obj());
+    Stream.of("early-v1-0", "late-v1-0").forEach(name -> cluster.delete(requireNonNull(cluster.pod(name))));
+    add(small("late-v1-1").obj());
+    add(small("early-v1-1").obj());
+    add(pod("intruder").request(GPU, "1").on("n1").obj());
+    time.advance(Duration.ofSeconds(10));
+    end("early-v1-0", "late-v1-0");
+
+    assertThat(bound()).containsExactlyInAnyOrder("other", "intruder", "early-v1-1");
+  }
+
+  private static PodFixture small(String name) {
+    return replica(name, "ReplicaSet").label("pod-template-hash", "v1").request(GPU, "1");
   }
 }

@@ -368,19 +368,29 @@ final class LostReplicas {
     return isGone(vacancy) && !vacancy.isHeld() && (vacancy.heir == null || handle.podWait(vacancy.heir.uid()) == null);
   }
 
-  /** One trial serves all services, since it has to remove all leaving pods. */
+  /**
+   * One trial serves all services, since it has to remove all leaving pods. If two services hold a node that has room for only one, it
+   * rejects both. So the latest service of each node gives it up first, and the others are judged again.
+   */
   private void giveUpUseless() {
     Map<Replica, List<PodInfo>> samples = new HashMap<>();
     Function<Vacancy, List<PodInfo>> samplesFor = place -> samples.computeIfAbsent(place.replica, this::samplesIn);
-    List<Vacancy> awaited = vacancies.all().filter(place -> place.holdsNode() && !samplesFor.apply(place).isEmpty()).toList();
-    if (awaited.isEmpty() || !EnginePlanning.canBeginTrial(handle)) {
-      return;
+    List<Vacancy> doubtful = vacancies.all().filter(place -> place.holdsNode() && !samplesFor.apply(place).isEmpty()).toList();
+    while (!doubtful.isEmpty() && EnginePlanning.canBeginTrial(handle)) {
+      List<Vacancy> useless = doubtful.stream().filter(room.uselessAmong(doubtful, samplesFor)::contains).toList();
+      Map<String, String> latestByNode = new LinkedHashMap<>();
+      useless.forEach(place -> latestByNode.put(place.pod.nodeName(), place.replica.service()));
+      useless.stream().filter(place -> place.replica.service().equals(latestByNode.get(place.pod.nodeName())))
+          .forEach(place -> giveUpNode(place, samplesFor.apply(place)));
+      latestByNode.values().stream().distinct().forEach(room::update);
+      doubtful = useless.stream().filter(Vacancy::holdsNode).toList();
     }
-    for (Vacancy useless : room.uselessAmong(awaited, samplesFor)) {
-      useless.isNodeGivenUp = true;
-      if (samplesFor.apply(useless).stream().noneMatch(vacancies::isReplacement)) { // no pod needs its quota either
-        useless.state = Vacancy.State.GIVEN_UP;
-      }
+  }
+
+  private void giveUpNode(Vacancy place, List<PodInfo> waiting) {
+    place.isNodeGivenUp = true;
+    if (waiting.stream().noneMatch(vacancies::isReplacement)) { // no pod needs its quota either
+      place.state = Vacancy.State.GIVEN_UP;
     }
   }
 

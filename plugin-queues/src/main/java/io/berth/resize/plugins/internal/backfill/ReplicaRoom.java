@@ -84,7 +84,7 @@ final class ReplicaRoom {
     JobRoom earlier = byService.get(service);
     if (earlier != null && held.isEmpty()) {
       byService.remove(service);
-      HeldRoom.of(handle).end(earlier, "no replacement needs it or may keep it any longer");
+      HeldRoom.of(handle).end(earlier, "a replacement has taken it, or none can use it any longer");
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
       JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), vacancies.accessTo(held))
@@ -127,13 +127,13 @@ final class ReplicaRoom {
   }
 
   /** Returns the places that none of their pending pods could use, even once the leaving pods have gone. */
-  List<Vacancy> uselessAmong(List<Vacancy> places, Function<Vacancy, List<PodInfo>> replacements) {
+  Set<Vacancy> uselessAmong(List<Vacancy> places, Function<Vacancy, List<PodInfo>> replacements) {
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK).without(queues.planned().leaving())
         .without(queues.ended().all());
     Collection<List<Vacancy>> byPosition =
         places.stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList())).values();
     return view.trial(handle,
-        trial -> byPosition.stream().flatMap(same -> uselessTo(replacements.apply(same.get(0)), same, trial)).toList());
+        trial -> byPosition.stream().flatMap(same -> uselessTo(replacements.apply(same.get(0)), same, trial)).collect(Collectors.toSet()));
   }
 
   private Stream<Vacancy> uselessTo(List<PodInfo> replacements, List<Vacancy> places, Trial trial) {
