@@ -55,6 +55,7 @@ class SavedMidChangePropertyTest {
     askAndCarryOut(73, Question.ZONE); // a choice between equally good nodes
     askAndCarryOut(210, Question.HEADROOM); // pending pods of different sizes that wait for the same room
     askAndCarryOut(1173, Question.DRAIN); // a gang whose Job is in its backoff
+    askAndCarryOut(1119, Question.DRAIN); // a gang that overtakes other waiting pods
     IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> askAndCarryOut(seed, QUESTIONS));
 
     assertThat(failures).as("among the yeses %s", counts).isEmpty();

@@ -203,6 +203,22 @@ class UnderWayTest {
     assertThat(cluster.simulate("--lose-zone=c").out()).contains("1 pending", "harms ReplicaSet default/large");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 4, 2, false", "-1, 4, 2, true", "0, 5, 2, true", "0, 4, 4, true"})
+  void noYesReliesOnANodeThatAPodWhichStaysPendingCouldTake(int priority, int cpu, int earlyCpu, boolean yes) {
+    node("fresh", YOUNG, NOT_READY);
+    cluster.node("n3", "c", 1, "").node("spare", "d", 1, "");
+    replicas("full", 4, "n1", "n2");
+    replicas("small", 1, "n3");
+    replicas("early", earlyCpu, ""); // small moves to fresh, unless this pod fills it
+    cluster.add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: rival}, value: " + priority + "}")
+        .workload("ReplicaSet", "rival", "replicas: 1", cpu, "priorityClassName: rival");
+    IntStream.range(0, 80).forEach(i -> cluster.node("idle" + i, "d", 0, "")); // a large cluster gets only one random timing
+
+    assertThat(cluster.simulate("--drain=n3").out()).contains(yes ? "1 of 1 node" : "pods of ReplicaSet default/early may be pending");
+    assertThat(cluster.simulate("--lose-zone=c").out()).contains(yes ? "0 pending" : "harms ReplicaSet default/early");
+  }
+
   @Test
   void aZoneThatFailsWhileAStatefulPodTerminatesThereKeepsItFromReturning() {
     cluster.node("small", "c", 2, "").workload("StatefulSet", "db", "replicas: 1", 2, "");

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,7 @@ final class LoopGuard implements SimulationFeature {
   /** The nodes that pods have reserved and given back in their last attempt, by the pod's key. */
   private final Map<String, String> givenBack = new HashMap<>();
 
+  private Predicate<PodInfo> heldBack = pod -> false;
   private @Nullable Handle handle;
 
   private record Pause(PodInfo pod, Status reason) {}
@@ -130,6 +132,11 @@ final class LoopGuard implements SimulationFeature {
     paused.clear();
   }
 
+  /** Lends the plugin to a caller that decides the order of pods. */
+  void holdBack(Predicate<PodInfo> pods) {
+    heldBack = pods;
+  }
+
   /** Has the scheduler try a pending pod now. */
   void activate(PodInfo pod) {
     Handle scheduler = handle;
@@ -146,6 +153,9 @@ final class LoopGuard implements SimulationFeature {
 
     @Override
     public Status preEnqueue(PodInfo pod) {
+      if (heldBack.test(pod)) {
+        return Status.unschedulable("other pods go first");
+      }
       Pause pause = paused.get(pod.uid());
       return pause == null ? Status.SUCCESS : pause.reason;
     }

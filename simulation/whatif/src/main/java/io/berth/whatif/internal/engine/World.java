@@ -269,6 +269,11 @@ public final class World implements AutoCloseable {
     loopGuard.activate(PodInfo.of(pod, requests));
   }
 
+  /** Keeps these pods from being scheduled, in place of those of the last call. A pod that is released needs a {@link #retry}. */
+  void holdBack(Predicate<Pod> pods) {
+    loopGuard.holdBack(info -> pods.test(info.pod()));
+  }
+
   /** Lets time pass until then, and everything happen that is due. */
   public void goTo(Instant instant) {
     while (skipsPauses && pauseEnd().isBefore(instant) && time.now().isBefore(instant)) {

@@ -89,7 +89,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
   /** Repeats the drains with the other timings. If a workload then lacks pods, returns the first drain that causes it. */
   private static @Nullable Drain drainDuringChanges(Inquiry inquiry, Simulation drained, List<String> order) {
     var timings = new Timings(inquiry, Set.copyOf(order), drained);
-    IntFunction<Optional<Timings.Harm>> harmOfFirst = count -> timings.harmOf(other -> {
+    IntFunction<Optional<Timings.Harm>> harmOfFirst = count -> timings.harmOf(Set.copyOf(order.subList(0, count)), other -> {
       order.subList(0, count).forEach(node -> other.controlPlane().nodes().cordon(node, true));
       order.subList(0, count).forEach(node -> drain(node, other));
     });

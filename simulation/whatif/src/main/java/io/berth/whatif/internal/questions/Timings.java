@@ -1,9 +1,11 @@
 package io.berth.whatif.internal.questions;
 
+import io.berth.whatif.internal.engine.Overtaking;
 import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.Transition;
 import io.berth.whatif.internal.input.UnderWay;
+import io.berth.whatif.result.PodChange;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Tries an answer with other timings of the changes under way, since a dump does not show when they end. A question first acts after their
@@ -34,21 +37,28 @@ final class Timings {
 
   private static final int LATEST_ACTION_SECONDS = 240;
 
+  /** The timing that is like timing 0, but with {@link Overtaking}. Random moments rarely bring that order about. */
+  private static final int OVERTAKING = -1;
+
   /** The workloads that lack pods because of an action, and the timing in which they do. */
   record Harm(int timing, List<String> workloads) {}
 
   private final Inquiry inquiry;
   private final UnderWay underWay;
   private final Set<String> spared;
+  private final Simulation answer;
   private final PlacedReplicas promised;
+  private final Overtaking overtaking;
   private final Map<Integer, PlacedReplicas> withoutAction = new HashMap<>();
 
   /** Creates the timings for an action that takes the {@code spared} nodes away. The pods of {@code answer} must stay placed. */
   Timings(Inquiry inquiry, Set<String> spared, Simulation answer) {
     this.inquiry = inquiry;
     this.spared = spared;
+    this.answer = answer;
     underWay = inquiry.underWay();
     promised = count() == 0 ? PlacedReplicas.NONE : PlacedReplicas.in(answer);
+    overtaking = new Overtaking(answer, promised.waiting());
   }
 
   /** Returns the number of timings; 0 for a cluster at rest. A small cluster gets more, since they are cheap and one pod decides more. */
@@ -57,15 +67,31 @@ final class Timings {
     return underWay.changesPods() ? Math.max(FEWEST, Math.min(affordable, MOST)) : 0;
   }
 
-  /** Returns the first timing in which the action harms a workload. */
-  Optional<Harm> harmOf(Consumer<Simulation> action) {
+  /** Returns the first timing in which an action that takes these nodes away harms a workload. */
+  Optional<Harm> harmOf(Set<String> nodes, Consumer<Simulation> action) {
     for (int timing = 0; timing < count(); timing++) {
       List<String> harmed = harmed(timing, PlacedReplicas.in(play(timing, action)));
       if (!harmed.isEmpty()) {
         return Optional.of(new Harm(timing, harmed));
       }
     }
-    return Optional.empty();
+    return promised.waiting().isEmpty() ? Optional.empty() : harmByOvertaking(nodes, action);
+  }
+
+  /**
+   * An answer must not move pods to room that the pods which it leaves pending could take. A contest for other nodes does not count, or no
+   * node of a cluster with a backlog could ever be drained.
+   */
+  private Optional<Harm> harmByOvertaking(Set<String> nodes, Consumer<Simulation> action) {
+    Set<String> targets = answer.differences().entries().stream()
+        .filter(change -> change.kind() == PodChange.Kind.MOVED && nodes.contains(change.from()))
+        .map(PodChange::to).collect(Collectors.toSet());
+    if (targets.isEmpty()) {
+      return Optional.empty();
+    }
+    Simulation other = play(OVERTAKING, action);
+    List<String> harmed = belowPromise(PlacedReplicas.in(other));
+    return !harmed.isEmpty() && overtaking.tookRoomOn(targets, other) ? Optional.of(new Harm(OVERTAKING, harmed)) : Optional.empty();
   }
 
   /** Returns the workloads that have pending pods or fewer than promised, and would do better in this timing without the action. */
@@ -96,8 +122,15 @@ final class Timings {
       int delay = timing % 3 == 0 ? random.nextInt(LATEST_ACTION_SECONDS) : 0;
       simulation.world().goTo(simulation.controlPlane().now().plusSeconds(delay));
     }
-    action.accept(simulation);
-    transition.finish(spared);
+    Runnable rest = () -> {
+      action.accept(simulation);
+      transition.finish(spared);
+    };
+    if (timing == OVERTAKING) {
+      overtaking.during(simulation, rest);
+    } else {
+      rest.run();
+    }
     return simulation;
   }
 }

@@ -60,7 +60,7 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     Displacement.Outcome displaced = displacement.outcome();
     if (displaced.pending().isEmpty() && displaced.notReplaced().isEmpty()) {
       var timings = new Timings(inquiry, lost, simulation);
-      Optional<Timings.Harm> harm = timings.harmOf(other -> lose(lost, other));
+      Optional<Timings.Harm> harm = timings.harmOf(lost, other -> lose(lost, other));
       if (harm.isPresent()) {
         return describeHarm(inquiry, timings, harm.get(), lost, lostVolumes);
       }
