@@ -18,6 +18,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Plays each story twice: beside 5 waiting jobs that can never run, and beside 120, which turn on the shortcuts for long queues. No job may
  * start later for that. The two runs may give the same room to different jobs, so they are compared up to their first such choice.
  * {@code -DlongQueue.seed} and {@code -DlongQueue.runs} choose other stories.
+ *
+ * <p>The comparison sees only bindings and victims, so it fails for some choices of another kind. In the long queue of seeds 1062 and 1182,
+ * the room goes to another job's turn. In 1152, the same victim goes for another job. In 1196, another job takes the quota first.
  */
 class LongQueuePropertyTest {
   /** The longest back-off of a pod, and a round of reclaims. */
