@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -DlongQueue.seed} and {@code -DlongQueue.runs} choose other stories.
  *
  * <p>The comparison sees only bindings and victims, so it fails for some choices of another kind. In the long queue of seeds 1062 and 1182,
- * the room goes to another job's turn. In 1152, the same victim goes for another job. In 1196, another job takes the quota first.
+ * the room goes to another job's turn. In 1196, another job takes the quota first.
  */
 class LongQueuePropertyTest {
   /** The longest back-off of a pod, and a round of reclaims. */
@@ -50,6 +51,11 @@ class LongQueuePropertyTest {
 
     assertThat(inShort).isNotEmpty().filteredOn(each -> each.seconds + TOLERATED_SECONDS < firstOtherChoice)
         .allMatch(each -> each.isAmong(inLong), "made in the long queue too");
+  }
+
+  @Test
+  void noBorrowerPreemptsForTheRoomOfAnOwnerWhileAClaimIsBeingReleased() throws IOException {
+    noJobStartsLaterInALongQueue(1152);
   }
 
   private List<Decision> play(int seed, int waiting) throws IOException {

@@ -167,7 +167,7 @@ final class WaitReporter {
     }
   }
 
-  /** A pod that is about to have a cycle is told there. A follower is told only of its first answer. */
+  /** A pod that is sure to have a cycle is told there. A follower is told only of its first answer. */
   private boolean isToldAtOnce(PodInfo pod, Report report) {
     if (!context.queue().view().mayRestWithoutCycle(pod.uid()) || (report.published.text().isEmpty() && isProvisional(pod))) {
       return false;
