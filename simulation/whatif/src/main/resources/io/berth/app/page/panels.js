@@ -28,22 +28,29 @@ function showPanel() {
 const whyPending = (i, p) => what[i] === W.gated || what[i] === W.note ? ownSentence(i, p).replace(/^is /, "") : D.texts[textOf[i]];
 
 // The first sentence of a reason, with the rest folded. The key tells equal reasons in one panel apart.
-function reason(text, key = "") {
+function reason(text, key = "", label = "more") {
   const first = firstSentence(text), rest = text.slice(first.length).trim();
-  return el("div", {class: "reason"}, el("span", {}, first), rest ? section(key + ":" + text, false, "more", el("p", {}, rest)) : null);
+  return el("div", {class: "reason"}, el("span", {}, first), rest ? section(key + ":" + text, false, label, el("p", {}, rest)) : null);
+}
+
+const lastSaidTo = p => state.podSaid[p] < 0 ? "has not been tried yet" : whyPending(state.podSaid[p], p);
+
+// The reason of pods that have the same first sentence. If the rest differs, the latest one unfolds.
+function sharedReason(pods) {
+  const latest = pods.reduce((a, b) => state.podSaid[b] > state.podSaid[a] ? b : a), text = lastSaidTo(latest);
+  return reason(text, "", pods.every(p => lastSaidTo(p) === text) ? "more" : "more about " + D.pods.name[latest]);
 }
 
 function pendingPanel() {
   if (!state.pending.size) return [el("p", {class: "dim"}, state.pos ? "No pod waits at this moment." : "Nothing has happened yet.")];
   const groups = new Map();
   for (const p of state.pending) {
-    const i = state.podSaid[p];
-    const said = i < 0 ? "has not been tried yet" : whyPending(i, p);
+    const said = firstSentence(lastSaidTo(p));
     if (!groups.has(said)) groups.set(said, []);
     groups.get(said).push(p);
   }
   const cards = [...groups].sort((a, b) => b[1].length - a[1].length).slice(0, 40).map(([said, pods]) => el("div", {class: "card"},
-    el("b", {class: said.startsWith("has") ? "dim" : "bad"}, plural(pods.length, "pod")), reason(said),
+    el("b", {class: said.startsWith("has") ? "dim" : "bad"}, plural(pods.length, "pod")), sharedReason(pods),
     ...pods.slice(0, 8).map(p => el("div", {}, podDot(p), " ", podLink(p),
       state.holds.has(p) ? el("span", {}, "held for it: ", heldText(p)) : null)),
     pods.length > 8 ? more(pods.slice(8)) : null));
