@@ -39,7 +39,11 @@ class SchedulingBenchmarkTest {
     List<String> lines = out.toString(StandardCharsets.UTF_8).lines().toList();
     assertThat(lines).hasSize(1);
     JsonNode line = new JsonMapper().readTree(lines.get(0));
+    List<String> ofBacklog =
+        List.of("cyclesPerPodOfRuns", "arrivalSeconds", "arrivalCyclesPerPod", "arrivalCpuMicrosPerPod", "arrivalKibPerPod");
+    assertThat(line.propertyNames()).filteredOn(ofBacklog::contains).isEqualTo(workload.hasBacklog() ? ofBacklog : List.of());
     assertThat(line.propertyNames())
+        .filteredOn(name -> !ofBacklog.contains(name))
         .containsExactly(
             "workload",
             "nodes",
