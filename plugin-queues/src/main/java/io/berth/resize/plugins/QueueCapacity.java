@@ -495,7 +495,7 @@ public final class QueueCapacity
 
   @Override
   public @Nullable VictimRank rankOf(PodInfo pod) {
-    return queues.counted(pod) == null ? null : queues.rank(pod);
+    return queues.counted(pod) == null ? null : queues.ranks().of(pod);
   }
 
   /** The events for pods that Filter rejected or that found no victims. Held pods are activated directly, as many as have room. */

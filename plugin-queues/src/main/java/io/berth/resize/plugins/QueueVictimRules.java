@@ -85,7 +85,7 @@ final class QueueVictimRules {
   @Nullable VictimGroup groupOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
     PodGroupState gang = handle.podGroups().of(pod); // the scheduler's own rule knows subgroups
-    if (counted == null || !queues.mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
+    if (counted == null || !queues.ranks().mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
       return null;
     }
     VictimGroup group = new RunningJobs(queues, handle).of(counted);

@@ -74,7 +74,7 @@ public final class NodeGpus {
   }
 
   private Row count(NodeInfo node) {
-    List<GpuUse> used = queues.gpuUses(node.pods());
+    List<GpuUse> used = queues.gpus().usesOf(node.pods());
     double gpus = mostGpusOn(node, used);
     double free = gpus - used.stream().mapToDouble(GpuUse::amount).sum();
     return new Row(node, gpus, used, Math.max(0, free)); // a device may have failed under its pod
@@ -85,7 +85,7 @@ public final class NodeGpus {
    * the GPU of a device plugin that is gone.
    */
   private double mostGpusOn(NodeInfo node, List<GpuUse> used) {
-    double counted = queues.gpusWithinReachOf(node.name()).doubleValue();
+    double counted = queues.gpus().withinReachOf(node.name()).doubleValue();
     double ofDrivers = gpusOfDrivers(node.name()) + gpusOfDrivers(GpuPool.NO_NODE);
     if (ofDrivers == 0) {
       return counted;

@@ -50,9 +50,9 @@ public final class PendingJob {
     sharesClaims = members.stream().anyMatch(pod -> NodeNeeds.namedClaims(pod).findAny().isPresent());
     dependsOnNodes =
         core.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).anyMatch(queues.accounting()::demandDependsOnNode);
-    Set<String> ownClaims = queues.ownClaimsOf(core);
+    Set<String> ownClaims = queues.gpus().ownClaimsOf(core);
     for (PodInfo member : core) {
-      double gpus = queues.gpuUses(member).stream().filter(use -> ownClaims.contains(use.holder())).mapToDouble(GpuUse::amount).sum();
+      double gpus = queues.gpus().usesOf(member).stream().filter(use -> ownClaims.contains(use.holder())).mapToDouble(GpuUse::amount).sum();
       gpusByUid.put(member.uid(), gpus);
       if (gpus > 0) {
         leastGpus = Math.min(leastGpus, gpus);

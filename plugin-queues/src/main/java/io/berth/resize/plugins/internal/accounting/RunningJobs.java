@@ -48,7 +48,7 @@ public final class RunningJobs {
         .filter(member -> !member.terminating() && !handle.room().isVictim(member))
         .sorted(Comparator.comparing(this::start).thenComparing(PodInfo::key)).toList();
     int min = queues.accounting().minMember(pod);
-    Map<Boolean, List<PodInfo>> byLeader = pods.stream().collect(Collectors.partitioningBy(member -> queues.rank(member).leader()));
+    Map<Boolean, List<PodInfo>> byLeader = pods.stream().collect(Collectors.partitioningBy(member -> queues.ranks().of(member).leader()));
     List<PodInfo> members = Stream.of(true, false).flatMap(leader -> requireNonNull(byLeader.get(leader)).stream()).toList();
     String name = queues.info(pod).namespace() + "/" + queues.accounting().membership(pod).podGroup();
     var group = new VictimGroup(name, members, min, requireNonNull(byLeader.get(true)).size());

@@ -4,21 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Informer;
-import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
-import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
-import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.gpus.GpuPool;
-import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -38,23 +34,18 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
-import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
-import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,9 +67,8 @@ public final class SchedulerQueues implements QueueListener {
   private final PlacementQuestions questions = new PlacementQuestions(this);
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
-  private final Lister<ResourceClaim> claims;
-  /** By the key of a PodGroup, until the group or one of its pods changes. */
-  private final Map<String, Boolean> hasLeader = new HashMap<>();
+  private final PodGpus gpus;
+  private final JobRanks ranks;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
   private final UnreleasedPods ended;
@@ -98,6 +88,7 @@ public final class SchedulerQueues implements QueueListener {
     pending = new PendingJobs(handle, this);
     dependents = new Dependents(handle, this);
     nodes = new NodeGpus(this, held.shortcutCheck());
+    ranks = new JobRanks(this, held.shortcutCheck());
     vacancies = new Vacancies(handle, this);
     jobRoom = new JobRoomInQueues(handle, accounting, vacancies);
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
@@ -119,7 +110,7 @@ public final class SchedulerQueues implements QueueListener {
     accounting.selectDevicesWith(DeviceSelectors.of(handle)::matches);
     follow(handle.informer(ResourceKind.DEVICE_CLASSES));
     follow(handle.informer(ResourceKind.RESOURCE_CLAIMS));
-    claims = handle.lister(ResourceKind.RESOURCE_CLAIMS);
+    gpus = new PodGpus(this, handle.lister(ResourceKind.RESOURCE_CLAIMS));
     follow(handle.informer(ResourceKind.RESOURCE_SLICES));
     follow(handle.informer(ResourceKind.NODES));
     // The trimmed pod is the key, so the books report every change that matters to a queue.
@@ -160,6 +151,14 @@ public final class SchedulerQueues implements QueueListener {
 
   public NodeGpus nodes() {
     return nodes;
+  }
+
+  public PodGpus gpus() {
+    return gpus;
+  }
+
+  public JobRanks ranks() {
+    return ranks;
   }
 
   public PlacementQuestions questions() {
@@ -273,47 +272,6 @@ public final class SchedulerQueues implements QueueListener {
     return checkedProfiles.get(pod.schedulerName());
   }
 
-  /** Returns whether the claim with this {@code namespace/name} has its devices. */
-  public boolean isAllocated(String key) {
-    int slash = key.indexOf('/');
-    ResourceClaim claim = slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
-    return NodeNeeds.isAllocated(claim);
-  }
-
-  /** Returns the holders of the GPUs that each serve one of these pending pods alone, and have no devices yet. */
-  public Set<String> ownClaimsOf(List<PodInfo> members) {
-    Map<String, Long> users = members.stream().flatMap(member -> gpuUses(member.withNodeName("")).stream().map(GpuUse::holder).distinct())
-        .collect(Collectors.groupingBy(holder -> holder, Collectors.counting()));
-    users.entrySet().removeIf(claim -> claim.getValue() > 1 || isAllocated(claim.getKey()));
-    return users.keySet();
-  }
-
-  /** Returns the GPUs that any pod takes from the node which it names. The fractions on a GPU stand for the pod that reserves it. */
-  public List<GpuUse> gpuUses(PodInfo pod) {
-    QueuePod counted = counted(pod);
-    if (counted == null) {
-      return SharedGpus.isReservation(pod.pod()) ? List.of() : accounting.gpuUses(QueuePod.of(pod));
-    }
-    return accounting.gpuUses(counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
-  }
-
-  /** Returns the GPUs that these pods take from their node. A claim that they share counts once. */
-  public List<GpuUse> gpuUses(Collection<PodInfo> pods) {
-    List<GpuUse> all = new ArrayList<>();
-    Set<String> holders = new HashSet<>();
-    for (PodInfo pod : pods) {
-      List<GpuUse> own = gpuUses(pod);
-      own.stream().filter(use -> !holders.contains(use.holder())).forEach(all::add);
-      own.forEach(use -> holders.add(use.holder()));
-    }
-    return all;
-  }
-
-  /** Returns the node's GPUs of any kind, together with all GPUs that are local to no node. */
-  public BigDecimal gpusWithinReachOf(String node) {
-    return accounting.gpusOf(node).add(accounting.gpusOf(GpuPool.NO_NODE));
-  }
-
   /** Returns the job of any pod, in constant time for the pods of the cluster that can have a queue. */
   public PodJob job(PodInfo pod) {
     Charge<QueuePod> known = books.charge(pod.uid());
@@ -325,36 +283,8 @@ public final class SchedulerQueues implements QueueListener {
     return !job.awaitsOwner() && !owners.hasUnreadableOwner(job);
   }
 
-  /** Returns the priority of the pod's job. A pod without a queue, and a system-critical pod, keep their own. */
-  public VictimRank rank(PodInfo pod) {
-    QueuePod counted = pod.isSystemCritical() ? null : counted(pod);
-    PodJob job = counted == null ? null : accounting.job(counted);
-    return job == null ? new VictimRank(pod.priority(), false) : new VictimRank(job.priority(), job.role() == PodJob.Role.LEADER);
-  }
-
-  /** Returns whether the pod is in a PodGroup that has a minimum above 1, or a leader. */
-  public boolean mayBeGroup(QueuePod pod, String namespace) {
-    String group = accounting.membership(pod).podGroup();
-    if (group.isEmpty() || accounting.minMember(pod) > 1) {
-      return !group.isEmpty();
-    }
-    boolean known = hasLeader.computeIfAbsent(namespace + "/" + group, key -> hasLeader(pod));
-    ShortcutCheck.of(handle).expectSame("that a PodGroup has a leader", known, () -> hasLeader(pod));
-    return known;
-  }
-
-  private boolean hasLeader(QueuePod pod) {
-    return accounting.members(pod).stream().anyMatch(member -> accounting.job(member).role() == PodJob.Role.LEADER);
-  }
-
   public int priority(PodInfo pod) {
-    return rank(pod).priority();
-  }
-
-  /** Returns the placed, preemptible pods of the pod's queue that have a lower priority. */
-  public List<PodInfo> lowerInQueueOf(PodInfo pod) {
-    int priority = priority(pod);
-    return placed.below(job(pod).membership().queue(), priority).map(this::info).filter(other -> priority(other) < priority).toList();
+    return ranks.of(pod).priority();
   }
 
   /** Returns whether queues charge or hold the latest version of a pod. */
@@ -540,7 +470,7 @@ public final class SchedulerQueues implements QueueListener {
 
   @Override
   public void groupChanged(String group) {
-    hasLeader.remove(group);
+    ranks.groupChanged(group);
     publisher.groupChanged(group);
   }
 }

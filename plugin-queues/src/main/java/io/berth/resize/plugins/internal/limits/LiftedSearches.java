@@ -49,7 +49,7 @@ final class LiftedSearches implements EvictionOutlook.Searches {
 
   @Override
   public boolean fitsWithoutProtectedPods() {
-    List<PodInfo> gone = Stream.of(queues.planned().leaving(), queues.lowerInQueueOf(job.head()),
+    List<PodInfo> gone = Stream.of(queues.planned().leaving(), queues.ranks().lowerInQueueOf(job.head()),
         reclaim == null ? List.<PodInfo>of() : reclaim.podsOfGivers()).flatMap(List::stream).toList();
     return !job.placeIn(handle, queues.questions().nodeView().without(gone).chargedTo(steps)).isEmpty();
   }

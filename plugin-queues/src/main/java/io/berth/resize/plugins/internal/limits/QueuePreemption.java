@@ -56,7 +56,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     VictimRules rules = RoomTracker.of(handle).victimRulesAt(horizon, EvictionCause.PREEMPTION, member);
     Snapshot snapshot = handle.planning().currentSnapshot();
     int priority = rules.rankOf(member).priority();
-    List<PodInfo> possible = SchedulerQueues.of(handle).lowerInQueueOf(member).stream().filter(pod -> {
+    List<PodInfo> possible = SchedulerQueues.of(handle).ranks().lowerInQueueOf(member).stream().filter(pod -> {
       steps.spend(1);
       NodeInfo node = snapshot.node(pod.nodeName());
       return node != null && !pod.terminating() && !handle.room().isVictim(pod) && rules.rankOf(pod).priority() < priority
@@ -73,7 +73,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     }
     Map<String, PodInfo> leaving = new LinkedHashMap<>();
     Remedies.leavingSoon(handle).forEach(pod -> leaving.put(pod.uid(), pod));
-    queues.lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
+    queues.ranks().lowerInQueueOf(member).stream().filter(handle.room()::isLeaving).forEach(pod -> leaving.put(pod.uid(), pod));
     Inventory inventory = newInventory(member, handle.planning().currentSnapshot(), budgets, steps);
     var trials =
         new PlanningTrials(inventory, job, TrialView.PREEMPTING, List.copyOf(leaving.values()), new RefusingPlugins(handle), steps);

@@ -89,7 +89,7 @@ final class NodeAmounts {
     return queues == null
         ? QueueAmounts.of(node.allocatable())
         : QueueAmounts.of(node.allocatable(ResourceName.CPU), node.allocatable(ResourceName.MEMORY))
-            .plusGpus(queues.gpusWithinReachOf(node.name()));
+            .plusGpus(queues.gpus().withinReachOf(node.name()));
   }
 
   /** A claim that several pods share counts once on their node, whichever of them its queue charges for it. */

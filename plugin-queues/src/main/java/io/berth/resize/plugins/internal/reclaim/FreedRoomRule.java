@@ -230,7 +230,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   }
 
   private boolean lacksGpus(double needed, NodeInfo node, List<PodInfo> gone) {
-    double freed = gone.isEmpty() ? 0 : queues.gpuUses(gone).stream().mapToDouble(GpuUse::amount).sum();
+    double freed = gone.isEmpty() ? 0 : queues.gpus().usesOf(gone).stream().mapToDouble(GpuUse::amount).sum();
     return needed > queues.nodes().of(node).free() + freed + NodeGpus.TOLERANCE;
   }
 
@@ -264,7 +264,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     if (!job.placeIn(handle, view).isEmpty()) {
       check.fail(job.name() + " is spared its cycle, but it fits");
     }
-    List<PodInfo> lower = mayPreempt(pending) && job.isSingle() ? queues.lowerInQueueOf(pod) : List.of();
+    List<PodInfo> lower = mayPreempt(pending) && job.isSingle() ? queues.ranks().lowerInQueueOf(pod) : List.of();
     for (String node : lower.isEmpty() ? Set.<String>of() : nodes) {
       List<PodInfo> victims = lower.stream().filter(victim -> victim.nodeName().equals(node)).toList();
       if (!victims.isEmpty() && view.without(victims).trial(handle, trial -> trial.fits(pod, node).isSuccess())) {

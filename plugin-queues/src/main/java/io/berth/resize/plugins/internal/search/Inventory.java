@@ -139,7 +139,7 @@ public final class Inventory {
     int leaders = 0;
     for (PodInfo member : unit.pods()) {
       RunningPod pod = requireNonNull(members.get(member.uid()));
-      VictimRank rank = queues.rank(member);
+      VictimRank rank = queues.ranks().of(member);
       boolean countsWork = queues.savesWork() && !pod.queue().equals(RunningPod.NO_QUEUE);
       Duration lost = countsWork ? LostWork.timeOf(pod.info(), running) : Duration.ZERO;
       price = price.plus(new VictimPrice(0, rank.priority(), LostWork.of(pod.charge(), lost, unit.effect())));
@@ -161,12 +161,12 @@ public final class Inventory {
   private RunningPod read(PodInfo pod) {
     List<Budget> covering = budgets == null ? List.of() : budgets.covering(pod, purpose);
     if (budgets == null || covering.isEmpty()) {
-      return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpuUses(pod), List.of(), false);
+      return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpus().usesOf(pod), List.of(), false);
     }
     DisruptionBudgets.Account alone = budgets.open(purpose);
     boolean overBudget = alone.take(pod) != null;
     List<Budget> charged = covering.stream().filter(budget -> alone.left(budget) < disruptionsLeft(budget)).toList();
-    return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpuUses(pod), charged, overBudget);
+    return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpus().usesOf(pod), charged, overBudget);
   }
 
   int disruptionsLeft(Budget budget) {
@@ -199,7 +199,7 @@ public final class Inventory {
   }
 
   private PodRoom roomOf(PodInfo pod) {
-    return new PodRoom(pod, queues.gpuUses(pod));
+    return new PodRoom(pod, queues.gpus().usesOf(pod));
   }
 
   boolean isOnItsNode(PodInfo pod) {

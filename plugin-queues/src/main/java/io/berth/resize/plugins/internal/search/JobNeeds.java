@@ -110,7 +110,7 @@ final class JobNeeds {
         : arriving.stream().flatMap(pod -> pod.hostPorts().stream()).distinct().toList();
     gpuColumn = resources.size() + ports.size();
     boolean hasGpus = arriving.stream().anyMatch(pod -> gpus(inventory.chargeOf(pod)) > 0);
-    ownClaims = inventory.queues.ownClaimsOf(arriving);
+    ownClaims = inventory.queues.gpus().ownClaimsOf(arriving);
     countsGpus = arriving.stream().flatMap(pod -> ownGpusOf(pod).stream()).anyMatch(use -> use.amount() > 0);
     mayNeedOtherPods =
         arriving.stream().anyMatch(pod -> !pod.requiredAffinityTerms().isEmpty() || !pod.topologySpreadConstraints().isEmpty());
@@ -122,7 +122,7 @@ final class JobNeeds {
   }
 
   private List<GpuUse> ownGpusOf(PodInfo member) {
-    return inventory.queues.gpuUses(member.withNodeName("")).stream().filter(use -> ownClaims.contains(use.holder())).toList();
+    return inventory.queues.gpus().usesOf(member.withNodeName("")).stream().filter(use -> ownClaims.contains(use.holder())).toList();
   }
 
   private static Stream<PodResourceClaim> claims(PodInfo pod) {

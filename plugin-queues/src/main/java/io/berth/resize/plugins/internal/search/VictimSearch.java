@@ -248,7 +248,8 @@ public final class VictimSearch {
 
   /** Such a claim ties the pod to its nodes only until its other users have gone. */
   private boolean hasAllocatedSharedClaim(PodInfo pod) {
-    return !job.isResize() && NodeNeeds.namedClaims(pod).anyMatch(claim -> inventory.queues.isAllocated(pod.namespace() + "/" + claim));
+    return !job.isResize()
+        && NodeNeeds.namedClaims(pod).anyMatch(claim -> inventory.queues.gpus().isAllocated(pod.namespace() + "/" + claim));
   }
 
   private boolean hasConstraintsOfFirst(PodInfo member) {

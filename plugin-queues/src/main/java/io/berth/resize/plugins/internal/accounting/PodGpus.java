@@ -1,0 +1,72 @@
+package io.berth.resize.plugins.internal.accounting;
+
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.SharedGpus;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The GPUs that pods take from their nodes, through requests or claims, and those that a pod could get on a node. */
+public final class PodGpus {
+  private final SchedulerQueues queues;
+  private final QueueAccounting accounting;
+  private final Lister<ResourceClaim> claims;
+
+  PodGpus(SchedulerQueues queues, Lister<ResourceClaim> claims) {
+    this.queues = queues;
+    this.accounting = queues.accounting();
+    this.claims = claims;
+  }
+
+  /** Returns the GPUs that any pod takes from the node which it names. The fractions on a GPU stand for the pod that reserves it. */
+  public List<GpuUse> usesOf(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    if (counted == null) {
+      return SharedGpus.isReservation(pod.pod()) ? List.of() : accounting.gpuUses(QueuePod.of(pod));
+    }
+    return accounting.gpuUses(counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
+  }
+
+  /** Returns the GPUs that these pods take from their node. A claim that they share counts once. */
+  public List<GpuUse> usesOf(Collection<PodInfo> pods) {
+    List<GpuUse> all = new ArrayList<>();
+    Set<String> holders = new HashSet<>();
+    for (PodInfo pod : pods) {
+      List<GpuUse> own = usesOf(pod);
+      own.stream().filter(use -> !holders.contains(use.holder())).forEach(all::add);
+      own.forEach(use -> holders.add(use.holder()));
+    }
+    return all;
+  }
+
+  /** Returns the holders of the GPUs that each serve one of these pending pods alone, and have no devices yet. */
+  public Set<String> ownClaimsOf(List<PodInfo> members) {
+    Map<String, Long> users = members.stream().flatMap(member -> usesOf(member.withNodeName("")).stream().map(GpuUse::holder).distinct())
+        .collect(Collectors.groupingBy(holder -> holder, Collectors.counting()));
+    users.entrySet().removeIf(claim -> claim.getValue() > 1 || isAllocated(claim.getKey()));
+    return users.keySet();
+  }
+
+  /** Returns whether the claim with this {@code namespace/name} has its devices. */
+  public boolean isAllocated(String key) {
+    int slash = key.indexOf('/');
+    ResourceClaim claim = slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
+    return NodeNeeds.isAllocated(claim);
+  }
+
+  /** Returns the node's GPUs of any kind, together with all GPUs that are local to no node. */
+  public BigDecimal withinReachOf(String node) {
+    return accounting.gpusOf(node).add(accounting.gpusOf(GpuPool.NO_NODE));
+  }
+}
