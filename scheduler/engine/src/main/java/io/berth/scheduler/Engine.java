@@ -264,7 +264,7 @@ final class Engine {
     }
     parts.lifecycle().startPlugins(parts.health());
     if (!tookOver && isRunning()) {
-      parts.room().storedState().restore();
+      parts.storedState().restore();
     }
     queue.recheckGates(); // PreEnqueue saw the first pods while listers and usage were incomplete
     parts.holds().startReporting();
@@ -369,7 +369,7 @@ final class Engine {
   }
 
   private void leaveStandby() {
-    parts.room().storedState().read(() -> {
+    parts.storedState().read(() -> {
       standby = false;
       if (watches.isSettled()) {
         firstListsComplete();
@@ -538,11 +538,11 @@ final class Engine {
    * caller may be the one who has to run the closing task.
    */
   boolean canAwaitLastWrite() {
-    return onOwnThreadInRealTime && parts.room().storedState().isKept() && !parts.thread().isInTask();
+    return onOwnThreadInRealTime && parts.storedState().isKept() && !parts.thread().isInTask();
   }
 
   private void stop() {
-    parts.room().storedState().close();
+    parts.storedState().close();
     watchdog.close();
     watches.close();
     cycle.close();

@@ -1,6 +1,6 @@
 package io.berth.scheduler;
 
-import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
 
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
@@ -11,6 +11,7 @@ import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.EffectiveRequests;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -61,6 +63,7 @@ record EngineParts(
     Map<Class<?>, ProfileHandle.Shared> shared,
     NodeChanges nodeChanges,
     Nominator nominator,
+    StoredState storedState,
     RoomTracker room,
     Map<String, Handle> roomHandles,
     WaitingPods waitingPods,
@@ -92,10 +95,11 @@ record EngineParts(
     PodStore pods = new PodStore();
     NodeChanges nodeChanges = new NodeChanges();
     Map<String, Handle> roomHandles = new LinkedHashMap<>();
-    var room = new RoomTracker(
-        name -> requireNonNullElse(roomHandles.get(name), roomHandles.values().iterator().next()), uid -> cache.pod(uid) != null);
+    Supplier<Handle> anyHandle = () -> roomHandles.values().iterator().next();
+    var storedState = new StoredState(anyHandle);
+    var room = new RoomTracker(name -> requireNonNullElseGet(roomHandles.get(name), anyHandle), uid -> cache.pod(uid) != null, storedState);
     if (builder.stateStorage != null) {
-      room.storedState().keepIn(builder.stateStorage.apply(Objects.requireNonNull(builder.cluster)));
+      storedState.keepIn(builder.stateStorage.apply(Objects.requireNonNull(builder.cluster)));
     }
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
@@ -141,10 +145,12 @@ record EngineParts(
         new UsageFeed(cache, pods),
         new Stores(),
         new HashMap<>(Map.of(RoomTracker.class, new ProfileHandle.Shared(room, List.of()),
+            StoredState.class, new ProfileHandle.Shared(storedState, List.of()),
             AwaitedEvents.class, new ProfileHandle.Shared(awaitedEvents, List.of()),
             Refusals.class, new ProfileHandle.Shared(refusals, List.of()))),
         nodeChanges,
         nominator,
+        storedState,
         room,
         roomHandles,
         new WaitingPods(timers, thread),

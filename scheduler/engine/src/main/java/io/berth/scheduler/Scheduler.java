@@ -276,7 +276,7 @@ public final class Scheduler implements AutoCloseable {
    */
   public CompletionStage<Void> closed() {
     return engine.parts().lifecycle().ended()
-        .thenCompose(nothing -> engine.parts().room().storedState().writesEnded().handle((outcome, failure) -> null));
+        .thenCompose(nothing -> engine.parts().storedState().writesEnded().handle((outcome, failure) -> null));
   }
 
   Engine engine() {

@@ -13,6 +13,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -45,6 +46,7 @@ final class Brake implements RoomListener {
       PreemptionEligibility.notEligible("workloads were evicted repeatedly without a lasting gain");
 
   private final RoomTracker room;
+  private final StoredState state;
   private final BrakeGauge gauge;
   private final Map<String, Workload> workloads = RoomTracker.boundedMap(REMEMBERED);
   private final Map<String, Attempt> byWinner = RoomTracker.boundedMap(REMEMBERED);
@@ -90,10 +92,11 @@ final class Brake implements RoomListener {
     }
   }
 
-  Brake(RoomTracker room) {
+  Brake(RoomTracker room, StoredState state) {
     this.room = room;
+    this.state = state;
     this.gauge = new BrakeGauge(room::handle, EvictionGauges::brakedWorkloads, braked::keySet, RoomService::workloadOf);
-    room.storedState().add("victimBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
+    state.add("victimBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   PreemptionEligibility mayEvict(PodInfo pod) {
@@ -158,7 +161,7 @@ final class Brake implements RoomListener {
   private void failed(Attempt attempt, Instant now) {
     if (attempt.failedAt == null) {
       attempt.failedAt = now;
-      room.storedState().changed();
+      state.changed();
       attempt.victimsByWorkload.forEach((name, victim) -> {
         Workload workload = workloads.get(name);
         if (workload != null && roundsInVain(workload, now) >= ROUNDS && !braked.containsKey(name)) {
@@ -227,13 +230,13 @@ final class Brake implements RoomListener {
     var workload = new Workload();
     workload.brakings = Math.max(0, stored.brakings);
     for (StoredAttempt each : stored.attempts) {
-      var attempt = new Attempt(room.storedState().atMost(Duration.ZERO, each.opened));
+      var attempt = new Attempt(state.atMost(Duration.ZERO, each.opened));
       attempt.failedAt = each.failed ? each.ended : null;
       workload.attempts.add(attempt);
     }
     workloads.put(stored.workload, workload);
     if (stored.until.isAfter(room.handle().timers().now())) {
-      spare(stored.workload, room.storedState().atMost(FIRST_PAUSE.multipliedBy(1L << DOUBLINGS), stored.until));
+      spare(stored.workload, state.atMost(FIRST_PAUSE.multipliedBy(1L << DOUBLINGS), stored.until));
     }
   }
 }

@@ -68,9 +68,8 @@ public final class RoomTracker implements RoomService {
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
   final LeavingPods victims = new LeavingPods(this::handle);
-  private final StoredState storedState = new StoredState(this::handle);
-  final Brake brake = new Brake(this);
-  final WinnerBrake winnerBrake = new WinnerBrake(this);
+  final Brake brake;
+  final WinnerBrake winnerBrake;
   final List<KeptPlaces> keptPlaces = new ArrayList<>();
   private boolean followsRefusals;
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
@@ -83,17 +82,20 @@ public final class RoomTracker implements RoomService {
    *
    * @param profiles returns a handle of the profile with this scheduler name, or of any profile for another name
    * @param placedUids whether the pod with this UID is assumed or bound
+   * @param state keeps the brakes for the next leader
    */
-  public RoomTracker(Function<String, Handle> profiles, Predicate<String> placedUids) {
+  public RoomTracker(Function<String, Handle> profiles, Predicate<String> placedUids, StoredState state) {
     this.profiles = profiles;
     this.placedUids = placedUids;
+    brake = new Brake(this, state);
+    winnerBrake = new WinnerBrake(this, state);
     listeners.add(brake);
     listeners.add(new OwnerEvents(this));
   }
 
   /** Returns the service of the handle's scheduler, and creates one for a handle without an engine. */
   public static RoomTracker of(Handle handle) {
-    return handle.shared(RoomTracker.class, () -> new RoomTracker(name -> handle, uid -> false));
+    return handle.shared(RoomTracker.class, () -> new RoomTracker(name -> handle, uid -> false, StoredState.of(handle)));
   }
 
   /** Returns the pod as the watch shows it now, or {@code null} if it is gone. */
@@ -117,7 +119,8 @@ public final class RoomTracker implements RoomService {
     };
   }
 
-  Handle handle() {
+  /** Returns a handle of any profile. */
+  public Handle handle() {
     return profiles.apply("");
   }
 
@@ -138,11 +141,6 @@ public final class RoomTracker implements RoomService {
   /** Returns the preemptors that wait for their evictions. */
   public Preemptors preemptors() {
     return preemptors;
-  }
-
-  /** Returns the state that the scheduler stores for its successor. */
-  public StoredState storedState() {
-    return storedState;
   }
 
   /** Returns the store of held room. */

@@ -62,6 +62,7 @@ final class WinnerBrake {
   private static final Pattern JOB_OF_CRON_JOB = Pattern.compile("(Job/.+)-(2[89]|3\\d)\\d{6}");
 
   private final RoomTracker room;
+  private final StoredState state;
   private final BrakeGauge gauge;
   private final Map<String, Failures> byWorkload = RoomTracker.boundedMap(REMEMBERED);
 
@@ -82,10 +83,11 @@ final class WinnerBrake {
   private record Stored(String workload, List<Integer> shapes, String pod, String cause, int rounds, int refusals, Instant lastRound,
       Instant until, boolean waived) {}
 
-  WinnerBrake(RoomTracker room) {
+  WinnerBrake(RoomTracker room, StoredState state) {
     this.room = room;
+    this.state = state;
     this.gauge = new BrakeGauge(room::handle, EvictionGauges::stoppedWinners, this::stoppedWorkloads, this::workloadOf);
-    room.storedState().add("winnerBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
+    state.add("winnerBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   /** Returns whether the pod may evict, and records a refusal for its message. */
@@ -158,7 +160,7 @@ final class WinnerBrake {
     Failures failures = byWorkload.compute(workloadOf(winner),
         (name, known) -> known == null || known.until.plus(MEMORY).isBefore(now()) ? new Failures() : known);
     failures.shapes.add(shapeOf(winner));
-    room.storedState().changed();
+    state.changed();
     failures.until = Collections.max(List.of(failures.until, now()));
     return failures;
   }
@@ -176,7 +178,7 @@ final class WinnerBrake {
   private void pause(String workload, Failures failures, Duration pause, String cause) {
     failures.cause = cause;
     failures.until = now().plus(pause);
-    room.storedState().changed();
+    state.changed();
     gauge.update();
     new Alarm(room.handle(), () -> resume(workload)).ringBy(failures.until);
   }
@@ -192,7 +194,7 @@ final class WinnerBrake {
     if (failures.pod.equals(pod.key()) || isSuccessor) {
       String workload = workloadOf(pod);
       byWorkload.remove(workload);
-      room.storedState().changed();
+      state.changed();
       if (now().isBefore(failures.until)) {
         room.handle().schedulingExecutor().execute(() -> resume(workload));
       }
@@ -261,8 +263,8 @@ final class WinnerBrake {
     failures.pod = stored.pod;
     failures.rounds = Math.max(stored.waived ? 1 : 0, stored.rounds);
     failures.refusals = stored.refusals;
-    failures.lastRound = room.storedState().atMost(Duration.ZERO, stored.lastRound);
-    failures.until = room.storedState().atMost(FIRST_PAUSE.multipliedBy(1L << DOUBLINGS), stored.until);
+    failures.lastRound = state.atMost(Duration.ZERO, stored.lastRound);
+    failures.until = state.atMost(FIRST_PAUSE.multipliedBy(1L << DOUBLINGS), stored.until);
     failures.waived = stored.waived;
     byWorkload.put(stored.workload, failures);
     if (now().isBefore(failures.until)) {

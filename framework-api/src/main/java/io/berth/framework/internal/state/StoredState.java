@@ -82,12 +82,12 @@ public final class StoredState {
 
   /** Returns the instance of the handle's scheduler. */
   public static StoredState of(Handle handle) {
-    return RoomTracker.of(handle).storedState();
+    return handle.shared(StoredState.class, () -> new StoredState(() -> handle));
   }
 
   /** Returns the instance of the scheduler whose {@code room()} this is. */
   public static StoredState of(RoomService room) {
-    return ((RoomTracker) room).storedState();
+    return of(((RoomTracker) room).handle());
   }
 
   /** Sets the storage. Call it on any thread, before the scheduler starts. */

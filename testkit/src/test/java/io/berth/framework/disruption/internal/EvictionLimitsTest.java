@@ -112,7 +112,7 @@ class EvictionLimitsTest {
     Duration elapsed = Duration.between(FakeTimers.START, bench.handle.time().now());
     bench = new RoomBench();
     bench.handle.time().advance(elapsed);
-    StoredState state = bench.room.storedState();
+    StoredState state = StoredState.of(bench.handle);
     state.enable();
     state.keepIn(storage);
     state.read(state::restore);

@@ -8,6 +8,7 @@ import io.berth.framework.NodeChanges;
 import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -22,7 +23,7 @@ import java.util.List;
 final class RunnerFixture {
   final FakeTimers time = new FakeTimers();
   final SchedulingThread thread = new SchedulingThread(time);
-  final RoomFilter room = new RoomFilter(new RoomTracker(name -> null, uid -> false).held(), () -> null);
+  final RoomFilter room = new RoomFilter(new RoomTracker(name -> null, uid -> false, new StoredState(() -> null)).held(), () -> null);
   final Nominator nominator = new Nominator(pod -> true, new NodeChanges());
   final WaitingPods waitingPods = new WaitingPods(time, thread);
   final CycleState state = new CycleState();
