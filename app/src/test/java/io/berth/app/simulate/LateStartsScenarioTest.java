@@ -41,6 +41,20 @@ class LateStartsScenarioTest {
     assertThat(outcome.starts("elastic")).hasSize(gangIsFirst ? 1 : 2);
   }
 
+  /** Taken in pairs, the elastic member goes before {@code low}, that before {@code other}, and that before the elastic member. */
+  @Test
+  void threeJobsThatOutrankEachOtherDoNotPassATurnAround() throws IOException {
+    GpuStory story = GpuStory.nodes(2).queue("a", 32).queue("b", 16)
+        .at("0s", job("x", "b", 8).priority("build").runs("20m").deadline(1300))
+        .at("10s", job("elastic", "a", 8).gang(1).pods(2).priority("urgent"))
+        .at("1m", job("low", "a", 8), job("other", "b", 8).priority("best-effort"));
+    GpuOutcome outcome = GpuOutcome.of(story, "19m", folder);
+    assertThat(outcome.minutes("roomHeld", "elastic")).containsExactly(5);
+    assertThat(outcome.minutes("roomHeld", "other")).containsExactly(6);
+    assertThat(outcome.minutes("roomReleased", "other")).isEmpty();
+    assertThat(outcome.minutes("roomHeld", "low")).isEmpty();
+  }
+
   /** The end of a small job has just cost the gang a failed cycle. */
   @Test
   void aGangInItsBackoffGetsTheRoomOfAPodThatShrinks() throws IOException {
