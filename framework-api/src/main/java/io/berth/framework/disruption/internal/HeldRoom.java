@@ -154,7 +154,7 @@ public final class HeldRoom {
     room.notify(listener -> listener.holdChosen(hold.view()));
   }
 
-  /** As {@link #put}, for a change that leaves other pods no more room than before. They are retried after a later change. */
+  /** As {@link #put}, but the caller must call {@link #retryKeptOut} soon. So many changes can share one retry. */
   public void putWithoutRetry(JobRoom earlier, JobRoom hold) {
     hold.keptOut.putAll(earlier.keptOut);
     hold.closedNodes.addAll(earlier.closedNodes);
@@ -216,8 +216,8 @@ public final class HeldRoom {
     onChange.accept(hold, false);
   }
 
-  /** A hold whose pods have rules about other pods also closes topology domains. */
-  private void retryKeptOut(JobRoom job) {
+  /** Retries the pods that a hold has kept out. One whose pods have rules about other pods also closes topology domains. */
+  public void retryKeptOut(JobRoom job) {
     if (HeldDomains.hasRules(job)) {
       room.retry(job.keptOut);
     } else {

@@ -215,4 +215,16 @@ final class LostReplicasScenarioTest {
   private static PodFixture small(String name) {
     return replica(name, "ReplicaSet").label("pod-template-hash", "v1").request(GPU, "1");
   }
+
+  @Test
+  void aPortThatANewReplicaNoLongerUsesIsFreeBeforeTheRolloutEnds() {
+    begin(set(2), replica("llm-0", "StatefulSet").hostPort(80).on("n0").obj(), replica("llm-1", "StatefulSet").hostPort(80).on("n1").obj());
+    add(in("guest", "proxy", 0).hostPort(80).obj());
+    end("llm-0", "llm-1");
+    assertThat(bound()).isEmpty();
+
+    add(replica("llm-0", "StatefulSet").nodeSelector("kubernetes.io/hostname", "n0").obj());
+
+    assertThat(bound()).containsExactlyInAnyOrder("llm-0", "proxy");
+  }
 }

@@ -11,11 +11,13 @@ import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,12 +31,15 @@ import java.util.stream.Stream;
 
 /** The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. */
 final class ReplicaRoom {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final LostMembers lostMembers;
   private final Map<String, JobRoom> byService = new HashMap<>();
   private final Map<QuotaKey, JobRoom> quotaByService = new HashMap<>();
+  private final Batch changedServices;
 
   /** The places that gangs hold too have an entry of their own, since it applies to fewer pods. */
   private record QuotaKey(String service, boolean besideGangs) {}
@@ -44,6 +49,7 @@ final class ReplicaRoom {
     this.queues = queues;
     this.vacancies = queues.vacancies();
     this.lostMembers = lostMembers;
+    changedServices = new Batch(handle, RETRY_DELAY, this::retryKeptOut);
   }
 
   /** Brings the entries of a service up to date. It leaves out the room that a gang holds already, or queues would count it twice. */
@@ -92,6 +98,7 @@ final class ReplicaRoom {
       byService.put(service, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
         HeldRoom.of(handle).putWithoutRetry(earlier, room);
+        changedServices.add(service);
       } else {
         HeldRoom.of(handle).put(earlier, room);
       }
@@ -99,7 +106,12 @@ final class ReplicaRoom {
     }
   }
 
-  /** Returns whether an old pod's place is still held, or filled by an equal pod. Otherwise each new replica would retry all that wait. */
+  /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
+  private void retryKeptOut(Set<String> services) {
+    services.stream().flatMap(service -> Stream.ofNullable(byService.get(service))).forEach(HeldRoom.of(handle)::retryKeptOut);
+  }
+
+  /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
   private boolean staysTaken(PodInfo old) {
     Vacancy place = vacancies.leftBy(old);
     if (place == null || !place.pod.nodeName().equals(old.nodeName())) {
