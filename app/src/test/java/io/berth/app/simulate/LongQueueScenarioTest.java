@@ -58,6 +58,17 @@ class LongQueueScenarioTest {
         .map(entry -> entry.get("pod")).distinct()).hasSize(MANY + 5);
   }
 
+  /** The round that answers the new jobs comes in the instant in which a small job ends. */
+  @Test
+  void aJobThatFreedRoomWakesInVainIsToldOfItsAnswer() throws IOException {
+    GpuStory story = cluster(1, false).queue("a", 8).withConfig("foldReports: true", "foldReports: false")
+        .at("0s", job("x", "a", 4), job("z", "a", 4).runs("61s")).at("30s", different(8)).at("60s", job("earlier", "a", 8))
+        .at("60500ms", IntStream.range(0, 5).mapToObj(i -> job("new-" + i, "a", 8).cpus(2 + i)).toArray(Work[]::new));
+    GpuOutcome outcome = GpuOutcome.of(story, "70s", folder);
+    assertThat(outcome.minutes("cycle", "new")).hasSize(5);
+    assertThat(outcome.minutes("rejected", "new")).as("the messages of the cycles and of the round").hasSize(10);
+  }
+
   @ParameterizedTest
   @CsvSource({"false, -1, false", "true, -1, false", "false, 64, false", "false, -1, true", "true, 64, true"})
   void onlyTheFirstJobThatFitsHasACycle(boolean claims, int limit, boolean lowerPriority) throws IOException {
