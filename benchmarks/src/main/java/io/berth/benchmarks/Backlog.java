@@ -29,6 +29,8 @@ import java.util.Random;
 record Backlog(int gangSize, boolean queued) {
   static final Backlog PODS = new Backlog(1, false);
   static final Backlog GANGS = new Backlog(4, false);
+  /** The mean of eight pods in half of the pools, and four in the others. */
+  static final int RUNNING_PER_NODE = 6;
 
   private static final String GPU = "nvidia.com/gpu";
   private static final String POOL = "example.com/pool";

@@ -73,7 +73,9 @@ final class SchedulingBenchmark {
 
   private static Series series(Contender contender, Options options) {
     Workload workload = contender.workload();
-    return new Series(
-        contender, options.positive("nodes", workload.usualNodes()), options.positive("pods", workload.usualPods()));
+    int nodes = options.positive("nodes", workload.usualNodes());
+    // A run of about a second has one round of reclaims or none, by chance. So all running pods of a backlog end.
+    int usualPods = workload.hasBacklog() ? workload.wholeGangs(nodes * Backlog.RUNNING_PER_NODE) : workload.usualPods();
+    return new Series(contender, nodes, options.positive("pods", usualPods));
   }
 }
