@@ -10,6 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job starts as soon as a change lets it, and before the pods that come after it in the order. */
 @ExtendWith(CheckedShortcuts.class)
@@ -53,6 +54,19 @@ class LateStartsScenarioTest {
     assertThat(outcome.minutes("roomHeld", "other")).containsExactly(6);
     assertThat(outcome.minutes("roomReleased", "other")).isEmpty();
     assertThat(outcome.minutes("roomHeld", "low")).isEmpty();
+  }
+
+  /** {@code large} awaits the end of {@code hot}, so the two never run together. The queue of {@code small} is tried first. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobStartsBesideATurnAndThePreemptorThatItAwaits(boolean claims) throws IOException {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).node(9, "").queue("a", 32).queue("b", 32)
+        .at("0s", job("x", "a", 4), job("low", "a", 4).priority("best-effort")).at("1m", job("large", "a", 8))
+        .at("10m", job("hot", "a", 4).priority("urgent")).at("605s", job("small", "b", 1).priority("polite"));
+    GpuOutcome outcome = GpuOutcome.of(story, "12m", folder);
+    assertThat(outcome.minutes("roomHeld", "large")).containsExactly(6);
+    assertThat(outcome.starts("hot")).containsExactly(10);
+    assertThat(outcome.starts("small")).containsExactly(10);
   }
 
   /** The end of a small job has just cost the gang a failed cycle. */

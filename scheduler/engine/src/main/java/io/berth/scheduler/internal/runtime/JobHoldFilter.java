@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** The last step of Filter on a node: a pod that fits now must also leave the jobs of the {@link HeldRoom} their room. */
 record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodNominator nominator) {
@@ -45,16 +46,15 @@ record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodN
   private Status atStart(
       List<JobRoom> holds, CycleState state, PodInfo pod, NodeInfo node, BiFunction<CycleState, NodeInfo, Status> filters) {
     NodeInfo.Edit edit = node.edit();
-    List<PodInfo> vacating = node.pods().stream()
-        .filter(other -> pod.requiredAffinityTerms().isEmpty() && holds.stream().anyMatch(hold -> hold.isVacating(other))).toList();
-    for (PodInfo other : vacating) {
+    Predicate<PodInfo> isGone = other -> pod.requiredAffinityTerms().isEmpty() && holds.stream().anyMatch(hold -> hold.isVacating(other));
+    for (PodInfo other : node.pods().stream().filter(isGone).toList()) {
       edit.remove(other);
       Status status = extensions.removePod(state, pod, other, edit.view());
       if (!status.isSuccess()) {
         return status;
       }
     }
-    for (PodInfo other : arriving(holds, pod, edit.view())) {
+    for (PodInfo other : arriving(holds, pod, edit.view(), isGone)) {
       edit.add(other);
       Status status = extensions.addPod(state, pod, other, edit.view());
       if (!status.isSuccess()) {
@@ -65,11 +65,12 @@ record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodN
   }
 
   /** Returns the pods of the held jobs and the winners of other requests, unless the node or the trial has them already. */
-  private Collection<PodInfo> arriving(List<JobRoom> holds, PodInfo pod, NodeInfo node) {
+  private Collection<PodInfo> arriving(List<JobRoom> holds, PodInfo pod, NodeInfo node, Predicate<PodInfo> isGone) {
     List<PodInfo> nominated = FilterRunner.nominatedBeside(nominator, room, pod, node);
     Map<String, PodInfo> pods = new LinkedHashMap<>();
     nominated.forEach(other -> pods.put(other.uid(), other));
     room.beyond(nominated, pod, node).forEach(hold -> pods.put(RoomFilter.winnerOf(hold).uid(), RoomFilter.winnerOf(hold)));
+    pods.values().removeIf(isGone); // a job may await the end of a winner that has yet to start
     holds.stream().flatMap(hold -> hold.arrivingOn(node.name()).stream())
         .filter(member -> member.standIn() || !room.isIgnored(member.pod().uid()))
         .forEach(member -> pods.put(member.pod().uid(), member.pod()));
