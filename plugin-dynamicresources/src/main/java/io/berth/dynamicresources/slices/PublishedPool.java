@@ -77,10 +77,6 @@ final class PublishedPool {
     return features;
   }
 
-  List<Slice> slices() {
-    return slices;
-  }
-
   PoolReach reach() {
     return reach;
   }

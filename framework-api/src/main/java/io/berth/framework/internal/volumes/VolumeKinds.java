@@ -1,7 +1,6 @@
 package io.berth.framework.internal.volumes;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.storage.CSIDriver;
@@ -23,9 +22,4 @@ public final class VolumeKinds {
   public static final List<ResourceKind<?>> ALL = List.of(CLAIMS, VOLUMES, CLASSES, CSI_NODES, DRIVERS, CAPACITIES, ATTACHMENTS);
 
   private VolumeKinds() {}
-
-  /** Returns whether the object is of one of the seven kinds. */
-  public static boolean contains(HasMetadata object) {
-    return ALL.stream().anyMatch(kind -> kind.type().isInstance(object));
-  }
 }

@@ -85,10 +85,6 @@ final class DelayedClaims {
         claims.stream().filter(claim -> claim.selectedNode() == null).sorted(Comparator.comparing(VolumeClaimInfo::request))).toList();
   }
 
-  List<VolumeClaimInfo> claims() {
-    return claims;
-  }
-
   @Nullable Gang gang() {
     return gang;
   }

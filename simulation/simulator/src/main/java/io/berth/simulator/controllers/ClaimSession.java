@@ -35,10 +35,6 @@ final class ClaimSession {
   /** A pod or a claim. */
   private record Item(boolean pod, ObjectKey key) {}
 
-  ClaimSession(Session session) {
-    this(session, Duration.ZERO);
-  }
-
   ClaimSession(Session session, Duration releaseDelay) {
     this.queue = session.queue(this::reconcile);
     this.pods = session.mirror(ResourceKind.PODS, this::podChanged);

@@ -52,9 +52,4 @@ final class Thinning {
   long seen() {
     return seen;
   }
-
-  /** One of so many is taken. */
-  long every() {
-    return every;
-  }
 }

@@ -1,7 +1,5 @@
 package io.berth.resize.plugins.internal.accounting;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -22,10 +20,14 @@ import org.jspecify.annotations.Nullable;
 public record NodeNeeds(
     List<ResourceName> resources, RequiredNodeAffinity affinity, TolerationSet tolerations, List<String> claims, boolean gpuFraction) {
   public static NodeNeeds of(PodInfo pod) {
-    List<String> claims = requireNonNullElse(pod.pod().getSpec().getResourceClaims(), List.<PodResourceClaim>of()).stream()
+    List<String> claims = claimsOf(pod)
         .map(claim -> pod.namespace() + "/" + claim.getResourceClaimTemplateName() + "/" + claim.getResourceClaimName()).toList();
     return new NodeNeeds(pod.resources().incoming().names(), pod.requiredNodeAffinity(), pod.tolerations(), claims,
         SharedGpus.annotationOf(pod.pod().getMetadata().getAnnotations()) != null);
+  }
+
+  public static Stream<PodResourceClaim> claimsOf(PodInfo pod) {
+    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream);
   }
 
   public static boolean hasClaims(PodInfo pod) {
@@ -40,8 +42,7 @@ public record NodeNeeds(
 
   /** Returns the names of the pod's claims that are not made from a template. */
   public static Stream<String> namedClaims(PodInfo pod) {
-    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
-        .flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()));
+    return claimsOf(pod).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimName()));
   }
 
   /** Returns whether the node's labels and taints admit the pod. */

@@ -16,6 +16,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.resize.plugins.internal.accounting.NodeGpus;
+import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Breach;
@@ -24,7 +25,6 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
-import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,7 +109,7 @@ final class JobNeeds {
     ports = !RejectionKinds.of(inventory.handle).isChecked(RejectionKind.PORTS, job.head()) ? List.of()
         : arriving.stream().flatMap(pod -> pod.hostPorts().stream()).distinct().toList();
     gpuColumn = resources.size() + ports.size();
-    boolean hasGpus = arriving.stream().anyMatch(pod -> gpus(inventory.chargeOf(pod)) > 0);
+    boolean hasGpus = arriving.stream().anyMatch(pod -> inventory.chargeOf(pod).get(QueueResource.GPU).signum() > 0);
     ownClaims = inventory.queues.gpus().ownClaimsOf(arriving);
     countsGpus = arriving.stream().flatMap(pod -> ownGpusOf(pod).stream()).anyMatch(use -> use.amount() > 0);
     mayNeedOtherPods =
@@ -123,14 +123,6 @@ final class JobNeeds {
 
   private List<GpuUse> ownGpusOf(PodInfo member) {
     return inventory.queues.gpus().usesOf(member.withNodeName("")).stream().filter(use -> ownClaims.contains(use.holder())).toList();
-  }
-
-  private static Stream<PodResourceClaim> claims(PodInfo pod) {
-    return Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream);
-  }
-
-  private static double gpus(QueueAmounts amounts) {
-    return amounts.get(QueueResource.GPU).doubleValue();
   }
 
   private void findChanges(Trials trials) {
@@ -207,7 +199,7 @@ final class JobNeeds {
   List<Kind> kindsOf(List<PodInfo> members) {
     Map<KindKey, List<PodInfo>> byKey = new LinkedHashMap<>();
     for (PodInfo member : members) {
-      List<String> templates = claims(member).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())).toList();
+      List<String> templates = NodeNeeds.claimsOf(member).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())).toList();
       List<Double> gpus = ownGpusOf(member).stream().flatMap(use -> Stream.of(use.amount(), use.eachDevice())).toList();
       var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), gpus, member.hostPorts(),
           member.requiredNodeAffinity(),

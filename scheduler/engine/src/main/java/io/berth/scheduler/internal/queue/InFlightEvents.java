@@ -46,10 +46,6 @@ final class InFlightEvents {
     append(marker);
   }
 
-  boolean isEmpty() {
-    return markers.isEmpty();
-  }
-
   boolean contains(String uid) {
     return markers.containsKey(uid);
   }

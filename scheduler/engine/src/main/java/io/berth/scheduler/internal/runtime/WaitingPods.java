@@ -51,11 +51,6 @@ public final class WaitingPods {
     decided.accept(status);
   }
 
-  /** Whether the pod waits. */
-  public boolean contains(String uid) {
-    return pods.containsKey(uid);
-  }
-
   /** The pod, or {@code null}. */
   public @Nullable WaitingPod get(String uid) {
     return pods.get(uid);
