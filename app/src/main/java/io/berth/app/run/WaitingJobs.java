@@ -5,6 +5,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -12,8 +13,6 @@ import io.berth.framework.resource.RequestRule;
 import io.berth.resize.plugins.PodQueues;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scheduler.Scheduler;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Clock;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +73,7 @@ final class WaitingJobs {
       Instant since = group == null ? own : gangs.computeIfAbsent(gang, name -> firstCreation(group).orElse(own));
       String queue = queues == null ? null : queues.queueOf(wait.pod()).orElse(null);
       WaitReason reason = scheduler.queue().reasonOf(wait.pod().key()).orElse(WaitReason.NONE);
-      entries.add(new Entry(wait, queue, gang, condition(wait.pod().pod()), since, reason));
+      entries.add(new Entry(wait, queue, gang, PodConditions.schedulerMessage(wait.pod().pod()).orElse(null), since, reason));
     }
     return entries;
   }
@@ -86,12 +84,6 @@ final class WaitingJobs {
 
   private static Optional<Instant> createdAt(PodInfo pod) {
     return Optional.ofNullable(pod.pod().getMetadata().getCreationTimestamp()).map(Instant::parse);
-  }
-
-  private static @Nullable String condition(Pod pod) {
-    return Stream.ofNullable(pod.getStatus()).flatMap(status -> status.getConditions().stream())
-        .filter(each -> "PodScheduled".equals(each.getType()) && each.getMessage() != null)
-        .map(PodCondition::getMessage).findFirst().orElse(null);
   }
 
   /** Publishes the age of the oldest waiting job. It is read at each scrape; while the scheduler's thread is stuck, it goes on growing. */

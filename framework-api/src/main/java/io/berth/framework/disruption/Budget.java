@@ -1,15 +1,14 @@
 package io.berth.framework.disruption;
 
 import io.berth.framework.disruption.DisruptionBudgets.Purpose;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.Selector;
 import io.berth.framework.selector.SelectorException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -94,18 +93,13 @@ public final class Budget {
 
   /** Returns whether evicting a covered pod needs a disruption. An unready pod needs none if the policy or enough healthy pods allow it. */
   public boolean chargesEvictionOf(Pod pod) {
-    return appliesToEvictionOf(pod) && (isReady(pod) || !releasesUnreadyPods());
+    return appliesToEvictionOf(pod) && (PodConditions.ifTrue(pod, "Ready").isPresent() || !releasesUnreadyPods());
   }
 
   private boolean releasesUnreadyPods() {
     int desired = Objects.requireNonNullElse(status.getDesiredHealthy(), 0);
     return (object.getSpec() != null && "AlwaysAllow".equals(object.getSpec().getUnhealthyPodEvictionPolicy()))
         || (desired > 0 && Objects.requireNonNullElse(status.getCurrentHealthy(), 0) >= desired);
-  }
-
-  private static boolean isReady(Pod pod) {
-    List<PodCondition> conditions = pod.getStatus() == null ? null : pod.getStatus().getConditions();
-    return conditions != null && conditions.stream().anyMatch(each -> "Ready".equals(each.getType()) && "True".equals(each.getStatus()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.berth.framework.resource;
 
+import io.berth.framework.internal.PodConditions;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -75,14 +76,8 @@ public final class PodRequests {
   }
 
   private static @Nullable String pendingReason(Pod pod) {
-    if (pod.getStatus() != null && pod.getStatus().getConditions() != null) {
-      for (PodCondition condition : pod.getStatus().getConditions()) {
-        if (RESIZE_PENDING.equals(condition.getType())) {
-          return condition.getReason();
-        }
-      }
-    }
-    return null;
+    PodCondition condition = PodConditions.find(pod, RESIZE_PENDING);
+    return condition == null ? null : condition.getReason();
   }
 
   private static @Nullable ResourceRequirements podLevel(Pod pod) {

@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.HashMap;
@@ -67,8 +68,6 @@ final class OrderedSets {
   }
 
   static boolean isReady(PodInfo pod) {
-    var status = pod.pod().getStatus();
-    return !pod.terminating() && status != null
-        && status.getConditions().stream().anyMatch(each -> "Ready".equals(each.getType()) && "True".equals(each.getStatus()));
+    return !pod.terminating() && PodConditions.ifTrue(pod.pod(), "Ready").isPresent();
   }
 }

@@ -3,11 +3,11 @@ package io.berth.scenario;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.PodConditions;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,14 +107,7 @@ public record Sight(
    * there is neither.
    */
   public String message() {
-    if (object != null) {
-      for (PodCondition condition : object.getStatus().getConditions()) {
-        if (condition.getType().equals("PodScheduled") && condition.getMessage() != null) {
-          return condition.getMessage();
-        }
-      }
-    }
-    return lastAttempt();
+    return Optional.ofNullable(object).flatMap(PodConditions::schedulerMessage).orElseGet(this::lastAttempt);
   }
 
   /** Returns why the last attempt of a held pod failed; empty for other pods. */

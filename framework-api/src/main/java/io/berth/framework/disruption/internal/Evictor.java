@@ -10,6 +10,7 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
@@ -111,7 +112,7 @@ public final class Evictor {
   }
 
   private CompletionStage<Eviction> mark(ObjectRef<Pod> ref, PodInfo victim, String message) {
-    PodCondition old = condition(victim.pod());
+    PodCondition old = PodConditions.find(victim.pod(), DISRUPTION_TARGET);
     PodCondition inForce = old != null && "True".equals(old.getStatus()) ? old : null;
     if (inForce != null && PREEMPTION_BY_SCHEDULER.equals(inForce.getReason()) && message.equals(inForce.getMessage())) {
       return CompletableFuture.completedStage(new Eviction.Accepted());
@@ -131,36 +132,26 @@ public final class Evictor {
 
   /** Returns whether the pod's status shows that a scheduler has preempted it. */
   public static boolean isMarked(PodInfo pod) {
-    PodCondition condition = condition(pod.pod());
+    PodCondition condition = PodConditions.find(pod.pod(), DISRUPTION_TARGET);
     return condition != null && "True".equals(condition.getStatus()) && PREEMPTION_BY_SCHEDULER.equals(condition.getReason());
   }
 
   /** Returns whether the pod's status shows any disruption, such as a preemption, a drain or a lost node. */
   public static boolean isDisrupted(PodInfo pod) {
-    PodCondition condition = condition(pod.pod());
+    PodCondition condition = PodConditions.find(pod.pod(), DISRUPTION_TARGET);
     return condition != null && "True".equals(condition.getStatus());
   }
 
   /** Returns whether the pod's status shows a preemption, and not a reclaim. */
   public static boolean isPreempted(PodInfo pod) {
-    PodCondition condition = condition(pod.pod());
+    PodCondition condition = PodConditions.find(pod.pod(), DISRUPTION_TARGET);
     return condition != null && isMarked(pod) && String.valueOf(condition.getMessage()).endsWith(PREEMPTING);
   }
 
   /** Returns whether the pod is terminating after a scheduler or the Eviction API has marked it. */
   static boolean isEvicted(PodInfo pod) {
-    PodCondition condition = pod.terminating() ? condition(pod.pod()) : null;
+    PodCondition condition = pod.terminating() ? PodConditions.find(pod.pod(), DISRUPTION_TARGET) : null;
     return condition != null && (isMarked(pod) || "EvictionByEvictionAPI".equals(condition.getReason()));
-  }
-
-  private static @Nullable PodCondition condition(Pod pod) {
-    if (pod.getStatus() == null || pod.getStatus().getConditions() == null) {
-      return null;
-    }
-    return pod.getStatus().getConditions().stream()
-        .filter(condition -> Objects.equals(condition.getType(), DISRUPTION_TARGET))
-        .findFirst()
-        .orElse(null);
   }
 
   /** A conflict may mean that another pod has the name by now, or that others keep writing. A read tells which. */

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.queues.QueueInfo;
@@ -106,9 +107,7 @@ public final class RunningJobs {
     if (stored == null || stored.nodeName().isEmpty()) {
       return requireNonNullElse(pod.startTime(), now);
     }
-    return Stream.ofNullable(stored.pod().getStatus()).flatMap(status -> Stream.ofNullable(status.getConditions())).flatMap(List::stream)
-        .filter(condition -> "PodScheduled".equals(condition.getType()) && "True".equals(condition.getStatus()))
-        .flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()).stream()).findFirst()
+    return PodConditions.boundAt(stored.pod())
         .or(() -> Optional.ofNullable(pod.startTime()))
         .or(() -> PodAges.creationOf(stored.pod())).orElse(Instant.EPOCH);
   }

@@ -8,7 +8,7 @@ import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -20,7 +20,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,9 +108,7 @@ final class PodEnds {
   /** The kubelet sets the start time a moment after the binding. */
   private static Instant startOf(PodInfo pod, Instant now) {
     Instant start = pod.startTime();
-    return start != null ? start : Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getConditions().stream())
-        .filter(condition -> "PodScheduled".equals(condition.getType()) && "True".equals(condition.getStatus()))
-        .flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()).stream()).findFirst().orElse(now);
+    return start != null ? start : PodConditions.boundAt(pod.pod()).orElse(now);
   }
 
   private static Instant after(Instant start, @Nullable Long seconds) {

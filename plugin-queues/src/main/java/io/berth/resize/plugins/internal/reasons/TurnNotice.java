@@ -2,13 +2,13 @@ package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The part of a turn that the job's pods show in their conditions. A new leader and a fit check read it back, so its words are a stored
@@ -37,9 +37,7 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   }
 
   private static String reasonOf(PodInfo pod) {
-    return Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> Stream.ofNullable(status.getConditions())).flatMap(List::stream)
-        .filter(condition -> "PodScheduled".equals(condition.getType())).map(condition -> String.valueOf(condition.getMessage()))
-        .findFirst().orElse("");
+    return PodConditions.schedulerMessage(pod.pod()).orElse("");
   }
 
   /** Returns text such as {@code room is held for this job on nodes a, b; it can start by 2026-05-01T12:30:00Z}. */

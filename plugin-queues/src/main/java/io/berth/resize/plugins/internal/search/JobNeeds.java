@@ -199,7 +199,8 @@ final class JobNeeds {
   List<Kind> kindsOf(List<PodInfo> members) {
     Map<KindKey, List<PodInfo>> byKey = new LinkedHashMap<>();
     for (PodInfo member : members) {
-      List<String> templates = NodeNeeds.claimsOf(member).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())).toList();
+      List<String> templates =
+          NodeNeeds.claimsOf(member).flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())).toList();
       List<Double> gpus = ownGpusOf(member).stream().flatMap(use -> Stream.of(use.amount(), use.eachDevice())).toList();
       var key = new KindKey(member.resources().incoming(), inventory.chargeOf(member), gpus, member.hostPorts(),
           member.requiredNodeAffinity(),

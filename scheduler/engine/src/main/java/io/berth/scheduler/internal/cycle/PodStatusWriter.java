@@ -3,8 +3,8 @@ package io.berth.scheduler.internal.cycle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.PodStatusPatch;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import java.time.temporal.ChronoUnit;
@@ -38,7 +38,7 @@ final class PodStatusWriter {
 
   /** The pod is not scheduled, and why. */
   void notScheduled(PodInfo pod, String reason, String message, NominatingInfo nominating) {
-    PodCondition old = condition(pod.pod());
+    PodCondition old = PodConditions.find(pod.pod(), POD_SCHEDULED);
     boolean sameStatus = old != null && "False".equals(old.getStatus());
     String last = reason.equals(HELD) ? lastReasons.put(pod.uid(), reason) : lastReasons.replace(pod.uid(), reason);
     boolean changed = (last != null && !last.equals(reason)) || !sameStatus || !reason.equals(old.getReason()) || !message.equals(old.getMessage());
@@ -53,13 +53,13 @@ final class PodStatusWriter {
   }
 
   static boolean hasReason(PodInfo pod, String reason) {
-    PodCondition condition = condition(pod.pod());
+    PodCondition condition = PodConditions.find(pod.pod(), POD_SCHEDULED);
     return condition != null && reason.equals(condition.getReason());
   }
 
   /** Returns the message of the pod's condition, or the empty string. */
   static String messageOf(PodInfo pod) {
-    PodCondition condition = condition(pod.pod());
+    PodCondition condition = PodConditions.find(pod.pod(), POD_SCHEDULED);
     return condition == null ? "" : Objects.requireNonNullElse(condition.getMessage(), "");
   }
 
@@ -71,12 +71,12 @@ final class PodStatusWriter {
 
   /** Returns whether a scheduler before this one has written a hold whose message starts with this cause. */
   boolean isHeldSinceEarlierRun(PodInfo pod, String cause) {
-    PodCondition old = condition(pod.pod());
+    PodCondition old = PodConditions.find(pod.pod(), POD_SCHEDULED);
     return !lastReasons.containsKey(pod.uid()) && old != null && old.getMessage() != null && old.getMessage().startsWith(cause);
   }
 
   private PodCondition newCondition(PodInfo pod, String reason, String message) {
-    PodCondition old = condition(pod.pod());
+    PodCondition old = PodConditions.find(pod.pod(), POD_SCHEDULED);
     boolean sameStatus = old != null && "False".equals(old.getStatus());
     return new PodConditionBuilder()
         .withType(POD_SCHEDULED)
@@ -112,16 +112,6 @@ final class PodStatusWriter {
         nominating.mode() == NominatingInfo.Mode.OVERRIDE
             && !patches.nomination(pod).equals(nominating.nominatedNodeName());
     return changes ? nominating.nominatedNodeName() : null;
-  }
-
-  private static @Nullable PodCondition condition(Pod pod) {
-    if (pod.getStatus() == null || pod.getStatus().getConditions() == null) {
-      return null;
-    }
-    return pod.getStatus().getConditions().stream()
-        .filter(condition -> Objects.equals(condition.getType(), POD_SCHEDULED))
-        .findFirst()
-        .orElse(null);
   }
 
   void close() {

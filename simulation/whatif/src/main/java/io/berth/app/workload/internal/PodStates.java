@@ -1,6 +1,7 @@
 package io.berth.app.workload.internal;
 
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.volumes.ClassInfo;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
@@ -12,7 +13,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -58,12 +58,8 @@ public final class PodStates {
 
   /** Returns the status of a condition; empty if the pod does not have it. */
   public static String condition(Pod pod, String type) {
-    for (PodCondition condition : pod.getStatus() == null ? List.<PodCondition>of() : pod.getStatus().getConditions()) {
-      if (type.equals(condition.getType())) {
-        return String.valueOf(condition.getStatus());
-      }
-    }
-    return "";
+    PodCondition condition = PodConditions.find(pod, type);
+    return condition == null ? "" : String.valueOf(condition.getStatus());
   }
 
   /** Returns the pod as running and ready, since the given time or since ever. */

@@ -7,6 +7,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupSource;
@@ -18,7 +19,6 @@ import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodCondition;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -134,14 +134,7 @@ public final class PendingReasons {
 
   /** What the scheduler wrote into the condition; empty when it wrote nothing. */
   public static String conditionMessage(Pod pod) {
-    if (pod.getStatus() != null) {
-      for (PodCondition condition : pod.getStatus().getConditions()) {
-        if ("PodScheduled".equals(condition.getType()) && condition.getMessage() != null) {
-          return Caveats.withoutNotFound(condition.getMessage());
-        }
-      }
-    }
-    return "";
+    return PodConditions.schedulerMessage(pod).map(Caveats::withoutNotFound).orElse("");
   }
 
   private List<Rejection> rejections(Pod pod, String key, String message, boolean all) {
