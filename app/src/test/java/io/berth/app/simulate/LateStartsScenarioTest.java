@@ -69,6 +69,17 @@ class LateStartsScenarioTest {
     assertThat(outcome.starts("small")).containsExactly(10);
   }
 
+  @Test
+  void aJobIsNotHopelessWhileItsZoneIsHeldForAPreemptor() throws IOException {
+    GpuStory story = new GpuStory().node(8, "zone: a").queue("a", 8, 8, "").queue("b", 0)
+        .at("0s", job("low", "a", 8).priority("best-effort"))
+        .at("10m", job("hot", "a", 4).priority("urgent").spec("""
+            affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+              {topologyKey: zone, labelSelector: {matchLabels: {app: me}}}]}}"""))
+        .at("605s", job("me", "b", 1));
+    assertThat(GpuOutcome.of(story, "620s", folder).pending("me").get("kind").asString()).isEqualTo("AboveShare");
+  }
+
   /** The end of a small job has just cost the gang a failed cycle. */
   @Test
   void aGangInItsBackoffGetsTheRoomOfAPodThatShrinks() throws IOException {

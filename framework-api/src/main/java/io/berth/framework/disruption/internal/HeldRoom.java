@@ -468,7 +468,8 @@ public final class HeldRoom {
 
   /** Returns whether any hold may close a topology domain to the pod. */
   public boolean mayCloseDomainsTo(PodInfo pod) {
-    return !withRules.isEmpty() || (pod.hasRequiredAntiAffinity() && !(holdingDomains.isEmpty() && jobs.isEmpty()));
+    boolean hasRules = !withRules.isEmpty() || (pod.hasRequiredAntiAffinity() && !(holdingDomains.isEmpty() && jobs.isEmpty()));
+    return hasRules && !view.assumes(Assumption.EMPTY_CLUSTER);
   }
 
   /** Returns those holds in their order of precedence. */
