@@ -98,7 +98,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     RoomTracker room = RoomTracker.of(handle);
     boolean preemptsInCycle = !victims.isEmpty() && !room.isManaged(pod) && !isResumed(pod);
     if (room.isOpeningFor(pod)) {
-      renewEarlierHolds(pod, nodeName);
+      renewOtherHolds(pod, nodeName);
     }
     Prepared prepared = computeHold(start, pod, node, leaving);
     if (prepared.lacksDevices() && (room.isOpeningFor(pod) || preemptsInCycle) && !isLeftToOrderOfPlan(requireNonNull(prepared.hold))) {
@@ -129,12 +129,12 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   }
 
   /**
-   * Brings the holds of the node's earlier winners up to date, before a new request counts on the other devices.
+   * Brings the holds of the node's other winners up to date, before a new request or another pod counts on the remaining devices.
    *
    * <p>For example, GPUs 1 and 2 are held for a preemptor, and a higher priority takes GPU 1. The preemptor will take GPU 3 instead, so a plan
    * must not count on that one.
    */
-  private void renewEarlierHolds(PodInfo winner, String node) {
+  private void renewOtherHolds(PodInfo winner, String node) {
     for (PodInfo other : handle.nominator().nominatedPodsForNode(node)) {
       ClaimNomination hold = holds.find(other.uid(), node);
       if (hold != null && !other.uid().equals(winner.uid()) && !wide.areSiblings(other, winner) && isOutdated(hold)) {
@@ -509,6 +509,9 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   void reserveEnded(PodInfo pod, List<ClaimInfo> reserved) {
     ClaimNomination hold = reserving.remove(pod.uid());
     if (hold != null) {
+      if (HeldRoom.of(handle).isExclusiveOn(hold.node())) { // a preemptor may take the devices of a later reclaim, and leave its own
+        renewOtherHolds(pod, hold.node());
+      }
       wakeUps.holdEnded(hold, hold.claims().stream().flatMap(this::bookedDevices).toList());
     }
     reserved.forEach(claim -> victimClaims.podReturned(claim.uid(), pod.uid()));
