@@ -252,7 +252,13 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     Predicate<TrialView> fits =
         view -> view.trial(handle, trial -> members.stream().flatMap(pod -> trial.fits(pod, nodes).values().stream())
             .anyMatch(status -> !status.isRejected() || !rejectedBy.contains(String.valueOf(status.plugin()))));
-    return fits.test(asInCycle.without(gone)) || (!gone.isEmpty() && fits.test(asInCycle)); // the pod may need one of them as company
+    if (gone.isEmpty()) {
+      return fits.test(asInCycle);
+    }
+    // The pod may need one of them as company. Or their end may bring its queue within its quota, which opens held room.
+    TrialView withQuotas = TrialView.PREEMPTING.without(queues.ended().all()).without(gone);
+    return fits.test(asInCycle.without(gone)) || fits.test(asInCycle)
+        || (!held.jobsAgainst(members.get(0)).isEmpty() && fits.test(withQuotas));
   }
 
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
