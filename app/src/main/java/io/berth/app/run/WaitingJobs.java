@@ -5,9 +5,9 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.refusals.WaitReason;
-import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.plugins.PodQueues;
@@ -69,7 +69,7 @@ final class WaitingJobs {
     for (PodWait wait : waits) {
       PodGroupState group = scheduler.podGroupOf(wait.pod().key()).orElse(null);
       String gang = group == null ? null : group.root().toString();
-      Instant own = createdAt(wait.pod()).orElse(wait.since());
+      Instant own = PodAges.creationOf(wait.pod().pod()).orElse(wait.since());
       Instant since = group == null ? own : gangs.computeIfAbsent(gang, name -> firstCreation(group).orElse(own));
       String queue = queues == null ? null : queues.queueOf(wait.pod()).orElse(null);
       WaitReason reason = scheduler.queue().reasonOf(wait.pod().key()).orElse(WaitReason.NONE);
@@ -79,11 +79,7 @@ final class WaitingJobs {
   }
 
   private static Optional<Instant> firstCreation(PodGroupState group) {
-    return group.pending().stream().flatMap(member -> createdAt(member).stream()).min(Comparator.naturalOrder());
-  }
-
-  private static Optional<Instant> createdAt(PodInfo pod) {
-    return Optional.ofNullable(pod.pod().getMetadata().getCreationTimestamp()).map(Instant::parse);
+    return group.pending().stream().flatMap(member -> PodAges.creationOf(member.pod()).stream()).min(Comparator.naturalOrder());
   }
 
   /** Publishes the age of the oldest waiting job. It is read at each scrape; while the scheduler's thread is stuck, it goes on growing. */
@@ -99,6 +95,6 @@ final class WaitingJobs {
   /** A pod with a scheduling gate waits for whatever has set the gate. */
   private void findOldest(Scheduler scheduler) {
     oldest = scheduler.queue().waits().stream().filter(wait -> wait.pod().pod().getSpec().getSchedulingGates().isEmpty())
-        .map(wait -> createdAt(wait.pod()).orElse(wait.since())).min(Comparator.naturalOrder()).orElse(null);
+        .map(wait -> PodAges.creationOf(wait.pod().pod()).orElse(wait.since())).min(Comparator.naturalOrder()).orElse(null);
   }
 }

@@ -102,13 +102,14 @@ final class PlanRefusals {
     return snapshot.nodes().stream()
         .filter(node -> node.unusable() == null && snapshot.untoleratedTaint(pod, node) == null)
         .filter(node -> pod.info().requiredNodeAffinity().matches(node.name(), node.info().labels()))
-        .filter(node -> (pool == null || pool.allows(node.info().labels())) && covers(node.allocatable(), pod.requests())).toList();
+        .filter(node -> pool == null || pool.allows(node.info().labels()))
+        .filter(node -> pod.requests().fits(node.allocatable(), Resources.EMPTY)).toList();
   }
 
   /** Pods that may not move are the cause only if these nodes have enough room in all. */
   private static Refusal explain(Resources requests, List<SnapshotNode> nodes, Function<SnapshotNode, Resources> free) {
-    boolean isFragmented = nodes.stream().map(free).noneMatch(room -> covers(room, requests))
-        && covers(nodes.stream().map(free).reduce(Resources.EMPTY, Resources::plus), requests);
+    boolean isFragmented = nodes.stream().map(free).noneMatch(room -> requests.fits(room, Resources.EMPTY))
+        && requests.fits(nodes.stream().map(free).reduce(Resources.EMPTY, Resources::plus), Resources.EMPTY);
     List<SnapshotPod> pinned =
         isFragmented ? nodes.stream().flatMap(node -> pinnedInTheWay(node, free.apply(node), requests)).toList() : List.of();
     if (pinned.isEmpty()) {
@@ -132,10 +133,6 @@ final class PlanRefusals {
 
   private static Resources without(Resources room, List<SnapshotPod> pods) {
     return pods.stream().map(SnapshotPod::holds).reduce(room, Resources::minus);
-  }
-
-  private static boolean covers(Resources room, Resources requests) {
-    return requests.names().stream().allMatch(name -> room.get(name) >= requests.get(name));
   }
 
   /** Answers a job for which the present state is known to have no plan. The result of the last search stays. */

@@ -26,7 +26,8 @@ record RoomBound(ClusterSnapshot snapshot) {
   record Demand(int count, Map<Resources, Integer> requests, BitSet nodes) {
     /** Returns the number of members with at least this request that any choice of candidates has. */
     int neededOfAtLeast(Resources size) {
-      int smaller = requests.entrySet().stream().filter(entry -> !covers(entry.getKey(), size)).mapToInt(Map.Entry::getValue).sum();
+      int smaller = requests.entrySet().stream().filter(entry -> !size.fits(entry.getKey(), Resources.EMPTY))
+          .mapToInt(Map.Entry::getValue).sum();
       return Math.max(0, count - smaller);
     }
 
@@ -50,10 +51,6 @@ record RoomBound(ClusterSnapshot snapshot) {
     return demands.stream().allMatch(demand -> hasSlots(Resources.EMPTY, List.of(demand)))
         && sizes.stream().allMatch(size -> hasSlots(size, demands))
         && sizes.stream().flatMap(size -> size.names().stream()).distinct().allMatch(name -> hasSum(name, demands));
-  }
-
-  private static boolean covers(Resources request, Resources size) {
-    return size.names().stream().allMatch(name -> request.get(name) >= size.get(name));
   }
 
   private boolean hasSlots(Resources size, List<Demand> demands) {
