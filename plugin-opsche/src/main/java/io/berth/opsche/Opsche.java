@@ -107,6 +107,7 @@ public final class Opsche
   private static final Status CLOSED_NODE = Status.unresolvable(NODE_IN_PLAN).withPlugin(NAME);
   private static final PreemptionEligibility NO_VICTIM = PreemptionEligibility.notEligible(NODE_IN_PLAN);
   private static final PreemptionEligibility NO_PREEMPTOR = PreemptionEligibility.notEligible("not eligible due to a placement plan.");
+  private static final PreemptionEligibility AWAITS_ROOM = PreemptionEligibility.notEligible("not eligible while room is coming free.");
   private static final StateKey.Immutable<Predicate<String>> CLOSED_NODES = StateKey.ofImmutable(NAME);
 
   private final Handle handle;
@@ -360,9 +361,10 @@ public final class Opsche
   @Override
   public PreemptionEligibility mayPreempt(PodInfo preemptor) {
     Restriction restriction = enforcer.restrictionOf(preemptor);
-    return restriction instanceof Restriction.Held || restriction instanceof Restriction.OneNode || preemptor.uid().equals(awaitingRoom)
-        ? NO_PREEMPTOR
-        : PreemptionEligibility.ELIGIBLE;
+    if (restriction instanceof Restriction.Held || restriction instanceof Restriction.OneNode) {
+      return NO_PREEMPTOR;
+    }
+    return preemptor.uid().equals(awaitingRoom) ? AWAITS_ROOM : PreemptionEligibility.ELIGIBLE;
   }
 
   @Override

@@ -255,9 +255,10 @@ class ComingRoomScenarioTest {
   @Test
   void aPreemptionThatComesAfterPlansDoesNotEvictForAWaitingPodEither() {
     world.profile = builder -> builder.firstAt(ExtensionPoint.POST_FILTER, List.of(Opsche.NAME));
-    withTerminating(pod("old").priority(9)).create(waiting("new").priority(9)).settle();
+    withTerminating(pod("old").priority(9)).create(waiting("new").priority(9)).after(5);
 
-    assertThat(world.nodesOf("new")).containsExactly("n1");
+    assertThat(world.messageOf("new")).contains("preemption: not eligible while room is coming free");
+    assertThat(world.settle().nodesOf("new")).containsExactly("n1");
     assertThat(world.world.removed()).doesNotContain("a-0", "b-0");
   }
 
