@@ -11,21 +11,37 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
 
 /**
- * Plays each story twice: beside 5 waiting jobs that can never run, and beside 120, which turn on the shortcuts for long queues. No job may
- * start later for that. The two runs may give the same room to different jobs, so they are compared up to their first such choice.
- * {@code -DlongQueue.seed} and {@code -DlongQueue.runs} choose other stories.
+ * Plays each story beside 5 waiting jobs that can never run, and beside 120, which turn on the shortcuts for long queues. No job may start
+ * later for that. {@code -DlongQueue.seed} and {@code -DlongQueue.runs} choose other stories. There are two checks:
  *
- * <p>The comparison sees only bindings and victims, so it fails for some choices of another kind. In the long queue of seeds 1062 and 1182,
- * the room goes to another job's turn. In 1196, another job takes the quota first.
+ * <ol>
+ *   <li>Where the long queue first lacks a decision, a third run restarts its scheduler, which forgets all refusals. That scheduler must
+ *       find nothing more to do. This shows a lost wake-up, unless another job has taken the room meanwhile.
+ *   <li>The long queue must make each decision of the short one, up to its first other binding or victim. This also fails for a few
+ *       stories in a hundred in which another job wins a turn or the quota, since cycles, rounds and turns race within an instant. It does
+ *       so without the shortcuts too, as {@code -DlongQueue.waiting=60} shows. So read the timelines of such a story.
+ * </ol>
  */
+@ExtendWith(CheckedShortcuts.class)
 class LongQueuePropertyTest {
   /** The longest back-off of a pod, and a round of reclaims. */
   private static final int TOLERATED_SECONDS = 12;
+  /** The round that follows an event comes first. */
+  private static final int MILLIS_UNTIL_RESTART = 1500;
+  /** Long enough for the restart, its outage of two seconds, and three rounds. */
+  private static final int CALM_SECONDS = 7;
+  private static final String RESTARTS = "berth.internal.restarts";
+  private static final int SHORT = 5;
+  private static final int LONG = 120;
+  private static final int COMPARED = Integer.getInteger("longQueue.waiting", LONG);
+  private static final int END = 1200;
 
   @TempDir private Path folder;
 
@@ -44,11 +60,18 @@ class LongQueuePropertyTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noJobStartsLaterInALongQueue(int seed) throws IOException {
-    List<Decision> inShort = play(seed, 5);
-    List<Decision> inLong = play(seed, 120);
+    List<Decision> inShort = decisionsOf(play(seed, SHORT, END));
+    JsonNode longRun = play(seed, COMPARED, END);
+    List<Decision> inLong = decisionsOf(longRun);
+
+    Decision missing = inShort.stream().filter(each -> !each.isAmong(inLong)).findFirst().orElse(null);
+    if (missing != null) {
+      assertThat(playWithRestart(seed, firstCalm(longRun, missing.seconds))).filteredOn(each -> !each.isAmong(inLong))
+          .as("decisions that only a restart brings about, after the long queue lacks %s", missing).isEmpty();
+    }
+
     double firstOtherChoice =
         inLong.stream().filter(each -> !each.isAmong(inShort)).mapToDouble(Decision::seconds).min().orElse(Double.MAX_VALUE);
-
     assertThat(inShort).isNotEmpty().filteredOn(each -> each.seconds + TOLERATED_SECONDS < firstOtherChoice)
         .allMatch(each -> each.isAmong(inLong), "made in the long queue too");
   }
@@ -58,8 +81,67 @@ class LongQueuePropertyTest {
     noJobStartsLaterInALongQueue(1152);
   }
 
-  private List<Decision> play(int seed, int waiting) throws IOException {
-    return GpuOutcome.of(story(new SplittableRandom(seed), waiting), "20m", folder).report().get("timeline").valueStream()
+  /** The preemptor j6 takes a GPU that is held for j11, since its own is not released yet. The later j10 wants that one. */
+  @Test
+  void theWinnerOfAReclaimGetsTheDeviceOfAPreemptorThatHasTakenItsOwn() throws IOException {
+    assertThat(decisionsOf(play(3199, LONG, 220)))
+        .contains(new Decision("bound", "j6", "n2", 211), new Decision("bound", "j11", "n2", 211));
+  }
+
+  /** A pod ends on a node that is held for j4. Without the lower priority there, j13 is within its quota and may pass that turn. */
+  @Test
+  void aJobIsRetriedIfItsOwnVictimsWouldOpenHeldRoom() throws IOException {
+    assertThat(cyclesOf("j13", play(3269, LONG, 430))).contains(427.0);
+  }
+
+  /** A pod ends on n0, and a turn moves there from n2. The gang fits n2 before that is offered to it, which the checking mode allows. */
+  @Test
+  void aJobThatIsPassedOverWhileItsRetryIsDueStartsInThatInstant() throws IOException {
+    assertThat(decisionsOf(play(3238, LONG, 390))).contains(new Decision("bound", "j9", "n2", 385));
+  }
+
+  /** The checking mode fails if the table counts both the GPUs of the preemptor j4 and those of its victim. */
+  @Test
+  void aJobPreemptsBesideThePreemptorOfAnotherQueue() throws IOException {
+    assertThat(decisionsOf(play(3288, SHORT, 190))).contains(new Decision("preempted", "j3", "n2", 181));
+  }
+
+  /** Returns the first time after which no pod comes or goes for a while. An event during a restart would begin another race. */
+  private static double firstCalm(JsonNode timeline, double from) {
+    double calm = from;
+    for (JsonNode entry : timeline) {
+      double seconds = entry.get("seconds").asDouble();
+      if (seconds > calm && seconds <= calm + CALM_SECONDS && List.of("arrived", "ended", "gone").contains(entry.get("what").asString())) {
+        calm = seconds;
+      }
+    }
+    return calm;
+  }
+
+  private List<Decision> playWithRestart(int seed, double calm) throws IOException {
+    System.setProperty(RESTARTS, Long.toString((long) (calm * 1000) + MILLIS_UNTIL_RESTART));
+    try {
+      JsonNode timeline = play(seed, COMPARED, (int) calm + CALM_SECONDS);
+      assertThat(cyclesOf("w", timeline)).as("the cycles of the new scheduler").filteredOn(seconds -> seconds > calm)
+          .hasSizeGreaterThanOrEqualTo(COMPARED);
+      return decisionsOf(timeline);
+    } finally {
+      System.clearProperty(RESTARTS);
+    }
+  }
+
+  private JsonNode play(int seed, int waiting, int seconds) throws IOException {
+    return GpuOutcome.of(story(seed, waiting), seconds + "s", folder).report().get("timeline");
+  }
+
+  private static List<Double> cyclesOf(String job, JsonNode timeline) {
+    return timeline.valueStream()
+        .filter(entry -> entry.get("what").asString().equals("cycle") && entry.get("pod").asString().startsWith(job + "-"))
+        .map(entry -> entry.get("seconds").asDouble()).toList();
+  }
+
+  private static List<Decision> decisionsOf(JsonNode timeline) {
+    return timeline.valueStream()
         .filter(entry -> List.of("bound", "preempted").contains(entry.get("what").asString()))
         .map(entry -> new Decision(entry.get("what").asString(), entry.get("pod").asString().replaceFirst("-.*", ""),
             entry.path("node").asString(""), entry.get("seconds").asDouble()))
@@ -67,7 +149,8 @@ class LongQueuePropertyTest {
   }
 
   /** The nodes differ in size, so that few choices are ties. */
-  private static GpuStory story(SplittableRandom random, int waiting) {
+  private static GpuStory story(int seed, int waiting) {
+    var random = new SplittableRandom(seed);
     GpuStory story = random.nextBoolean() ? GpuStory.withClaims() : new GpuStory();
     story.node(8, "zone: a").node(4, "zone: a").node(9, "zone: b").queue("a", 12, random.nextBoolean() ? -1 : 16, "").queue("b", 8);
     story.at("0s", IntStream.range(0, waiting).mapToObj(i -> job("w-" + i, "b", 0).cpus(100 + i)).toArray(Work[]::new));

@@ -33,6 +33,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -40,6 +41,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -75,6 +77,7 @@ public final class RoomTracker implements RoomService {
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private final List<RoomRequest> rehearsed = new ArrayList<>();
+  private final Queue<List<PodInfo>> dueRetries = new ArrayDeque<>();
   private long nextNumber;
 
   /**
@@ -431,10 +434,15 @@ public final class RoomTracker implements RoomService {
 
   private void retryWith(Map<String, PodInfo> keptOut, Consumer<List<PodInfo>> wake) {
     if (!keptOut.isEmpty()) {
-      List<PodInfo> pods = List.copyOf(keptOut.values());
+      dueRetries.add(List.copyOf(keptOut.values()));
       keptOut.clear();
-      handle().schedulingExecutor().execute(() -> wake.accept(Followers.of(handle()).orTheirLeaders(pods)));
+      handle().schedulingExecutor().execute(() -> wake.accept(Followers.of(handle()).orTheirLeaders(dueRetries.remove())));
     }
+  }
+
+  /** Returns whether a hold has ceased to keep out the pod, and a later task will retry it. */
+  public boolean isRetryDue(PodInfo pod) {
+    return dueRetries.stream().flatMap(List::stream).anyMatch(due -> due.uid().equals(pod.uid()));
   }
 
   /** Returns whether the pod is bound or reserved. */

@@ -8,6 +8,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
@@ -263,7 +264,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
 
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null) {
+    if (job == null || job.pods().stream().anyMatch(RoomTracker.of(handle)::isRetryDue)) {
       return;
     }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);
