@@ -92,7 +92,7 @@ class ReportsTest {
 
   @Test
   void theTableTellsWhatPeopleAskFirst() {
-    assertThat(TableReport.of(report(pending(7), List.of())))
+    assertThat(TableReport.of(report(pending(7), List.of()), ""))
         .isEqualTo(
             """
             Placed
@@ -127,7 +127,7 @@ class ReportsTest {
 
   @Test
   void theTableExplains() {
-    assertThat(TableReport.of(report(List.of(), List.of(explanation()))))
+    assertThat(TableReport.of(report(List.of(), List.of(explanation())), ""))
         .contains(
             """
             Explanation of shop/web-0 (on n1)
@@ -309,7 +309,7 @@ class ReportsTest {
     var many = new Utilisation(nodes);
     var report = new Report(new Counts(30, 30, 0, 0, 0, 0, 0, 0, 0), List.of(), List.of(), List.of(), List.of(), many, many,
         Devices.NONE, Devices.NONE, List.of(), List.of(), ControllerReport.EMPTY, true, Map.of());
-    assertThat(TableReport.of(report))
+    assertThat(TableReport.of(report, ""))
         .contains("n24 ")
         .doesNotContain("n25 ")
         .contains("... and 5 more nodes; -o json has them all\n")

@@ -186,7 +186,7 @@ class SimulatedKubeletTest {
     var pod = pod("p").cpu("4").on("n").terminationGracePeriodSeconds(30);
     cluster.create((stopExitCode == null ? pod : pod.annotation("berth.io/simulated-stop-exit-code", stopExitCode)).obj());
     List<Pod> versions = new ArrayList<>();
-    cluster.watch(ResourceKind.PODS, new Mirror<Pod>(Runnable::run, (key, before, after) -> versions.add(after)));
+    cluster.watch(ResourceKind.PODS, new Mirror<Pod>(Runnable::run, (key, before, after) -> versions.add(after), () -> {}, cause -> {}));
     seconds(3);
     cluster.delete(cluster.pod("p"));
     seconds(4);

@@ -23,11 +23,6 @@ public final class Mirror<T extends HasMetadata> implements EventSink<T> {
     void changed(ObjectKey key, @Nullable T before, @Nullable T after);
   }
 
-  /** A mirror that tells nobody when it is whole or has ended. */
-  public Mirror(Executor executor, Listener<T> listener) {
-    this(executor, listener, () -> {}, cause -> {});
-  }
-
   /**
    * Makes a mirror.
    *

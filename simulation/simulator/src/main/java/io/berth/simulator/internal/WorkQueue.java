@@ -73,11 +73,6 @@ public final class WorkQueue<K> {
     @Nullable Instant notBefore;
   }
 
-  /** A queue whose keys are looked at as soon as they are added. */
-  public WorkQueue(Timers timers, Executor executor, Reconciler<K> reconciler) {
-    this(timers, executor, Duration.ZERO, reconciler);
-  }
-
   /**
    * Makes a queue.
    *

@@ -117,7 +117,7 @@ class FaultsTest {
               WriteFault.firstOf(List.of()),
               fault.ofKind(ResourceKind.PODS).when(c -> c.object().getMetadata().getName().equals("b")).atMost(1));
       List<String> known = new ArrayList<>();
-      Mirror<Pod> mirror = new Mirror<>(time.executor(), (key, before, after) -> known.add(key.name()));
+      Mirror<Pod> mirror = new Mirror<>(time.executor(), (key, before, after) -> known.add(key.name()), () -> {}, cause -> {});
       cluster.watch(ResourceKind.PODS, mirror);
       for (String name : List.of("a", "b", "c")) {
         cluster.create(pod(name).obj());
@@ -175,7 +175,7 @@ class FaultsTest {
               }
             });
     InMemoryCluster cluster = cluster(faults, faults);
-    cluster.watch(ResourceKind.PODS, new Mirror<Pod>(time.executor(), (key, before, after) -> {}));
+    cluster.watch(ResourceKind.PODS, new Mirror<Pod>(time.executor(), (key, before, after) -> {}, () -> {}, cause -> {}));
     assertThat(create(cluster, "a")).isEqualTo("Done");
     faults.arm(WriteFault.failing().on(Verb.CREATE).atMost(1));
     faults.arm(WriteFault.conflicting().on(Verb.CREATE).atMost(1));

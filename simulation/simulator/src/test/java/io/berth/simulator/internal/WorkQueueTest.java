@@ -21,6 +21,7 @@ class WorkQueueTest {
       new WorkQueue<>(
           time,
           time.executor(),
+          Duration.ZERO,
           key -> {
             looked.add(key + "@" + time.nanoTime() / 1_000_000);
             return answers.isEmpty() ? Next.DONE : answers.remove();
@@ -107,6 +108,7 @@ class WorkQueueTest {
         new WorkQueue<>(
             time,
             time.executor(),
+            Duration.ZERO,
             key -> {
               looked.add(key);
               return Next.DONE;
@@ -130,6 +132,7 @@ class WorkQueueTest {
         new WorkQueue<>(
             time,
             time.executor(),
+            Duration.ZERO,
             key -> {
               looked.add(key);
               return outcomes.isEmpty() ? Next.DONE : new Next.Answered(CompletableFuture.completedStage(outcomes.remove()));

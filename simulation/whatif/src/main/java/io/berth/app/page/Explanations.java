@@ -79,11 +79,6 @@ public final class Explanations {
     this.asked = asked;
   }
 
-  /** None: nobody is asked. */
-  static Explanations none() {
-    return new Explanations(pod -> Optional.empty());
-  }
-
   /**
    * To be told of each moment when it comes.
    *

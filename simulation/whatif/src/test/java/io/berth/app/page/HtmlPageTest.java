@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class HtmlPageTest {
@@ -40,7 +41,7 @@ class HtmlPageTest {
 
   @Test
   void momentsAreColumnsWithDifferencesOfTime() {
-    String json = PageData.of("t", Timeline.of(history("n1")), Explanations.none());
+    String json = PageData.of("t", Timeline.of(history("n1")), noExplanations());
     assertThat(json)
         .contains("\"length\":5000")
         .contains("\"resources\":[[\"cpu\",0],[\"memory\",1],[\"pods\",2]]")
@@ -51,7 +52,7 @@ class HtmlPageTest {
 
   @Test
   void noNameCanLeaveTheData() {
-    String page = HtmlPage.of(EVIL, Timeline.of(history(EVIL)), Explanations.none());
+    String page = HtmlPage.of(EVIL, Timeline.of(history(EVIL)), noExplanations());
     assertThat(page.split("</script>", -1)).as("the page's own two elements").hasSize(3);
     assertThat(page)
         .doesNotContain("<script>alert")
@@ -62,13 +63,13 @@ class HtmlPageTest {
 
   @Test
   void aPlaceholderInANameStaysAName() {
-    assertThat(HtmlPage.of("{{data}}", Timeline.of(history("{{program}}")), Explanations.none()))
+    assertThat(HtmlPage.of("{{data}}", Timeline.of(history("{{program}}")), noExplanations()))
         .contains("<title>{{data}} · Berth</title>");
   }
 
   @Test
   void nothingIsFetchedFromElsewhere() {
-    assertThat(HtmlPage.of("t", Timeline.of(history("n1")), Explanations.none()))
+    assertThat(HtmlPage.of("t", Timeline.of(history("n1")), noExplanations()))
         .contains("default-src 'none'")
         .doesNotContainPattern("(src|href)=\"(https?:)?//")
         .doesNotContain("@import")
@@ -77,7 +78,11 @@ class HtmlPageTest {
 
   @Test
   void theSameHistoryGivesTheSamePage() {
-    assertThat(HtmlPage.of("t", Timeline.of(history("n1")), Explanations.none()))
-        .isEqualTo(HtmlPage.of("t", Timeline.of(history("n1")), Explanations.none()));
+    assertThat(HtmlPage.of("t", Timeline.of(history("n1")), noExplanations()))
+        .isEqualTo(HtmlPage.of("t", Timeline.of(history("n1")), noExplanations()));
+  }
+
+  private static Explanations noExplanations() {
+    return new Explanations(pod -> Optional.empty());
   }
 }

@@ -82,13 +82,9 @@ public final class ProfilePlugins {
   /**
    * Makes the profile's plugins and puts them in order.
    *
+   * @param created gets each plugin at once, so that it can close them if a later one fails
    * @throws IllegalArgumentException naming everything that is wrong with the profile
    */
-  public static ProfilePlugins load(Profile profile, Function<String, Handle> handleOfPlugin) {
-    return load(profile, handleOfPlugin, plugin -> {});
-  }
-
-  /** As {@link #load(Profile, Function)}. The consumer gets each plugin at once, so that it can close them if a later one fails. */
   public static ProfilePlugins load(Profile profile, Function<String, Handle> handleOfPlugin, Consumer<Plugin> created) {
     Map<String, Plugin> byName = new LinkedHashMap<>();
     List<String> problems = new ArrayList<>();

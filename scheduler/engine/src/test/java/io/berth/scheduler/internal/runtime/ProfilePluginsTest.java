@@ -24,7 +24,7 @@ class ProfilePluginsTest {
   }
 
   private static List<String> filters(Profile.Builder builder) {
-    ProfilePlugins plugins = ProfilePlugins.load(builder.build(), name -> RunnerFixture.noHandle());
+    ProfilePlugins plugins = ProfilePlugins.load(builder.build(), name -> RunnerFixture.noHandle(), plugin -> {});
     return plugins.filter.stream().map(Plugin::name).toList();
   }
 
@@ -46,7 +46,7 @@ class ProfilePluginsTest {
 
   @Test
   void aPluginServesThePointsThatItImplementsOnly() {
-    ProfilePlugins plugins = ProfilePlugins.load(withFilters("A").build(), name -> RunnerFixture.noHandle());
+    ProfilePlugins plugins = ProfilePlugins.load(withFilters("A").build(), name -> RunnerFixture.noHandle(), plugin -> {});
 
     assertThat(plugins.preFilter).isEmpty();
     assertThat(plugins.score).isEmpty();
@@ -62,7 +62,7 @@ class ProfilePluginsTest {
             .firstAt(ExtensionPoint.SCORE, List.of("A", "Unknown"))
             .build();
 
-    assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle()))
+    assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle(), plugin -> {}))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("profile p:")
         .hasMessageContaining("plugin A calls itself Other")
@@ -88,7 +88,7 @@ class ProfilePluginsTest {
     };
     Profile profile = Plugins.profile("p").enable("Own", handle -> own).build();
 
-    assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle()))
+    assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle(), plugin -> {}))
         .hasMessageContainingAll("not [Sort, Own]; disable the others", "offByDefault", "without");
   }
 }

@@ -42,7 +42,7 @@ final class RunnerFixture {
   ProfileRunner runner(Profile profile) {
     return new ProfileRunner(
         profile,
-        ProfilePlugins.load(profile, name -> noHandle()),
+        ProfilePlugins.load(profile, name -> noHandle(), plugin -> {}),
         new RunnerServices(nominator, room, waitingPods, thread, time, SchedulerMetrics.NONE));
   }
 

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.replay;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.PodWait;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
@@ -159,21 +160,21 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
   @Override
   public void waits(Pod pod) {
     var comparison = new Comparison(pod, since());
-    open.put(key(pod), comparison);
+    open.put(Workloads.key(pod), comparison);
     all.add(comparison);
     progress.show(() -> "replaying: " + all.size() + " pods came");
   }
 
   @Override
   public void wasBound(Pod pod, String node) {
-    Comparison comparison = open.get(key(pod));
+    Comparison comparison = open.get(Workloads.key(pod));
     if (comparison != null) {
       comparison.then = node;
       comparison.boundThen = since();
-      if (mode == Mode.FOLLOW && world.rank(key(pod)).filter(comparison::decideByScore).isPresent()) {
+      if (mode == Mode.FOLLOW && world.rank(Workloads.key(pod)).filter(comparison::decideByScore).isPresent()) {
         return; // an explanation costs many cycles, and adds something only if the recorded node does not fit
       }
-      Explanation explanation = mode == Mode.FOLLOW || !node.equals(nodeName(pod)) ? world.explain(key(pod)).orElse(null) : null;
+      Explanation explanation = mode == Mode.FOLLOW || !node.equals(nodeName(pod)) ? world.explain(Workloads.key(pod)).orElse(null) : null;
       if (mode == Mode.FOLLOW) {
         comparison.now = choice(explanation, node);
       }
@@ -184,7 +185,7 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
 
   @Override
   public void ends(Pod pod) {
-    Comparison comparison = open.remove(key(pod));
+    Comparison comparison = open.remove(Workloads.key(pod));
     if (comparison == null) {
       return;
     }
@@ -192,18 +193,18 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
       comparison.now = nodeName(pod);
       comparison.boundNow = comparison.now.isEmpty() ? null : Duration.between(start, boundAt(pod));
     } else if (comparison.then.isEmpty() && pod.getSpec().getSchedulingGates().isEmpty()) {
-      Explanation explanation = world.explain(key(pod)).orElse(null);
+      Explanation explanation = world.explain(Workloads.key(pod)).orElse(null);
       comparison.now = choice(explanation, "");
       comparison.why = explanation == null || explanation.message() == null ? "" : explanation.message();
     }
     if (comparison.now.isEmpty() && comparison.why.isEmpty()) {
       String condition = PendingReasons.conditionMessage(pod); // a hold is written only after 5 s
-      comparison.why = condition.isEmpty() ? world.holdOf(key(pod)).map(PodWait::message).orElse("") : condition;
+      comparison.why = condition.isEmpty() ? world.holdOf(Workloads.key(pod)).map(PodWait::message).orElse("") : condition;
     }
   }
 
   private Instant boundAt(Pod pod) {
-    Instant at = world.boundAt(key(pod));
+    Instant at = world.boundAt(Workloads.key(pod));
     return at == null ? world.time().now() : at;
   }
 
@@ -253,10 +254,6 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
 
   private static @Nullable NodeExplanation find(Explanation explanation, String node) {
     return explanation.nodes().stream().filter(each -> each.nodeName().equals(node)).findFirst().orElse(null);
-  }
-
-  private static String key(Pod pod) {
-    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
   }
 
   private static String nodeName(Pod pod) {

@@ -26,12 +26,7 @@ public final class TableReport {
     this.report = report;
   }
 
-  /** The whole report; the last line has the numbers. */
-  public static String of(Report report) {
-    return of(report, "");
-  }
-
-  /** Returns the report with the sections of features after those on pods. */
+  /** Returns the report with the sections of features after those on pods. Its last line has the numbers. */
   public static String of(Report report, String sections) {
     var table = new TableReport(report);
     table.out.append(report.controllers().text());
