@@ -24,9 +24,9 @@ import tools.jackson.databind.JsonNode;
  * <ol>
  *   <li>Where the long queue first lacks a decision, a third run restarts its scheduler, which forgets all refusals. That scheduler must
  *       find nothing more to do. This shows a lost wake-up, unless another job has taken the room meanwhile.
- *   <li>The long queue must make each decision of the short one, up to its first other binding or victim. This also fails for a few
- *       stories in a hundred in which another job wins a turn or the quota, since cycles, rounds and turns race within an instant. It does
- *       so without the shortcuts too, as {@code -DlongQueue.waiting=60} shows. So read the timelines of such a story.
+ *   <li>The long queue must make each decision of the short one, up to its first other binding or victim. This fails for a few stories in
+ *       a hundred, whose timelines must be read. With fewer failed cycles, a job starts before a round or a review of turns instead of
+ *       after it, and so another job may win a turn (seed 1062) or the quota (1196). A gang may also just get other nodes (2298).
  * </ol>
  */
 @ExtendWith(CheckedShortcuts.class)
@@ -40,7 +40,6 @@ class LongQueuePropertyTest {
   private static final String RESTARTS = "berth.internal.restarts";
   private static final int SHORT = 5;
   private static final int LONG = 120;
-  private static final int COMPARED = Integer.getInteger("longQueue.waiting", LONG);
   private static final int END = 1200;
 
   @TempDir private Path folder;
@@ -61,7 +60,7 @@ class LongQueuePropertyTest {
   @MethodSource("seeds")
   void noJobStartsLaterInALongQueue(int seed) throws IOException {
     List<Decision> inShort = decisionsOf(play(seed, SHORT, END));
-    JsonNode longRun = play(seed, COMPARED, END);
+    JsonNode longRun = play(seed, LONG, END);
     List<Decision> inLong = decisionsOf(longRun);
 
     Decision missing = inShort.stream().filter(each -> !each.isAmong(inLong)).findFirst().orElse(null);
@@ -81,6 +80,17 @@ class LongQueuePropertyTest {
     noJobStartsLaterInALongQueue(1152);
   }
 
+  @Test
+  void aJobAboveItsShareCostsNoOtherItsTurnWhileAClaimIsBeingReleased() throws IOException {
+    assertThat(timesOf("roomHeld", "j1", play(4088, LONG, 470))).contains(460.0);
+  }
+
+  /** The last round has found the owner j2 waiting, but it has started since. */
+  @Test
+  void anOwnerThatHasStartedCostsNoJobItsTurn() throws IOException {
+    assertThat(timesOf("roomHeld", "j11", play(2286, SHORT, 690))).contains(685.0);
+  }
+
   /** The preemptor j6 takes a GPU that is held for j11, since its own is not released yet. The later j10 wants that one. */
   @Test
   void theWinnerOfAReclaimGetsTheDeviceOfAPreemptorThatHasTakenItsOwn() throws IOException {
@@ -91,7 +101,7 @@ class LongQueuePropertyTest {
   /** A pod ends on a node that is held for j4. Without the lower priority there, j13 is within its quota and may pass that turn. */
   @Test
   void aJobIsRetriedIfItsOwnVictimsWouldOpenHeldRoom() throws IOException {
-    assertThat(cyclesOf("j13", play(3269, LONG, 430))).contains(427.0);
+    assertThat(timesOf("cycle", "j13", play(3269, LONG, 430))).contains(427.0);
   }
 
   /** A pod ends on n0, and a turn moves there from n2. The gang fits n2 before that is offered to it, which the checking mode allows. */
@@ -121,9 +131,9 @@ class LongQueuePropertyTest {
   private List<Decision> playWithRestart(int seed, double calm) throws IOException {
     System.setProperty(RESTARTS, Long.toString((long) (calm * 1000) + MILLIS_UNTIL_RESTART));
     try {
-      JsonNode timeline = play(seed, COMPARED, (int) calm + CALM_SECONDS);
-      assertThat(cyclesOf("w", timeline)).as("the cycles of the new scheduler").filteredOn(seconds -> seconds > calm)
-          .hasSizeGreaterThanOrEqualTo(COMPARED);
+      JsonNode timeline = play(seed, LONG, (int) calm + CALM_SECONDS);
+      assertThat(timesOf("cycle", "w", timeline)).as("the cycles of the new scheduler").filteredOn(seconds -> seconds > calm)
+          .hasSizeGreaterThanOrEqualTo(LONG);
       return decisionsOf(timeline);
     } finally {
       System.clearProperty(RESTARTS);
@@ -134,9 +144,9 @@ class LongQueuePropertyTest {
     return GpuOutcome.of(story(seed, waiting), seconds + "s", folder).report().get("timeline");
   }
 
-  private static List<Double> cyclesOf(String job, JsonNode timeline) {
+  private static List<Double> timesOf(String what, String job, JsonNode timeline) {
     return timeline.valueStream()
-        .filter(entry -> entry.get("what").asString().equals("cycle") && entry.get("pod").asString().startsWith(job + "-"))
+        .filter(entry -> entry.get("what").asString().equals(what) && entry.get("pod").asString().startsWith(job + "-"))
         .map(entry -> entry.get("seconds").asDouble()).toList();
   }
 

@@ -254,7 +254,7 @@ public final class Backlog implements Remedies.Reclaiming {
     return queues.job(entry.pod).membership().queue();
   }
 
-  /** A job remains a waiting owner if its refusal may be outdated, or if the end of its lower priorities would let it reclaim. */
+  /** A job remains a waiting owner if the end of its lower priorities would let it reclaim. */
   private List<Entry> withoutStandingRefusals() {
     standing.roundBegins();
     boolean isLong = isLong();
@@ -264,7 +264,7 @@ public final class Backlog implements Remedies.Reclaiming {
       entry.stands = job != null;
       if (job == null) {
         open.add(entry);
-      } else if (standing.awaitsRelease() || queues.placed().hasBelow(job.membership().queue(), job.priority())) {
+      } else if (queues.placed().hasBelow(job.membership().queue(), job.priority())) {
         shared.owners.add(job.membership().queue(), entry.pod);
       }
     }

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.refusals.Refusal;
@@ -96,8 +97,8 @@ public final class WaitingOwners implements Remedies.Owners {
   public Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims, TrialView view,
       Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
-        : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among).filter(pod -> !shared.backlog.awaitsRoom(pod))
-            .toList();
+        : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among)
+            .filter(pod -> !shared.backlog.awaitsRoom(pod) && !RoomTracker.of(handle).isPlaced(pod)).toList();
     if (owners.isEmpty()) {
       return Optional.empty();
     }
