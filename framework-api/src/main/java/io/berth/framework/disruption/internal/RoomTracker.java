@@ -33,7 +33,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,7 +40,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -77,7 +75,7 @@ public final class RoomTracker implements RoomService {
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private final List<RoomRequest> rehearsed = new ArrayList<>();
-  private final Queue<List<PodInfo>> dueRetries = new ArrayDeque<>();
+  private final List<List<PodInfo>> dueRetries = new ArrayList<>();
   private long nextNumber;
 
   /**
@@ -434,9 +432,13 @@ public final class RoomTracker implements RoomService {
 
   private void retryWith(Map<String, PodInfo> keptOut, Consumer<List<PodInfo>> wake) {
     if (!keptOut.isEmpty()) {
-      dueRetries.add(List.copyOf(keptOut.values()));
+      List<PodInfo> pods = List.copyOf(keptOut.values());
       keptOut.clear();
-      handle().schedulingExecutor().execute(() -> wake.accept(Followers.of(handle()).orTheirLeaders(dueRetries.remove())));
+      dueRetries.add(pods);
+      handle().schedulingExecutor().execute(() -> {
+        dueRetries.remove(pods);
+        wake.accept(Followers.of(handle()).orTheirLeaders(pods));
+      });
     }
   }
 

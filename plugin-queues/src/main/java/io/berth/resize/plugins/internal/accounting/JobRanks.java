@@ -4,7 +4,6 @@ import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.PodJob;
-import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import java.util.HashMap;
 import java.util.List;
@@ -13,21 +12,19 @@ import java.util.Map;
 /** The ranks of pods as victims, which follow from the priorities and the leaders of their jobs. */
 public final class JobRanks {
   private final SchedulerQueues queues;
-  private final QueueAccounting accounting;
   private final ShortcutCheck check;
   /** By the key of a PodGroup, until the group or one of its pods changes. */
   private final Map<String, Boolean> hasLeader = new HashMap<>();
 
   JobRanks(SchedulerQueues queues, ShortcutCheck check) {
     this.queues = queues;
-    this.accounting = queues.accounting();
     this.check = check;
   }
 
   /** Returns the priority of the pod's job. A pod without a queue, and a system-critical pod, keep their own. */
   public VictimRank of(PodInfo pod) {
     QueuePod counted = pod.isSystemCritical() ? null : queues.counted(pod);
-    PodJob job = counted == null ? null : accounting.job(counted);
+    PodJob job = counted == null ? null : queues.accounting().job(counted);
     return job == null ? new VictimRank(pod.priority(), false) : new VictimRank(job.priority(), job.role() == PodJob.Role.LEADER);
   }
 
@@ -40,8 +37,8 @@ public final class JobRanks {
 
   /** Returns whether the pod is in a PodGroup that has a minimum above 1, or a leader. */
   public boolean mayBeGroup(QueuePod pod, String namespace) {
-    String group = accounting.membership(pod).podGroup();
-    if (group.isEmpty() || accounting.minMember(pod) > 1) {
+    String group = queues.accounting().membership(pod).podGroup();
+    if (group.isEmpty() || queues.accounting().minMember(pod) > 1) {
       return !group.isEmpty();
     }
     boolean known = hasLeader.computeIfAbsent(namespace + "/" + group, key -> hasLeader(pod));
@@ -50,7 +47,7 @@ public final class JobRanks {
   }
 
   private boolean hasLeader(QueuePod pod) {
-    return accounting.members(pod).stream().anyMatch(member -> accounting.job(member).role() == PodJob.Role.LEADER);
+    return queues.accounting().members(pod).stream().anyMatch(member -> queues.accounting().job(member).role() == PodJob.Role.LEADER);
   }
 
   void groupChanged(String group) {

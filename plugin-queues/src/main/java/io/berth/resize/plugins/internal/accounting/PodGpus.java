@@ -4,7 +4,6 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -20,12 +19,10 @@ import java.util.stream.Collectors;
 /** The GPUs that pods take from their nodes, through requests or claims, and those that a pod could get on a node. */
 public final class PodGpus {
   private final SchedulerQueues queues;
-  private final QueueAccounting accounting;
   private final Lister<ResourceClaim> claims;
 
   PodGpus(SchedulerQueues queues, Lister<ResourceClaim> claims) {
     this.queues = queues;
-    this.accounting = queues.accounting();
     this.claims = claims;
   }
 
@@ -33,9 +30,9 @@ public final class PodGpus {
   public List<GpuUse> usesOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
     if (counted == null) {
-      return SharedGpus.isReservation(pod.pod()) ? List.of() : accounting.gpuUses(QueuePod.of(pod));
+      return SharedGpus.isReservation(pod.pod()) ? List.of() : queues.accounting().gpuUses(QueuePod.of(pod));
     }
-    return accounting.gpuUses(counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
+    return queues.accounting().gpuUses(counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
   }
 
   /** Returns the GPUs that these pods take from their node. A claim that they share counts once. */
@@ -67,6 +64,6 @@ public final class PodGpus {
 
   /** Returns the node's GPUs of any kind, together with all GPUs that are local to no node. */
   public BigDecimal withinReachOf(String node) {
-    return accounting.gpusOf(node).add(accounting.gpusOf(GpuPool.NO_NODE));
+    return queues.accounting().gpusOf(node).add(queues.accounting().gpusOf(GpuPool.NO_NODE));
   }
 }

@@ -264,11 +264,11 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
 
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || job.pods().stream().anyMatch(RoomTracker.of(handle)::isRetryDue)) {
+    if (job == null) {
       return;
     }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);
-    if (!job.placeIn(handle, view).isEmpty()) {
+    if (!job.placeIn(handle, view).isEmpty() && job.pods().stream().noneMatch(RoomTracker.of(handle)::isRetryDue)) {
       check.fail(job.name() + " is spared its cycle, but it fits");
     }
     List<PodInfo> lower = mayPreempt(pending) && job.isSingle() ? queues.ranks().lowerInQueueOf(pod) : List.of();

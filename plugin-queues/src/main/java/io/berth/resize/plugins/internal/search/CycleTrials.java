@@ -5,7 +5,6 @@ import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -34,10 +33,9 @@ public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRu
     return SpreadWinners.before(handle, List.of(pod));
   }
 
-  /** A dry run counts the devices of a winner instead of those of its victims, which may not be among the {@link #leaving} pods. */
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
-    return !NodeNeeds.hasClaims(winner) && handle.room().isHeldAgainst(winner, pod);
+    return handle.room().isHeldAgainst(winner, pod);
   }
 
   /** The cycle has ruled out every node as it is, so only those with leaving pods are in question. */
