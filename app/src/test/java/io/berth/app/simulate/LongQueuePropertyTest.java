@@ -28,6 +28,9 @@ import tools.jackson.databind.JsonNode;
  *       a hundred, whose timelines must be read. With fewer failed cycles, a job starts before a round or a review of turns instead of
  *       after it, and so another job may win a turn (seed 1062) or the quota (1196). A gang may also just get other nodes (2298).
  * </ol>
+ *
+ * <p>Seeds 3211, 5060 and 5079 fail the first check, for causes that {@code docs/known-faults.md} lists. In 5178, the checking mode finds
+ * too few places in the table of a search.
  */
 @ExtendWith(CheckedShortcuts.class)
 class LongQueuePropertyTest {
