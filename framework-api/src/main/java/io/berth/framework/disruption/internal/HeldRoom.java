@@ -154,7 +154,7 @@ public final class HeldRoom {
     room.notify(listener -> listener.holdChosen(hold.view()));
   }
 
-  /** As {@link #put}, but the caller must call {@link #retryKeptOut} soon. So many changes can share one retry. */
+  /** As {@link #put}, but the caller must call {@link #retryKeptOut} soon. That way, several changes share one retry. */
   public void putWithoutRetry(JobRoom earlier, JobRoom hold) {
     hold.keptOut.putAll(earlier.keptOut);
     hold.closedNodes.addAll(earlier.closedNodes);
