@@ -112,6 +112,48 @@ class UnderWayTest {
     assertThat(plan("--fewest-nodes")).contains("it is being removed already", "n3: is being removed, but budget web");
   }
 
+  @ParameterizedTest
+  @CsvSource({"karpenter.sh/disrupted, 6", "cloud.google.com/impending-node-termination, 4"})
+  void onlyKarpenterLeavesAPodWithDoNotDisruptOnItsNode(String taint, int replicas) {
+    node("n3", "", taint);
+    replicas("small", 1, "n3", "n3");
+    pod("ReplicaSet", "train-0", 2, "n3", "annotations: {karpenter.sh/do-not-disrupt: 'true'}", "");
+
+    assertThat(io.berth.whatif.WhatIf.ofText(cluster.toString()).headroom("small").replicasAfterChanges()).isEqualTo(replicas);
+    assertThat(cluster.simulate("--drain=n3").out()).startsWith("1 of 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {NOT_READY, "node.kubernetes.io/unreachable"})
+  void thePodsOfAFailedNodeNeedRoomBeforeItHasTheTaintThatEvictsThem(String taint) {
+    node("n3", OLD, taint);
+    replicas("web", 4, "n1", "n3");
+
+    assertThat(cluster.simulate("--headroom=web").out()).startsWith("There is room for 0").contains("failed nodes stay down (n3)");
+  }
+
+  @Test
+  void aReadinessTaintMarksAStartingNode() {
+    node("n3", YOUNG, "readiness.k8s.io/gpu-driver");
+    replicas("web", 4, "n1", "n2", "");
+
+    assertThat(cluster.simulate("--nodes-needed=n1", "-o", "json").out()).containsPattern("\"nodes\" ?: 0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Honor, 1", "Ignore, 0"})
+  void aCordonedNodeLeavesASpreadThatHonoursTaints(String policy, int emptied) {
+    String spread = """
+        topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule,
+          labelSelector: {matchLabels: {app: web}}, nodeTaintsPolicy: %s}]""".formatted(policy);
+    cluster.workload("ReplicaSet", "web", "replicas: 2", 1, spread).owned("ReplicaSet", "web-0", 1, "n1, " + spread)
+        .owned("ReplicaSet", "web-1", 1, "n2, " + spread);
+
+    assertThat(cluster.simulate("--drain=n1").out()).startsWith(emptied + " of 1");
+    assertThat(plan("--empty=n1")).startsWith(emptied + " of 1");
+    assertThat(plan("--fewest-nodes")).startsWith(emptied + " of 2");
+  }
+
   @Test
   void anAppliedPodThatNamesALeavingNodeIsAnErrorOfThePlan() {
     node("n3", "", LEAVING);

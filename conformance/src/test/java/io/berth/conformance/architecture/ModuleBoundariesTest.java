@@ -50,6 +50,7 @@ final class ModuleBoundariesTest {
       "io.berth.framework.internal.state", Set.of(
           "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "conformance"),
       "io.berth.framework.internal.gpus", Set.of("plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif"),
+      "io.berth.framework.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "whatif"),
       "io.berth.framework.internal.volumes", Set.of("plugins-default", "plugin-opsche", "api-defaults", "fit-check", "simulator", "whatif"),
       "io.berth.framework.internal", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",

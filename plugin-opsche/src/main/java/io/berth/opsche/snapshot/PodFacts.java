@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Instant;
@@ -27,7 +28,8 @@ record PodFacts(PodInfo pod, @Nullable OwnerReference controller, List<Pin> pins
       if (known == null || !known.pod.equals(pod)) {
         OwnerReference controller = OwnerReferences.controllerOf(pod.pod());
         int ordinal = controller != null && "StatefulSet".equals(controller.getKind()) ? OrderedSets.ordinal(pod) : OrderedSets.NONE;
-        known = new PodFacts(pod, controller, pod.nodeName().isEmpty() ? List.of() : Pods.pins(pod), Pods.protectedUntil(pod), ordinal,
+        known = new PodFacts(pod, controller, pod.nodeName().isEmpty() ? List.of() : Pods.pins(pod),
+            NodeRemoval.undisruptedUntil(pod.pod()), ordinal,
             Pods.isSession(pod));
         byUid.put(pod.uid(), known);
       }

@@ -1,6 +1,5 @@
 package io.berth.opsche.snapshot;
 
-import io.berth.framework.config.GoDurations;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
@@ -9,8 +8,6 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Volume;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,17 +128,6 @@ public final class Pods {
   static boolean forbidsDisruption(ObjectMeta metadata) {
     return annotation(metadata, AnnotationKeys.DO_NOT_DISRUPT).equals("true")
         || FALSE.contains(annotation(metadata, AnnotationKeys.SAFE_TO_DISRUPT));
-  }
-
-  /** Karpenter's annotation may also be a duration, counted from the pod's start. */
-  static Instant protectedUntil(PodInfo pod) {
-    String text = annotation(pod, AnnotationKeys.DO_NOT_DISRUPT);
-    Duration period = text.isEmpty() ? null : GoDurations.parse(text);
-    if (period == null || period.isNegative() || period.isZero()) {
-      return Instant.MIN;
-    }
-    Instant start = pod.startTime();
-    return start == null ? Instant.MAX : start.plus(period);
   }
 
   /** Returns whether the pod's spec has changed since its creation. A finished resize leaves no other trace. */

@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.Resources;
 import java.util.Collections;
@@ -29,7 +30,7 @@ public final class SnapshotNode {
     this.allocatable = allocatable;
     this.pods = List.copyOf(pods);
     this.devices = Collections.unmodifiableMap(devices);
-    this.unusable = info.unschedulable() ? "is cordoned" : isReady(info) ? null : "is not ready";
+    this.unusable = info.unschedulable() ? "is cordoned" : NodeStates.isReady(info.node()) ? null : "is not ready";
   }
 
   /** Returns a copy that is kept for pending pods, for this reason. */
@@ -47,12 +48,6 @@ public final class SnapshotNode {
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public boolean isAwaited() {
     return awaitedBecause != null;
-  }
-
-  /** A node without the condition, as people write it in manifests, counts as ready. */
-  private static boolean isReady(NodeInfo info) {
-    var status = info.node().getStatus();
-    return status == null || status.getConditions().stream().noneMatch(c -> "Ready".equals(c.getType()) && !"True".equals(c.getStatus()));
   }
 
   /** Returns the node as the scheduler knows it. */

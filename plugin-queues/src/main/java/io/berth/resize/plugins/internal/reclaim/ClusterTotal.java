@@ -4,15 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAmounts;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeCondition;
 import java.math.BigDecimal;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +51,7 @@ final class ClusterTotal {
   boolean nodeChanged(@Nullable Node before, @Nullable Node after) {
     String name = requireNonNull(after == null ? before : after).getMetadata().getName();
     add(name, allocatable(after).minus(allocatable(before)));
-    String value = after == null || !isReady(after) ? null : labelValue(after);
+    String value = after == null || NodeStates.isCordoned(after) || !NodeStates.isReady(after) ? null : labelValue(after);
     String old = value == null ? ready.remove(name) : ready.put(name, value);
     if (Objects.equals(old, value)) {
       return false;
@@ -80,13 +79,6 @@ final class ClusterTotal {
   private static QueueAmounts allocatable(@Nullable Node node) {
     Resources all = node == null || node.getStatus() == null ? Resources.EMPTY : Resources.of(node.getStatus().getAllocatable());
     return QueueAmounts.of(all.get(ResourceName.CPU), all.get(ResourceName.MEMORY));
-  }
-
-  private static boolean isReady(Node node) {
-    List<NodeCondition> conditions = node.getStatus() == null ? null : node.getStatus().getConditions();
-    boolean cordoned = node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
-    return !cordoned && (conditions == null
-        || conditions.stream().noneMatch(condition -> "Ready".equals(condition.getType()) && !"True".equals(condition.getStatus())));
   }
 
   void setGpus(String node, BigDecimal gpus) {

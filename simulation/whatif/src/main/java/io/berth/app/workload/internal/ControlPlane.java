@@ -17,7 +17,6 @@ import io.berth.simulator.VirtualTime;
 import io.berth.simulator.controllers.DaemonSetController;
 import io.berth.simulator.controllers.DeploymentController;
 import io.berth.simulator.controllers.JobController;
-import io.berth.simulator.controllers.NodeDrain;
 import io.berth.simulator.controllers.NodeLifecycleController;
 import io.berth.simulator.controllers.ReplicaSetController;
 import io.berth.simulator.controllers.ReplicationManager;
@@ -92,7 +91,7 @@ public final class ControlPlane {
     refusedPods = new RefusedPods(cluster, time::now);
     creator = new PodCreator(cluster, informers, injected, admission, refusedPods);
     client = new ControllerClient(informers, creator);
-    nodes = new NodeOperations(cluster, kubelets, new NodeDrain(client, loop, loop, Duration.ZERO));
+    nodes = new NodeOperations(cluster, kubelets, client, loop);
     applier = new Applier(cluster, ownership, admission, kinds, problems);
   }
 

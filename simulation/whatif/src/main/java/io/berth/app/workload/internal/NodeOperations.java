@@ -1,63 +1,150 @@
 package io.berth.app.workload.internal;
 
 import io.berth.app.timeline.internal.Changes;
+import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
+import io.berth.framework.cluster.EvictionOutcome;
+import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.internal.ForwardingCluster;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.nodes.NodeStates;
+import io.berth.framework.selector.NodeTaint;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.controllers.NodeDrain;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The things that administrators and failures do to nodes. Each method takes the name of an existing node. */
 public final class NodeOperations {
-  private static final String CORDON_TAINT = "node.kubernetes.io/unschedulable";
-
   private final InMemoryCluster cluster;
   private final Kubelets kubelets;
   private final NodeDrain drain;
   private final Set<String> draining = new LinkedHashSet<>();
+  /** The keys of the pods that the drains of autoscalers leave alone. */
+  private final Set<String> spared = new HashSet<>();
   private final List<Drain> ended = new ArrayList<>();
   private final List<Pod> barePods = new ArrayList<>();
   private final List<Pod> runOncePods = new ArrayList<>();
 
-  NodeOperations(InMemoryCluster cluster, Kubelets kubelets, NodeDrain drain) {
+  NodeOperations(InMemoryCluster cluster, Kubelets kubelets, Cluster client, ControllerLoop loop) {
     this.cluster = cluster;
     this.kubelets = kubelets;
-    this.drain = drain;
+    drain = new NodeDrain(new SparingClient(client), loop, loop, Duration.ZERO);
+  }
+
+  /** The client of drains, which evicts no spared pod. */
+  private final class SparingClient extends ForwardingCluster {
+
+    SparingClient(Cluster client) {
+      super(client);
+    }
+
+    @Override
+    public CompletionStage<EvictionOutcome> evict(ObjectRef<Pod> pod, @Nullable Long gracePeriodSeconds) {
+      return spared.contains(pod.namespace() + "/" + pod.name())
+          ? CompletableFuture.completedStage(new EvictionOutcome.BlockedByBudget("its annotation forbids disruptions"))
+          : super.evict(pod, gracePeriodSeconds);
+    }
   }
 
   public void start(ClusterEvents events) {
-    events.watch(ResourceKind.NODES, new Changes<Node>(node -> {}, (before, after) -> endDrainIfOpen(after), node -> {}));
+    events.watch(ResourceKind.NODES, new Changes<Node>(node -> {}, this::nodeChanged, node -> {}));
+  }
+
+  /** The taint also follows a cordon that a patch or a manifest has changed. */
+  private void nodeChanged(Node before, Node after) {
+    Node latest = cluster.get(after);
+    if (latest != null && isCordoned(before) != isCordoned(after) && isCordoned(latest) != hasTaint(latest, NodeTaint.UNSCHEDULABLE)) {
+      cordon(latest.getMetadata().getName(), isCordoned(latest));
+    }
+    endDrainIfOpen(after);
   }
 
   /** Cordons or uncordons the node. Uncordoning ends its drain. */
   public void cordon(String name, boolean on) {
-    Node node = Fields.with(node(name), "spec.unschedulable", on ? true : null);
-    node.getSpec().setTaints(node.getSpec().getTaints().stream().filter(taint -> on || !CORDON_TAINT.equals(taint.getKey())).toList());
-    endDrainIfOpen(cluster.update(node));
+    endDrainIfOpen(cluster.update(withCordon(node(name), on)));
+  }
+
+  /** Returns the node with or without a cordon, and the taint that Kubernetes adds to one. */
+  public static Node withCordon(Node node, boolean on) {
+    return withTaint(Fields.with(node, "spec.unschedulable", on ? true : null), NodeTaint.UNSCHEDULABLE, on);
+  }
+
+  /** Returns the node with or without a taint that has no value. */
+  public static Node withTaint(Node node, NodeTaint taint, boolean on) {
+    if (hasTaint(node, taint) == on) {
+      return node;
+    }
+    return on
+        ? node.edit().editOrNewSpec().addNewTaint().withKey(taint.key()).withEffect(taint.effect()).endTaint().endSpec().build()
+        : node.edit().editSpec().removeMatchingFromTaints(each -> taint.key().equals(each.getKey())).endSpec().build();
+  }
+
+  private static boolean hasTaint(Node node, NodeTaint taint) {
+    return node.getSpec() != null && node.getSpec().getTaints().stream()
+        .anyMatch(each -> taint.key().equals(each.getKey()) && taint.effect().equals(each.getEffect()));
   }
 
   /** Cordons the node and evicts its pods as {@code kubectl drain} does, as far as disruption budgets allow. */
   public void drain(String name) {
+    drainExcept(name, List.of());
+  }
+
+  /** Drains the node as an autoscaler does, which leaves some of its pods alone. */
+  public void drainExcept(String name, List<Pod> staying) {
+    kubelets.podsOn(name).forEach(pod -> spared.remove(Workloads.key(pod)));
+    staying.forEach(pod -> spared.add(Workloads.key(pod)));
     cordon(name, true);
     kubelets.finishTerminations(name);
     kubelets.podsOn(name).stream().filter(pod -> PodStates.isActive(pod) && Owner.of(pod).isEmpty()).forEach(barePods::add);
     draining.add(name);
     drain.start();
     drain.drain(name);
+  }
+
+  /** Ends such a drain by deleting the node. If it still runs a spared pod, only the pods that should have left are deleted. */
+  public void finishRemoval(String name) {
+    if (kubelets.podsOn(name).stream().noneMatch(this::isSpared)) {
+      delete(name);
+      return;
+    }
+    List<Pod> overdue = remainingOn(name).toList();
+    endDrain(name);
+    overdue.forEach(pod -> cluster.remove(markedAsOrphan(pod)));
+  }
+
+  private boolean isSpared(Pod pod) {
+    return spared.contains(Workloads.key(pod));
+  }
+
+  private Stream<Pod> remainingOn(String name) {
+    return drain.remaining(name).stream().flatMap(pod -> Stream.ofNullable(cluster.get(pod))).filter(pod -> !isSpared(pod));
+  }
+
+  /** Gives a failed node the taint that evicts its pods, if Kubernetes has not got to that yet. */
+  public void evictFromFailed(String name) {
+    var taint =
+        new NodeTaint(NodeStates.isUnreachable(node(name)) ? NodeStates.UNREACHABLE : NodeStates.NOT_READY, "", NodeTaint.NO_EXECUTE);
+    if (!hasTaint(node(name), taint)) {
+      cluster.update(withTaint(node(name), taint, true));
+    }
   }
 
   /** Makes the node unreachable. Its pods are evicted when their tolerations end, and remain terminating until the node returns. */
@@ -113,7 +200,7 @@ public final class NodeOperations {
   }
 
   public static boolean isCordoned(@Nullable Node node) {
-    return Fields.get(node, "spec.unschedulable") instanceof Boolean cordoned && cordoned;
+    return node != null && NodeStates.isCordoned(node);
   }
 
   private void endDrainIfOpen(Node node) {
@@ -130,8 +217,7 @@ public final class NodeOperations {
   }
 
   private Drain outcome(String name) {
-    List<String> obstacles =
-        drain.remaining(name).stream().flatMap(pod -> Stream.ofNullable(cluster.get(pod))).flatMap(this::obstacle).distinct().toList();
+    List<String> obstacles = remainingOn(name).flatMap(this::obstacle).distinct().toList();
     return new Drain(name, drain.isDrained(name), obstacles);
   }
 

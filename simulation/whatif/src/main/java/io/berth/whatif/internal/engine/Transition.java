@@ -6,7 +6,8 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Drain;
 import io.berth.app.workload.internal.Fields;
 import io.berth.app.workload.internal.NodeOperations;
-import io.berth.whatif.internal.input.NodeStates;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.whatif.internal.input.UnderWay;
 import io.berth.whatif.internal.input.WorkloadsUnderWay.LateJob;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -52,12 +53,16 @@ public final class Transition {
     delayedJobs.forEach(this::endBackoff);
     start(underWay.startingNodes());
     List<String> leaving = except(spared, underWay.leavingNodes());
-    leaving.forEach(plane.nodes()::drain);
+    leaving.forEach(this::beginRemoval);
     simulation.settle();
     if (!leaving.isEmpty()) {
-      leaving.forEach(plane.nodes()::delete);
+      leaving.forEach(plane.nodes()::finishRemoval);
       simulation.settle();
     }
+  }
+
+  private void beginRemoval(String node) {
+    plane.nodes().drainExcept(node, underWay.sparedPods().stream().filter(pod -> PodStates.node(pod).equals(node)).toList());
   }
 
   /** Makes the backoff of Jobs one of the changes. Call it before the scheduler starts, or their missing pods get nodes at once. */
@@ -93,7 +98,7 @@ public final class Transition {
     }
     underWay.startingPods().forEach(pod -> within(SPAN, random, () -> finishStart(pod)));
     delayedJobs.forEach(late -> within(SPAN, random, () -> endBackoff(late)));
-    except(spared, underWay.leavingNodes()).forEach(node -> within(SPAN.dividedBy(2), random, () -> plane.nodes().drain(node)));
+    except(spared, underWay.leavingNodes()).forEach(node -> within(SPAN.dividedBy(2), random, () -> beginRemoval(node)));
     except(spared, underWay.startingNodes()).forEach(node -> within(SPAN, random, () -> beginStart(node)));
   }
 

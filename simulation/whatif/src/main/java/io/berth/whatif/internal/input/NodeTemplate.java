@@ -6,6 +6,8 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.nodes.NodeRemoval;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.volumes.Capacity;
 import io.berth.framework.internal.volumes.LocalVolumes;
 import io.berth.framework.internal.volumes.VolumeInfo;
@@ -100,7 +102,7 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
   public List<Manifest> copy(String name) {
     List<Taint> taints = Stream.ofNullable(node.getSpec()).flatMap(spec -> spec.getTaints().stream())
         .filter(taint -> STATE_TAINTS.stream().noneMatch(taint.getKey()::startsWith))
-        .filter(taint -> !NodeStates.isStartupTaint(taint) && !NodeStates.isRemovalTaint(taint))
+        .filter(taint -> !NodeStates.isStartupTaint(taint.getKey()) && !NodeRemoval.isAnnouncedBy(taint.getKey()))
         .toList();
     Node copy = new NodeBuilder()
         .withNewMetadata().withName(name).addToLabels(renamed(node.getMetadata().getLabels(), node, name))

@@ -8,6 +8,10 @@ import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.framework.internal.nodes.NodeRemoval;
+import io.berth.framework.internal.nodes.NodeStates;
+import io.berth.framework.model.NodeInfo;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -20,6 +24,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnderWay {
 
-  /** The time that the cluster autoscaler gives a registered node to become ready. Pods get the same. */
-  private static final Duration LONGEST_START = Duration.ofMinutes(15);
+  /** Pods get as long to start as nodes do. */
+  private static final Duration LONGEST_START = NodeStates.LONGEST_START;
 
   /** The time after its grace period from which a pod hangs, as for the scheduler's evictions. */
   private static final Duration OVERRUN = Duration.ofSeconds(30);
@@ -55,6 +60,7 @@ public final class UnderWay {
   private final Set<String> failedNodes;
   private final List<Pod> terminatingPods;
   private final List<Pod> startingPods;
+  private final List<Pod> sparedPods;
   private final List<Pod> podsOfUnknownFate;
   private final WorkloadsUnderWay workloads;
 
@@ -67,7 +73,7 @@ public final class UnderWay {
     List<Node> nodes = input.all(Node.class).stream().filter(node -> !changed.contains(Workloads.subject(node))).toList();
     List<Node> staying = nodes.stream().filter(node -> !NodeStates.isLeaving(node)).toList();
     List<Node> unstarted = staying.stream().filter(NodeStates::hasNotStarted).toList();
-    List<Node> withoutGpus = NodeStates.awaitingGpus(staying, input.all(ResourceSlice.class));
+    List<Node> withoutGpus = awaitingGpus(staying, input.all(ResourceSlice.class));
     leavingNodes = names(nodes.stream().filter(NodeStates::isLeaving));
     unstartedNodes = names(unstarted.stream());
     startingNodes = names(unstarted.stream().filter(this::isYoung));
@@ -80,8 +86,31 @@ public final class UnderWay {
     List<Pod> pods = input.all(Pod.class).stream().filter(pod -> reachable.contains(PodStates.node(pod))).toList();
     terminatingPods = pods.stream().filter(UnderWay::isTerminating).toList();
     startingPods = pods.stream().filter(this::isStarting).toList();
+    sparedPods = sparedByRemovals(pods, nodes);
     Set<String> withRules = input.customWorkloads().stream().map(Workloads::subject).collect(Collectors.toSet());
     podsOfUnknownFate = terminatingPods.stream().filter(pod -> mayComeBackUnforeseen(pod, withRules)).toList();
+  }
+
+  /** Returns the nodes that are marked as having GPUs, or list them with a count of 0, and offer none. */
+  private static List<Node> awaitingGpus(List<Node> nodes, List<ResourceSlice> slices) {
+    Set<String> withSlices = slices.stream()
+        .filter(slice -> GpuNames.USUAL.isDriver(slice.getSpec().getDriver()) && !slice.getSpec().getDevices().isEmpty())
+        .map(slice -> String.valueOf(slice.getSpec().getNodeName()))
+        .collect(Collectors.toSet());
+    return nodes.stream().filter(NodeStates::isMarkedForGpus)
+        .filter(node -> !NodeStates.isCordoned(node) && !withSlices.contains(node.getMetadata().getName()))
+        .filter(node -> GpuNames.USUAL.count(NodeInfo.of(node).allocatable()).signum() == 0)
+        .toList();
+  }
+
+  private List<Pod> sparedByRemovals(List<Pod> pods, List<Node> nodes) {
+    Map<String, NodeRemoval> removals = new HashMap<>();
+    nodes.stream().filter(node -> !NodeStates.hasFailed(node))
+        .forEach(node -> NodeRemoval.of(node).ifPresent(removal -> removals.put(Workloads.key(node), removal)));
+    return pods.stream().filter(pod -> {
+      NodeRemoval removal = removals.get(PodStates.node(pod));
+      return removal != null && PodStates.isActive(pod) && !NodeTemplate.isNodeAgent(pod) && removal.spares(pod, now);
+    }).toList();
   }
 
   /** A deleted pod that has ended takes no room, and matters only if its StatefulSet waits for the name. */
@@ -145,6 +174,7 @@ public final class UnderWay {
     workloads.describe(add);
     add.accept("starting nodes become ready", startingNodes);
     add.accept("nodes are removed, and their pods need room elsewhere", leavingNodes);
+    add.accept("pods that their autoscaler does not evict keep their nodes for now", names(sparedPods.stream()));
     add.accept("failed nodes stay down", failedNodes);
     clauses.values().removeIf(List::isEmpty);
     return clauses;
@@ -165,6 +195,16 @@ public final class UnderWay {
   /** Returns the nodes that an autoscaler is removing, or that have a deletion time. */
   public Set<String> leavingNodes() {
     return leavingNodes;
+  }
+
+  /** Returns the pods on those nodes that the autoscaler does not evict, such as those with {@code do-not-disrupt}. */
+  public List<Pod> sparedPods() {
+    return sparedPods;
+  }
+
+  /** Returns the nodes that are down, and are neither starting nor leaving. */
+  public Set<String> failedNodes() {
+    return failedNodes;
   }
 
   /** Returns the nodes that are not ready or have a startup taint, whatever their age. */

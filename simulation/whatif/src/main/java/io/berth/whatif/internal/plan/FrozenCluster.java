@@ -7,11 +7,12 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.script.Script;
 import io.berth.app.workload.internal.Applier;
 import io.berth.app.workload.internal.ControlPlane;
-import io.berth.app.workload.internal.Fields;
+import io.berth.app.workload.internal.NodeOperations;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.selector.NodeTaint;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.RecordingPlayer;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -142,8 +144,22 @@ public final class FrozenCluster implements AutoCloseable {
   /** Cordons the leaving nodes, which may have no taint, so that a plan uses none. Its steps cordon those that it is asked to empty. */
   void closeLeavingNodes(Set<String> except) {
     underWay.leavingNodes().stream().filter(name -> !except.contains(name))
-        .forEach(
-            name -> world.cluster().update(Fields.with(Objects.requireNonNull(world.cluster().node(name)), "spec.unschedulable", true)));
+        .forEach(name -> world.cluster().update(NodeOperations.withCordon(Objects.requireNonNull(world.cluster().node(name)), true)));
+  }
+
+  /** Runs a search while these nodes have the taint of a cordon. They are not cordoned, since that is left to the steps of the plan. */
+  <T> T whileTainted(List<String> nodes, Supplier<T> search) {
+    setCordonTaint(nodes, true);
+    T found = search.get();
+    setCordonTaint(nodes.stream().filter(name -> !NodeOperations.isCordoned(world.cluster().node(name))).toList(), false);
+    return found;
+  }
+
+  private void setCordonTaint(List<String> nodes, boolean on) {
+    for (String name : nodes) {
+      world.cluster().update(NodeOperations.withTaint(Objects.requireNonNull(world.cluster().node(name)), NodeTaint.UNSCHEDULABLE, on));
+    }
+    time().advance(Duration.ZERO);
   }
 
   /** Marks the nodes as a user would, so that a plan may move pods there, but does not propose to remove them. */

@@ -52,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,12 @@ import org.jspecify.annotations.Nullable;
 public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<Pin> lifted, @Nullable Savings savings) {
   /** The results of the scheduler's thread. */
   private record Found(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<String, String> pending,
-      Map<String, List<String>> kept, Steering.Procedure procedure) {}
+      Map<String, List<String>> kept, Steering.Procedure procedure) {
+
+    Set<String> emptiedNodes() {
+      return emptied(goal, snapshot, result.plan());
+    }
+  }
 
   /** A search, the rehearsal of its plan, and sentences on what the changes under way have cost it. */
   private record Attempt(Found found, Rehearsal.Outcome played, List<String> notes) {
@@ -69,7 +75,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     }
 
     int emptiedNodes() {
-      return emptied(found.goal, found.snapshot, found.result.plan()).size();
+      return found.emptiedNodes().size();
     }
   }
 
@@ -108,7 +114,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       }
       prepare(cluster, probe);
       Function<Map<String, String>, Optional<Attempt>> attempt = keptNodes -> progress
-          .during("searching for a plan", () -> find(cluster.time(), probe, forecast, keptNodes, problems))
+          .during("searching for a plan", () -> findWithCordons(cluster, () -> find(cluster.time(), probe, forecast, keptNodes, problems)))
           .map(found -> new Attempt(found, progress.during("playing the plan's steps", () -> play(found, forecast, cluster, ordinary))));
       return inTwoAttempts(forecast, attempt)
           .map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems)))
@@ -159,6 +165,30 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         probe.handle().schedulingExecutor());
     cluster.time().advance(Duration.ofSeconds(1));
     bound.join();
+  }
+
+  /**
+   * Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. That number is found by
+   * bisection, which begins with all of them.
+   */
+  private static Optional<Found> findWithCordons(FrozenCluster cluster, Supplier<Optional<Found>> search) {
+    return search.get().map(first -> {
+      List<String> candidates = CordonCandidates.besides(first.emptiedNodes(), first.goal, first.snapshot);
+      Found best = first;
+      int possible = 0;
+      int impossible = candidates.size() + 1;
+      for (int count = candidates.size(); count > possible; count = (possible + impossible) / 2) {
+        List<String> nodes = Stream.concat(first.emptiedNodes().stream(), candidates.stream().limit(count)).toList();
+        Found next = cluster.whileTainted(nodes, search).orElse(first);
+        if (next.emptiedNodes().containsAll(nodes) && next.pending.size() <= first.pending.size()) {
+          best = next;
+          possible = count;
+        } else {
+          impossible = count;
+        }
+      }
+      return best;
+    });
   }
 
   private Optional<Found> find(VirtualTime time, Probe probe, Forecast forecast, Map<String, String> keptNodes, Problems problems) {

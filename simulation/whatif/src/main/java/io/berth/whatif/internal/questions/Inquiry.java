@@ -138,6 +138,7 @@ public record Inquiry(
     simulation.afterSettling(() -> world.loops().forEach(loop -> loops.put(loop.subject(), loop)));
     Stream.concat(cordoned.stream(), underWay.leavingNodes().stream()).filter(node -> world.cluster().node(node) != null)
         .forEach(node -> simulation.controlPlane().nodes().cordon(node, true));
+    underWay.failedNodes().forEach(simulation.controlPlane().nodes()::evictFromFailed);
     return simulation;
   }
 

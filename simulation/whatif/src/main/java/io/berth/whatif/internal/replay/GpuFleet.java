@@ -8,6 +8,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.internal.gpus.GpuPart;
 import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.nodes.NodeRemoval;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
@@ -49,9 +51,8 @@ import java.util.stream.Stream;
 /** The GPUs and queues of a cluster without its pods: the most that a job of a log could ever get. */
 final class GpuFleet {
 
-  /** The prefixes of taints that mark a node as broken or leaving, rather than as reserved. */
-  private static final List<String> OUT_OF_SERVICE =
-      List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupt");
+  /** The prefixes of taints that mark a node as broken, rather than as reserved. */
+  private static final List<String> OUT_OF_SERVICE = List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/");
 
   private final QueueAccounting accounting = new QueueAccounting(new QueueListener() {}); // logs nothing: the report has the findings
   private final CelSelectors selectors = new CelSelectors();
@@ -117,8 +118,7 @@ final class GpuFleet {
   }
 
   private static boolean isInService(Node node) {
-    boolean cordoned = node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable());
-    return !cordoned && taints(node).noneMatch(GpuFleet::marksOutOfService);
+    return !NodeStates.isCordoned(node) && taints(node).noneMatch(GpuFleet::marksOutOfService);
   }
 
   private static Stream<NodeTaint> taints(Node node) {
@@ -126,7 +126,8 @@ final class GpuFleet {
   }
 
   private static boolean marksOutOfService(NodeTaint taint) {
-    return OUT_OF_SERVICE.stream().anyMatch(taint.key()::startsWith);
+    return OUT_OF_SERVICE.stream().anyMatch(taint.key()::startsWith) || NodeRemoval.isAnnouncedBy(taint.key())
+        || NodeStates.isStartupTaint(taint.key());
   }
 
   private void addGpusOf(Node node) {
