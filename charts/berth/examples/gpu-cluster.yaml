@@ -31,6 +31,7 @@ config:
         - name: Backfill
           args:
             replicaHold: 2m # a replica keeps its GPUs and its quota through a rollout
+            newNodeHold: 5m # a gang keeps a new node while its other nodes are starting
         - name: StaleGangEviction
           args:
             stalenessGracePeriod: 5m # a gang that stays below its minimum gives its GPUs back

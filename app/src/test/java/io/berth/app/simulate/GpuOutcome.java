@@ -2,6 +2,7 @@ package io.berth.app.simulate;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -11,6 +12,16 @@ import tools.jackson.databind.json.JsonMapper;
 record GpuOutcome(JsonNode report) {
   static GpuOutcome of(GpuStory story, String until, Path folder) throws IOException {
     return new GpuOutcome(JsonMapper.shared().readTree(story.simulate(folder, "--until", until, "--timeline", "-o", "json")));
+  }
+
+  /** Plays the story with a scheduler that is killed at this time, and starts again two seconds later. */
+  static GpuOutcome withRestart(Duration at, GpuStory story, String until, Path folder) throws IOException {
+    System.setProperty("berth.internal.restarts", Long.toString(at.toMillis()));
+    try {
+      return of(story, until, folder);
+    } finally {
+      System.clearProperty("berth.internal.restarts");
+    }
   }
 
   private Stream<JsonNode> entries(String list, String workload) {

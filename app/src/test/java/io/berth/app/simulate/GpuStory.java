@@ -84,11 +84,37 @@ final class GpuStory {
     String name = "n" + nodes++;
     add("{apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s}}, spec: {%s}, status: {allocatable: {cpu: 64, memory: 1Ti, %s}}}"
         .formatted(name, labels, spec, gpus == 0 || claims ? "" : "nvidia.com/gpu: " + gpus));
-    return gpus == 0 || !claims ? this : add("""
+    return gpus == 0 || !claims ? this : add(slice(name, gpus));
+  }
+
+  /** Registers a node, which is not ready and offers no GPUs. */
+  GpuStory registers(String time, String node, String labels) {
+    return step(time, """
+        create: {apiVersion: v1, kind: Node, metadata: {name: %s, labels: {%s}}, status: {allocatable: {cpu: 64, memory: 1Ti}},
+          spec: {taints: [{key: node.cilium.io/agent-not-ready, effect: NoSchedule}]}}""".formatted(node, labels));
+  }
+
+  /** Lets a registered node take pods. */
+  GpuStory opens(String time, String node) {
+    return step(time, "patch: node/" + node + ", with: {spec: {taints: null}}");
+  }
+
+  /** Lets a registered node take pods, and offer eight GPUs. */
+  GpuStory starts(String time, String node) {
+    return opens(time, node).step(time,
+        claims ? "create: " + slice(node, 8) : "patch: node/" + node + ", with: {status: {allocatable: {nvidia.com/gpu: 8}}}");
+  }
+
+  GpuStory taint(String time, String node, String key) {
+    return step(time, "patch: node/%s, with: {spec: {taints: [{key: %s, effect: NoSchedule}]}}".formatted(node, key));
+  }
+
+  private static String slice(String name, int gpus) {
+    return """
         {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
          pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: %2$s}}"""
         .formatted(name,
-            IntStream.range(0, gpus).mapToObj(i -> "{name: gpu-%d, attributes: {model: {string: %s}}}".formatted(i, name)).toList()));
+            IntStream.range(0, gpus).mapToObj(i -> "{name: gpu-%d, attributes: {model: {string: %s}}}".formatted(i, name)).toList());
   }
 
   GpuStory queue(String name, int quota) {
@@ -236,6 +262,11 @@ final class GpuStory {
 
     Work inPodGroup(String group) {
       podAnnotations += ", pod-group-name: " + group;
+      return this;
+    }
+
+    Work podsAnnotated(String entry) {
+      podAnnotations += ", " + entry;
       return this;
     }
 

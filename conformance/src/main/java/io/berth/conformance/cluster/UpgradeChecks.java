@@ -94,7 +94,7 @@ public final class UpgradeChecks {
     String values = Files.readString(Path.of(source, "examples/gpu-cluster.yaml"))
         .replace("defaultReclaimMinRuntime: 2m", "usageWindow: " + usageWindow)
         .replace("stalenessGracePeriod: 5m", "stalenessGracePeriod: 30m")
-        .replaceFirst(" +- name: Backfill\n +args:\n +replicaHold: .*\n", "")
+        .replaceFirst(" +- name: Backfill\n +args:\n( +\\w+Hold: .*\n)+", "")
         .replace("pluginConfig:\n", "pluginConfig:\n        - {name: Backfill, args: {holdAfter: 1s, lostMemberHold: 30m}}\n")
         .replace("\nconfig:\n", "\nwebhook: {enabled: false}\nconfig:\n  leaderElection: " + ControlledCluster.PATIENT_ELECTION + "\n");
     release.helm("upgrade", source, "--install", "--values", Files.writeString(berth.folder().resolve("values.yaml"), values).toString());

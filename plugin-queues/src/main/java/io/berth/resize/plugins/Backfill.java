@@ -48,7 +48,8 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
 
   /**
    * Returns the plugin's factory. The arguments are the durations {@code holdAfter} (5m), {@code progressDeadline} (4h),
-   * {@code lostMemberHold} (2m) and {@code replicaHold} (0s). The last keeps the room of a replica through a rollout, and needs queues.
+   * {@code lostMemberHold} (2m), {@code replicaHold} (0s) and {@code newNodeHold} (0s). The last two need queues. They keep the room of
+   * a replica through a rollout, and a new node for a gang whose other nodes are still starting.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */

@@ -6,6 +6,7 @@ import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Room that is held for a job without evictions. It is a picture of its nodes at the job's start: with the job's pods, and without the pods
@@ -34,6 +36,7 @@ public final class JobRoom implements RoomHold {
   final Set<String> closedNodes = new LinkedHashSet<>();
   InQueues inQueues;
   boolean isKeptAfterLoss;
+  private @Nullable Instant awaitsNodesUntil;
   private BooleanSupplier isForReplicas = () -> false;
 
   /** Whether a pod may use the held room. */
@@ -101,6 +104,17 @@ public final class JobRoom implements RoomHold {
   public JobRoom forReplicasWhile(BooleanSupplier condition) {
     isForReplicas = condition;
     return this;
+  }
+
+  /** Marks the hold as that of a gang whose other nodes are starting. */
+  public JobRoom awaitingNodesUntil(Instant expiry) {
+    awaitsNodesUntil = expiry;
+    return this;
+  }
+
+  /** Returns when such a hold expires, or {@code null} for any other. */
+  public @Nullable Instant awaitsNodesUntil() {
+    return awaitsNodesUntil;
   }
 
   boolean isForReplicas() {

@@ -13,16 +13,18 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places that a gang keeps after it has lost one of the nodes for which it has evicted. They stay held until its next search has
- * answered, so that the search finds them free.
+ * The places that a gang keeps after it has lost one of the nodes for which it has evicted, or a {@linkplain FurtherLosses
+ * further member}. They stay held until its next search has answered, so that the search finds them free.
  *
  * <p>For example, a gang has emptied 16 nodes, and one of them fails. Without this hold, the victims would start again on the other 15 in
  * the same second, and would then be protected. With it, the gang evicts on one more node.
@@ -31,10 +33,14 @@ final class KeptPlaces {
   /** The hold also outlasts a refusal that ends within this time, such as the minimum run time of a new borrower. */
   private static final Duration LONGEST = Duration.ofMinutes(3);
 
+  /** A gang that awaits a replacement keeps its places while its victims stop, if they do so within this time. */
+  private static final Duration LONGEST_FOR_REPLACEMENT = Duration.ofMinutes(15);
+
   private final RoomTracker room;
   private final Handle handle;
   private final List<PodInfo> members;
   private final Set<String> uids;
+  private final @Nullable PodGroupState gang;
   private final Instant expiry;
   private final Alarm alarm;
   private final JobRoom hold;
@@ -56,12 +62,14 @@ final class KeptPlaces {
     this.room = room;
     this.handle = handle;
     members = lost.request().placements().stream().map(RoomRequest.Placement::pod).toList();
-    PodGroupState gang = handle.podGroups().of(members.get(0));
-    uids = Stream.concat(members.stream(), gang == null ? Stream.empty() : gang.pending().stream()).map(PodInfo::uid)
-        .collect(Collectors.toSet());
-    expiry = handle.timers().now().plus(LONGEST);
+    gang = handle.podGroups().of(members.get(0));
+    uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
     alarm = new Alarm(handle, this::review);
     List<PodInfo> present = leaving.stream().filter(pod -> RoomTracker.latest(handle, pod) != null).toList();
+    Instant now = handle.timers().now();
+    Stream<Instant> endsOfVictims = lacksMembers() ? present.stream().map(pod -> LeavingPods.dueAt(pod, now)) : Stream.empty();
+    expiry = endsOfVictims.filter(now.plus(LONGEST_FOR_REPLACEMENT)::isAfter).reduce(now.plus(LONGEST),
+        BinaryOperator.maxBy(Comparator.naturalOrder()));
     var view = new JobHold(gang == null ? "pod " + members.get(0).key() : "gang " + gang.root().name(),
         places.stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), present, null);
     int openAbove = lost.isExclusive() ? Integer.MAX_VALUE : Math.max(lost.heldUpTo, places.get(0).priority());
@@ -72,7 +80,12 @@ final class KeptPlaces {
   }
 
   boolean isFor(PodInfo pod) {
-    return uids.contains(pod.uid());
+    return uids.contains(pod.uid()) || (gang != null && gang.equals(handle.podGroups().of(pod)));
+  }
+
+  /** Returns whether the gang cannot search yet, because a replacement has not been created. */
+  private boolean lacksMembers() {
+    return gang != null && !gang.hasMinimum() && gang.missingCore().isEmpty();
   }
 
   private void begin() {
@@ -106,7 +119,9 @@ final class KeptPlaces {
     if (members.stream().anyMatch(pod -> RoomTracker.isGoing(handle, pod))) {
       return "a member was deleted";
     }
-    boolean isRefused = hasSearched && members.stream().noneMatch(this::mayYetWin);
+    hasSearched &= !lacksMembers();
+    Stream<PodInfo> asking = Stream.concat(members.stream(), gang == null ? Stream.empty() : gang.missingCore().stream());
+    boolean isRefused = hasSearched && asking.noneMatch(this::mayYetWin);
     return isRefused || !handle.timers().now().isBefore(expiry) ? "the gang has found no further node" : null;
   }
 

@@ -245,8 +245,7 @@ final class OpenReservation implements Reservation {
         handle.activator().activate(waitingWinners());
       }
     } else if (request.isAllOrNothing()) {
-      List<PodInfo> others = slots.values().stream().filter(slot -> isWaiting(slot) && !awayNodes.contains(slot))
-          .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
+      List<PodInfo> others = usablePlaces();
       List<PodInfo> gone = room.leavingFor(this);
       abandon(why);
       if (hasEvicted()) {
@@ -256,6 +255,12 @@ final class OpenReservation implements Reservation {
       release(absence.slot().pod(), why);
       reviewLater();
     }
+  }
+
+  /** Returns the waiting winners with their nodes, unless those are away. */
+  List<PodInfo> usablePlaces() {
+    return slots.values().stream().filter(slot -> isWaiting(slot) && !awayNodes.contains(slot))
+        .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
   }
 
   @Override

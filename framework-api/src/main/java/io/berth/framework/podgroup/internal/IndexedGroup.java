@@ -243,8 +243,7 @@ public final class IndexedGroup implements PodGroupState {
     }
     List<Member> others = members.values().stream().filter(member -> !member.run.equals(own.run) && member.deployment().equals(deployment))
         .filter(member -> member.isPlaced() || member.phase == Member.Phase.PENDING).toList();
-    Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(others.stream().map(member -> member.pod).toList());
-    return root.hasMinimum(leaf -> existingIn(leaf) - lost.getOrDefault(leaf, List.of()).size())
+    return hasQuorumWithout(others.stream().map(member -> member.pod).toList())
         ? others.stream().filter(Member::isPlaced).map(member -> member.pod).collect(Collectors.toSet())
         : Set.of();
   }
@@ -255,6 +254,12 @@ public final class IndexedGroup implements PodGroupState {
 
   boolean hasQuorum() {
     return root.hasMinimum(this::existingIn);
+  }
+
+  /** Returns whether enough members would exist without some of the placed and pending ones. */
+  public boolean hasQuorumWithout(List<PodInfo> some) {
+    Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(some);
+    return root.hasMinimum(leaf -> existingIn(leaf) - lost.getOrDefault(leaf, List.of()).size());
   }
 
   /** Returns whether the root, or a subgroup with running members, lacks its minimum, and no member has succeeded. */

@@ -136,9 +136,9 @@ public final class PodGroupIndex implements PodGroups {
     onJobMember = callback;
   }
 
-  /** Sets a callback for a bound member that begins to leave its group. It is called while the index changes, and may read only the group. */
+  /** Adds a callback for a bound member that begins to leave its group. It runs while the index changes, and may read only the group. */
   public void onMemberLost(BiConsumer<IndexedGroup, PodInfo> callback) {
-    onMemberLost = callback;
+    onMemberLost = onMemberLost.andThen(callback);
   }
 
   /** Reports the state of a Job, or with {@code null} its deletion. Only its succeeded pods and failed indexes are read. */

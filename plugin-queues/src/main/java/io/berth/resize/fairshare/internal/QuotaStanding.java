@@ -74,6 +74,11 @@ public record QuotaStanding(List<String> path, Set<String> above, Set<String> bo
     return resource == QueueResource.GPU || quota == null || quota.signum() != 0 || job.get(QueueResource.GPU).signum() == 0;
   }
 
+  /** Returns whether the job has a queue, and stays within the quota of that queue. */
+  public boolean isWithinOwnQuota() {
+    return !path.isEmpty() && !borrowing.contains(path.get(0));
+  }
+
   /** Returns whether the job stays within the quota of at least one of its queues. */
   public boolean ownsAnyLevel() {
     return borrowing.size() < path.size();

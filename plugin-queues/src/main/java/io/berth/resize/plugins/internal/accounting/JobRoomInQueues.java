@@ -62,17 +62,27 @@ public final class JobRoomInQueues {
   private Sums read(JobRoom hold) {
     Map<String, QueueUsage> demand = new TreeMap<>();
     QueueAmounts toCome = accounting.amountsOf(hold.inQueues().toCome());
-    for (RoomRequest.Placement member : hold.arriving()) {
+    for (RoomRequest.Placement member : isBesideOwnTurn(hold) ? List.<RoomRequest.Placement>of() : hold.arriving()) {
       Vacancy vacancy = vacancies.leftBy(member.pod());
       if (vacancy != null) {
         add(demand, vacancy.membership, vacancy.charge);
-      } else if (accounting.rules().reads(member.pod().pod())) {
+      } else if (accounting.rules().reads(member.pod().pod()) && !hasQuotaOfReplica(member)) {
         QueuePod pod = QueuePod.of(member.pod());
         add(demand, accounting.membership(pod), accounting.demand(pod, member.node()).plus(toCome));
         toCome = QueueAmounts.ZERO;
       }
     }
     return new Sums(demand, hold.inQueues().gone().stream().map(PodInfo::key).collect(Collectors.toSet()), new HashMap<>());
+  }
+
+  /** The turn of a gang keeps room in its queues for all members, also for those that it holds new nodes for. */
+  private boolean isBesideOwnTurn(JobRoom hold) {
+    return hold.awaitsNodesUntil() != null && holdFor(hold.arriving().get(0).pod()).isPresent();
+  }
+
+  /** A replacement that has its turn must not keep its quota a second time. */
+  private boolean hasQuotaOfReplica(RoomRequest.Placement member) {
+    return !member.standIn() && vacancies.needsOtherNode(member.pod());
   }
 
   private void add(Map<String, QueueUsage> sums, Membership member, QueueAmounts amounts) {
@@ -116,10 +126,10 @@ public final class JobRoomInQueues {
     return sums == null ? Set.of() : sums.demand.keySet();
   }
 
-  /** Returns the hold that keeps room for this pod. */
+  /** Returns the hold that keeps room for this pod, other than one that awaits starting nodes. */
   public Optional<JobRoom> holdFor(PodInfo pod) {
-    return byHold.keySet().stream().filter(hold -> hold.arriving().stream().anyMatch(member -> member.pod().uid().equals(pod.uid())))
-        .findFirst();
+    return byHold.keySet().stream().filter(hold -> hold.awaitsNodesUntil() == null)
+        .filter(hold -> hold.arriving().stream().anyMatch(member -> member.pod().uid().equals(pod.uid()))).findFirst();
   }
 
   private QueueUsage kept(JobRoom hold, String queue) {

@@ -5,14 +5,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.Taint;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,13 +34,14 @@ import java.util.stream.Stream;
  * 12:05:30, and the queue has the room back at 12:06:00.
  *
  * <p>Such a pod counts only against bounds, and never as {@link PlannedUsage}. Otherwise a queue at its quota would seem to borrow, and lose
- * the pod's replacement to a reclaim.
+ * the pod's replacement to a reclaim. With {@code leastLostWork}, that holds as soon as the node is lost; see {@link #isDead}.
  */
 public final class LostPods {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Ticker ticker;
   private final Set<String> unreachable = new HashSet<>();
+  private final Set<String> reachable = new HashSet<>();
   /** By UID, also after their nodes have returned. */
   private final Set<String> lostPods = new HashSet<>();
   private final Usage<Ending> terminating;
@@ -72,6 +72,14 @@ public final class LostPods {
     return unreachable.contains(pod.nodeName());
   }
 
+  /**
+   * Returns whether the pod's node is unreachable or deleted, and {@code leastLostWork} therefore leaves the pod out of the planned usage.
+   * Kubernetes deletes such a pod only minutes later, while its node has left the total at once.
+   */
+  public boolean isDead(PodInfo pod) {
+    return queues.savesWork() && !pod.nodeName().isEmpty() && !reachable.contains(pod.nodeName());
+  }
+
   boolean isWrittenOff(PodInfo pod) {
     return writtenOff.contains(pod.uid());
   }
@@ -87,18 +95,13 @@ public final class LostPods {
 
   void nodeChanged(Node node, boolean exists) {
     String name = node.getMetadata().getName();
-    boolean isLost = exists && isUnreachable(node);
+    boolean isLost = exists && NodeStates.isUnreachable(node);
+    if (exists && !isLost ? reachable.add(name) : reachable.remove(name)) {
+      queues.placed().keysOn(name).forEach(queues.planned()::podChanged);
+    }
     if (isLost ? unreachable.add(name) : unreachable.remove(name)) {
       ticker.request();
     }
-  }
-
-  private static boolean isUnreachable(Node node) {
-    Stream<Taint> taints = Stream.ofNullable(node.getSpec()).flatMap(spec -> Stream.ofNullable(spec.getTaints())).flatMap(List::stream);
-    Stream<NodeCondition> conditions =
-        Stream.ofNullable(node.getStatus()).flatMap(status -> Stream.ofNullable(status.getConditions())).flatMap(List::stream);
-    return taints.anyMatch(taint -> "node.kubernetes.io/unreachable".equals(taint.getKey()))
-        || conditions.anyMatch(condition -> "Ready".equals(condition.getType()) && "Unknown".equals(condition.getStatus()));
   }
 
   void queuesEdited() {

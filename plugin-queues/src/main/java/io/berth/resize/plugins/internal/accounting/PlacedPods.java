@@ -9,6 +9,7 @@ import io.berth.resize.queues.QueuePod;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -16,16 +17,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** An index of the placed pods by queue, preemptibility and the priority of their jobs. It follows trials, as the accounting does. */
+/** An index of the placed pods by queue, preemptibility and the priority of their jobs, and by node. It follows trials. */
 public final class PlacedPods {
   private final QueueAccounting accounting;
   private final Map<Section, NavigableMap<Integer, Set<String>>> keys = new HashMap<>();
   private final Map<String, Place> places = new HashMap<>();
+  private final Map<String, Set<String>> keysByNode = new HashMap<>();
   private Consumer<String> onReclassified = queue -> {};
 
   private record Section(String queue, boolean preemptible) {}
 
-  private record Place(Section section, int priority) {}
+  private record Place(Section section, int priority, String node) {}
 
   PlacedPods(QueueAccounting accounting) {
     this.accounting = accounting;
@@ -35,16 +37,19 @@ public final class PlacedPods {
   void podChanged(String key) {
     QueuePod pod = accounting.pod(key);
     PodJob job = pod == null || !pod.placed() ? null : accounting.job(pod);
-    Place after = job == null ? null : new Place(new Section(job.membership().queue(), job.membership().preemptible()), job.priority());
+    Place after = pod == null || job == null ? null
+        : new Place(new Section(job.membership().queue(), job.membership().preemptible()), job.priority(), pod.node());
     Place before = after == null ? places.remove(key) : places.put(key, after);
     if (before != null && !before.equals(after)) {
       NavigableMap<Integer, Set<String>> section = requireNonNull(keys.get(before.section));
       section.computeIfPresent(before.priority, (priority, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
       keys.remove(before.section, Map.of());
+      keysByNode.computeIfPresent(before.node, (node, pods) -> pods.remove(key) && pods.isEmpty() ? null : pods);
     }
     if (after != null && !after.equals(before)) {
       keys.computeIfAbsent(after.section, unused -> new TreeMap<>()).computeIfAbsent(after.priority, unused -> new LinkedHashSet<>())
           .add(key);
+      keysByNode.computeIfAbsent(after.node, unused -> new LinkedHashSet<>()).add(key);
       if (before != null && after.section.preemptible && (!after.section.equals(before.section) || after.priority < before.priority)) {
         onReclassified.accept(after.section.queue);
       }
@@ -54,6 +59,10 @@ public final class PlacedPods {
   /** Sets the callback for the queue of a running, preemptible pod that has just become preemptible, joined it, or lost priority. */
   public void onReclassified(Consumer<String> callback) {
     onReclassified = callback;
+  }
+
+  List<String> keysOn(String node) {
+    return List.copyOf(keysByNode.getOrDefault(node, Set.of()));
   }
 
   public int size() {

@@ -42,8 +42,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The usage of queues once the open requests for room are complete: with their winners, and without terminating pods and victims.
- * Pods behind scheduling gates request nothing. The sums are derived from the room service's stores, which they follow pod by pod.
+ * The usage of queues once the open requests for room are complete: with their winners, and without terminating pods, victims
+ * and {@link LostPods}. Pods behind scheduling gates request nothing. The sums are derived from the room service's stores, which they
+ * follow pod by pod.
  */
 public final class PlannedUsage {
   private final Handle handle;
@@ -308,7 +309,8 @@ public final class PlannedUsage {
   private @Nullable Correction correction(QueuePod pod) {
     PodInfo latest = handle.pod(pod.key());
     boolean leaves = latest != null && (isLeaving(latest) || isLost.test(latest));
-    boolean withdrawn = latest != null && (latest.terminating() ? leaves : !pod.placed() && !latest.schedulingGates().isEmpty());
+    boolean isEnding = latest != null && (latest.terminating() || isLost.test(latest));
+    boolean withdrawn = latest != null && (isEnding ? leaves : !pod.placed() && !latest.schedulingGates().isEmpty());
     String reservedNode = pod.placed() || withdrawn || !isReserved(pod) ? null : requireNonNull(winners.get(pod.key())).node();
     if (reservedNode == null && !withdrawn && !leaves) {
       return null;

@@ -47,6 +47,11 @@ public final class PodGpus {
     return all;
   }
 
+  /** Returns the sum of {@link #usesOf(PodInfo)}. */
+  double countOf(PodInfo pod) {
+    return usesOf(pod).stream().mapToDouble(GpuUse::amount).sum();
+  }
+
   /** Returns the holders of the GPUs that each serve one of these pending pods alone, and have no devices yet. */
   public Set<String> ownClaimsOf(List<PodInfo> members) {
     Map<String, Long> users = members.stream().flatMap(member -> usesOf(member.withNodeName("")).stream().map(GpuUse::holder).distinct())

@@ -71,6 +71,7 @@ public final class SchedulerQueues implements QueueListener {
   private final JobRanks ranks;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
+  private final StartingNodes starting;
   private final UnreleasedPods ended;
   private final HeldRoom held;
   private final OrphanPods orphans;
@@ -91,10 +92,11 @@ public final class SchedulerQueues implements QueueListener {
     ranks = new JobRanks(this, held.shortcutCheck());
     vacancies = new Vacancies(handle, this);
     jobRoom = new JobRoomInQueues(handle, accounting, vacancies);
-    planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod));
+    planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod) || lost().isDead(pod));
     planned.onChange(queue -> version++);
     Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
     lost = new LostPods(handle, this);
+    starting = new StartingNodes(handle, accounting);
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
     unusedReservations = new UnusedReservations(handle);
@@ -185,6 +187,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public LostPods lost() {
     return lost;
+  }
+
+  public StartingNodes starting() {
+    return starting;
   }
 
   public Stream<String> pathOf(PodInfo pod) {
@@ -392,6 +398,7 @@ public final class SchedulerQueues implements QueueListener {
       }
       if (object instanceof Node node) {
         lost.nodeChanged(node, after != null);
+        starting.nodeChanged(node, after != null);
         nodes.nodeChanged(node.getMetadata().getName());
       } else if (object instanceof ResourceClaim) {
         String key = object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
@@ -433,6 +440,7 @@ public final class SchedulerQueues implements QueueListener {
   @Override
   public void gpusChanged(String node) {
     nodes.nodeChanged(node);
+    starting.gpusChanged(node);
     subscribers.forEach(each -> each.gpusChanged(node));
   }
 

@@ -152,6 +152,22 @@ public final class Vacancies {
     return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
   }
 
+  /** Returns whether the pod replaces a replica whose quota is held for it, and whose node it cannot use. */
+  public boolean needsOtherNode(PodInfo pod) {
+    return !byUid.isEmpty() && openTo(pod).anyMatch(Vacancies::awaitsOtherNode);
+  }
+
+  private static boolean awaitsOtherNode(Vacancy vacancy) {
+    return vacancy.isNodeGivenUp && vacancy.state == Vacancy.State.AWAITS_START;
+  }
+
+  /** Returns the non-preemptible quota that terminating pods have passed on, or pass on to replacements that need other nodes. */
+  public QueueUsage passedOnElsewhere(String queue) {
+    QueueAmounts sum = in(queue).filter(each -> awaitsOtherNode(each) || each.heir != null).filter(this::isOldestOfItsReplica)
+        .map(this::quotaStillUsedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
+  }
+
   /** Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. */
   private boolean isOldestOfItsReplica(Vacancy vacancy) {
     return vacancy.predecessors.stream().flatMap(uid -> Stream.ofNullable(byUid.get(uid)))

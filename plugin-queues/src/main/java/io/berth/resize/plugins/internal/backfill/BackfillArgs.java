@@ -13,15 +13,18 @@ import java.util.Map;
  * @param progressDeadline how long a hold lasts without progress
  * @param lostMemberHold how long a gang keeps a lost member's room, after its Job's backoff; zero turns that off
  * @param replicaHold how long a service keeps the room and quota of a replica that has gone; zero turns that off
+ * @param newNodeHold how long a gang keeps a new node while its other nodes are starting; zero turns that off
  */
-public record BackfillArgs(Duration holdAfter, Duration progressDeadline, Duration lostMemberHold, Duration replicaHold) {
+public record BackfillArgs(Duration holdAfter, Duration progressDeadline, Duration lostMemberHold, Duration replicaHold,
+    Duration newNodeHold) {
   public static BackfillArgs read(Map<String, ?> values) {
     ArgsReader reader = ArgsReader.of(Backfill.NAME + "Args", values);
     var args = new BackfillArgs(
         FairShareArgs.duration(reader, "holdAfter", Duration.ofMinutes(5)),
         FairShareArgs.duration(reader, "progressDeadline", Duration.ofHours(4)),
         FairShareArgs.duration(reader, "lostMemberHold", Duration.ofMinutes(2)),
-        FairShareArgs.duration(reader, "replicaHold", Duration.ZERO));
+        FairShareArgs.duration(reader, "replicaHold", Duration.ZERO),
+        FairShareArgs.duration(reader, "newNodeHold", Duration.ZERO));
     if (args.progressDeadline.isZero()) {
       reader.problems().add(reader.path("progressDeadline"), "is 0, so every hold would expire at once; use a duration such as 4h");
     }

@@ -25,6 +25,7 @@ import io.berth.resize.plugins.internal.reclaim.Shares;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Breach;
+import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
@@ -124,6 +125,12 @@ public final class OptionalQueues {
   /** Returns whether the pod yields to all pods of queues, so that no room is held for it. */
   boolean isPlaceholder(PodInfo pod) {
     return queues != null && queues.isPlaceholder(pod);
+  }
+
+  /** Returns whether a limit or quota keeps the pod out of the scheduling queue. */
+  boolean isHeldAtBound(PodInfo pod) {
+    Hold hold = limits == null ? null : limits.held().holdOf(pod);
+    return hold != null && hold.isOverBound();
   }
 
   boolean awaitsPredecessor(PodInfo pod) {

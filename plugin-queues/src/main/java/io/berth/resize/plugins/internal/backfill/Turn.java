@@ -27,6 +27,7 @@ import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.plugins.internal.reasons.TurnRefusals;
 import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -438,19 +439,19 @@ final class Turn {
   }
 
   private boolean isHeld(Choice other) {
-    return uids(other.awaited()).equals(awaited.keySet()) && seatsOf(other).equals(seatsOf(choice)) && other.later.equals(choice.later)
-        && devicesOf(other).equals(devicesOf(choice));
+    return uids(other.awaited()).equals(awaited.keySet()) && seatsOf(other.nodes.placed()).equals(seatsOf(placed()))
+        && other.later.equals(choice.later) && devicesOf(other.nodes.devices()).equals(devicesOf(choice.nodes.devices()));
   }
 
   /** Leaves out the ID of each share, which every trial draws anew. */
-  private static List<List<Object>> devicesOf(Choice choice) {
-    return choice.nodes.devices().values().stream().flatMap(List::stream).flatMap(result -> result.getDevices().getResults().stream())
+  static List<List<Object>> devicesOf(Map<String, List<AllocationResult>> byNode) {
+    return byNode.values().stream().flatMap(List::stream).flatMap(result -> result.getDevices().getResults().stream())
         .map(device -> Arrays.<Object>asList(device.getDriver(), device.getPool(), device.getDevice(), device.getConsumedCapacity()))
         .toList();
   }
 
-  private static Map<String, List<Object>> seatsOf(Choice choice) {
-    return choice.nodes.placed().stream()
+  static Map<String, List<Object>> seatsOf(List<PodInfo> placed) {
+    return placed.stream()
         .collect(Collectors.toMap(PodInfo::uid, pod -> List.of(pod.nodeName(), pod.resources().onNode(), pod.labels())));
   }
 

@@ -13,6 +13,7 @@ import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.SharedWatches;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.usage.Charge;
@@ -73,6 +74,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private final TurnObstacles obstacles;
   private final LostMembers lostMembers;
   private final @Nullable LostReplicas lostReplicas;
+  private final @Nullable NewNodes newNodes;
   private final Usage<PodState> pods;
   private final Turn.Parts parts;
   /** Oldest first. Copied on write, since beginning or ending a turn calls back. */
@@ -104,6 +106,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
     lostReplicas = args.replicaHold().isZero() ? null : new LostReplicas(handle, args.replicaHold(), lostMembers);
     parts = new Turn.Parts(handle, args, ends, queues, obstacles, lostMembers, new LaterPods(handle, queues));
+    newNodes = args.newNodeHold().isZero() ? null : new NewNodes(parts, waiting, pod -> turnOf(pod) != null);
     HoldMetrics.publish(handle, queues, turns);
     HeldRoom.of(handle).setTurnGiver(this);
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
@@ -173,6 +176,10 @@ public final class Turns implements HeldRoom.TurnGiver {
       waiting.remove(pod);
     }
     reviewIfMember(pod);
+    if (newNodes != null && newNodes.isActive()) {
+      newNodes.podChanged(pod);
+      clusterChanged();
+    }
     if (before != null && before.allocated() && (after == null || pod.terminating()) && ends.of(before.pod()) == null) {
       obstacles.roomReleased(pod, before.pod().nodeName());
       reviewPauses();
@@ -192,7 +199,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   }
 
   private void clusterChanged() {
-    if ((!turns.isEmpty() || waiting.hasPauses()) && !handle.planning().isInTrial()) {
+    if ((!turns.isEmpty() || waiting.hasPauses() || hasNewNodes()) && !handle.planning().isInTrial()) {
       reviewAfterPause(handle.timers().now());
     }
   }
@@ -205,9 +212,27 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   /** The event that brings a node back also wakes later jobs, which must not get there before the hold does. */
   private void reviewIfNodeChanged() {
-    if (hasNodeChanged && leading && (!turns.isEmpty() || waiting.hasPauses())) {
+    if (hasNodeChanged && leading && (!turns.isEmpty() || waiting.hasPauses() || hasNewNodes())) {
       review();
+    } else if (leading && newNodes != null && newNodes.takeUrgentChange()) {
+      reviewNewNodes();
     }
+  }
+
+  private boolean hasNewNodes() {
+    return newNodes != null && newNodes.isActive();
+  }
+
+  private void reviewNewNodes() {
+    if (newNodes != null && newNodes.isActive()) {
+      newNodes.review();
+      reviewAt(newNodes.nextExpiry());
+    }
+  }
+
+  /** Returns the answer to a pod whose gang keeps new nodes, or {@code null}. */
+  private @Nullable Refusal noticeOfNewNodes(PodInfo pod) {
+    return newNodes == null ? null : newNodes.noticeFor(pod);
   }
 
   /** A Job gets its start time after its pods exist, so they may have been kept out for lack of a deadline. */
@@ -226,12 +251,12 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public @Nullable Object admissionKey(PodInfo pod) {
     boolean isUnique = turns.stream().anyMatch(turn -> turn.isFor(pod) || turn.yieldsTo(pod)) || lostMembers.isReplacement(pod)
-        || parts.laterPods().isFor(pod) || queues.replacesReplica(pod);
+        || parts.laterPods().isFor(pod) || queues.replacesReplica(pod) || noticeOfNewNodes(pod) != null;
     return isUnique ? null : ends.deadlinesOf(pod);
   }
 
   private void reviewIfMember(PodInfo pod) {
-    if (turnOf(pod) != null) {
+    if (turnOf(pod) != null || noticeOfNewNodes(pod) != null) {
       reviewAt(handle.timers().now());
     }
   }
@@ -335,6 +360,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!waiting.hasPauses()) {
       obstacles.allChanged(); // frees their memory
     }
+    reviewNewNodes();
     if (!chooseJobs(renewAll())) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
@@ -380,7 +406,9 @@ public final class Turns implements HeldRoom.TurnGiver {
    */
   private boolean tryToBegin(WaitingOrder.First first, Map<Turn, WaitingJob> holders, @Nullable WaitingJob firstBlocked) {
     WaitingJob job = first.job();
-    NoTurn withoutSearch = obstacles.beforeSearch(job);
+    Refusal notice = noticeOfNewNodes(job.head());
+    NoTurn withoutSearch =
+        notice == null ? obstacles.beforeSearch(job) : NoTurn.until(() -> noticeOfNewNodes(job.head()) == null).saying(notice);
     if (withoutSearch != null) {
       waiting.passOver(job, withoutSearch, pause);
       return true;

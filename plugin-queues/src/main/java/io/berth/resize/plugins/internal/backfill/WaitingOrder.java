@@ -19,14 +19,17 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WaitingOrder {
   private static final Comparator<Waiter> OLDEST_FIRST = Comparator.comparing(Waiter::created).thenComparing(waiter -> waiter.pod.key());
+  private static final Comparator<Waiter> IN_LINE = Comparator.comparingInt((Waiter waiter) -> waiter.lane.priority).reversed()
+      .thenComparing(waiter -> waiter.lane.elastic).thenComparing(OLDEST_FIRST);
   private static final Duration SHORTEST_PAUSE = Duration.ofMinutes(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(30);
   private static final int TOLERATED_TAKE_BACKS = 3;
@@ -47,9 +52,13 @@ final class WaitingOrder {
   private final Handle handle;
   private final OptionalQueues queues;
   private final Duration holdAfter;
+  private final Comparator<Waiter> order = Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST);
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final Map<String, Waiter> byUid = new HashMap<>();
   private final Map<Lane, NavigableSet<Waiter>> lanes = new LinkedHashMap<>();
+
+  /** All pods by queue, also those that are paused. */
+  private final Map<String, NavigableSet<Waiter>> lines = new TreeMap<>();
   /** By the lane, the UID of the controller, or the single waiter that is paused. */
   private final Map<Object, Pause> pauses = new LinkedHashMap<>();
   private final Map<String, TakenBack> takenBack = new HashMap<>();
@@ -97,6 +106,7 @@ final class WaitingOrder {
     Waiter waiter = byUid.remove(pod.uid());
     if (waiter != null) {
       leaveLane(waiter);
+      lines.computeIfPresent(waiter.lane.queue, (queue, all) -> all.remove(waiter) && all.isEmpty() ? null : all);
     }
   }
 
@@ -151,18 +161,23 @@ final class WaitingOrder {
     }
     byUid.values().stream().filter(waiter -> waiter.lane.elastic != isElastic(waiter.pod))
         .forEach(waiter -> changed.putIfAbsent(waiter.pod.uid(), waiter.pod));
+    readChanged();
+    for (Object key : List.copyOf(pauses.keySet())) {
+      if (isOver(requireNonNull(pauses.get(key)))) {
+        resume(requireNonNull(pauses.remove(key)));
+      }
+    }
+  }
+
+  private void readChanged() {
     for (PodInfo pod : List.copyOf(changed.values())) {
       remove(pod);
       if (!queues.isPlaceholder(pod)) {
         var waiter = new Waiter(pod, laneOf(pod), PodAges.of(handle).since(pod));
         byUid.put(pod.uid(), waiter);
+        lines.computeIfAbsent(waiter.lane.queue, queue -> new TreeSet<>(IN_LINE)).add(waiter);
         enterLane(waiter);
         pauseIfRefusedOften(waiter);
-      }
-    }
-    for (Object key : List.copyOf(pauses.keySet())) {
-      if (isOver(requireNonNull(pauses.get(key)))) {
-        resume(requireNonNull(pauses.remove(key)));
       }
     }
   }
@@ -207,14 +222,13 @@ final class WaitingOrder {
     return null;
   }
 
-  private @Nullable WaitingJob jobOf(PodInfo pod) {
+  @Nullable WaitingJob jobOf(PodInfo pod) {
     PodInfo latest = handle.pod(pod.key());
     return latest == null ? null : WaitingJob.of(latest, handle);
   }
 
   private @Nullable Waiter firstDue(BiPredicate<Lane, PodInfo> among) {
     Instant limit = handle.timers().now().minus(holdAfter);
-    Comparator<Waiter> order = Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST);
     Map<String, Waiter> firstByQueue = new LinkedHashMap<>();
     lanes.values().stream().map(NavigableSet::first)
         .filter(waiter -> !waiter.created.isAfter(limit) && !pauses.containsKey(waiter.lane) && among.test(waiter.lane, waiter.pod))
@@ -231,6 +245,13 @@ final class WaitingOrder {
     }
     int byQueue = elasticLast != 0 ? elasticLast : queues.compareQueues(a, b);
     return byQueue != 0 ? byQueue : byPriority;
+  }
+
+  /** Returns the lines of some queues, in their order. A line has all waiting pods by priority and age, however young or paused. */
+  List<Iterator<PodInfo>> lines(Predicate<String> amongQueues) {
+    readChanged();
+    return lines.entrySet().stream().filter(line -> amongQueues.test(line.getKey())).map(Map.Entry::getValue)
+        .sorted(Comparator.comparing(NavigableSet::first, order)).map(line -> line.stream().map(Waiter::pod).iterator()).toList();
   }
 
   /** Returns all pods that were known at the last {@link #refresh}, the oldest first. */

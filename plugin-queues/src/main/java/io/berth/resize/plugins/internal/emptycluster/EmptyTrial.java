@@ -6,6 +6,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -60,7 +61,7 @@ final class EmptyTrial {
     return new Verdict.Hopeless(members, topology, places.count, closed, rejections);
   }
 
-  /** Counts again with all taints tolerated. Open nodes go first and cordoned ones next, so that the smallest change is named. */
+  /** Counts again with all taints tolerated. Open nodes go first, cordoned ones next and leaving ones last, to name the least change. */
   private List<NodeInfo> closedNodesThatHelp(List<PodInfo> members, List<String> topology) {
     Set<String> closed = rejections.entrySet().stream().filter(rejection -> kinds.kindOf(rejection.getKey()) == RejectionKind.CLOSED_NODE)
         .flatMap(rejection -> rejection.getValue().stream()).map(NodeInfo::name).collect(Collectors.toSet());
@@ -68,8 +69,8 @@ final class EmptyTrial {
       return List.of();
     }
     rejections.clear();
-    Comparator<NodeInfo> order =
-        Comparator.comparing((NodeInfo node) -> closed.contains(node.name())).thenComparing(node -> !node.unschedulable());
+    Comparator<NodeInfo> order = Comparator.comparing((NodeInfo node) -> closed.contains(node.name()))
+        .thenComparing(node -> NodeStates.isLeaving(node.node())).thenComparing(node -> !node.unschedulable());
     Places places = inBestDomain(members.stream().map(this::toleratingAll).toList(), topology, nodes.stream().sorted(order).toList());
     return places.count < members.size() ? List.of() : places.nodes.stream().filter(node -> closed.contains(node.name())).toList();
   }

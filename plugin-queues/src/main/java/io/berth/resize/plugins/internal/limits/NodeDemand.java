@@ -22,6 +22,7 @@ import io.berth.resize.queues.QueueUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a queue with a limit of 4 GPUs uses one, and pods of 2, 2 and 1 GPUs wait in this order. Each of them is within the limit
  * alone. The first and the third ask for nodes, and the second is reported as held.
+ *
+ * <p>The replacement of a drained replica comes first too. It inherits the quota of the terminating pod, so only a limit counts both.
  *
  * <p>Some jobs are helped by no node, such as one with a misspelled node selector. So a job that still fails after it has asked for
  * {@link #TURN} goes behind all others. That needs no timer, since the scheduler retries each waiting pod every few minutes.
@@ -67,6 +70,9 @@ public final class NodeDemand implements QueueListener {
   private final Map<String, Job> byPodKey = new HashMap<>();
   /** By the highest queue whose bounds apply to the jobs. Jobs of different scopes do not compete. */
   private final Map<String, Scope> scopes = new HashMap<>();
+
+  /** By queue, for the present answer or review. */
+  private final Map<String, QueueUsage> passedOn = new HashMap<>();
   private long nextSequence;
   private long jobsSentBack;
   private boolean queuesEdited;
@@ -125,6 +131,7 @@ public final class NodeDemand implements QueueListener {
       remove(pod.key());
       return null;
     }
+    passedOn.clear();
     Job job = jobOf(pod, counted);
     if (!job.equals(byPodKey.get(pod.key()))) {
       remove(pod.key());
@@ -163,7 +170,8 @@ public final class NodeDemand implements QueueListener {
     PodInfo first = inCore ? pending.core().get(0) : pod;
     var shape = new Shape(member.queue(), member.preemptible(), demand, inCore ? "" : coreKey);
     String key = inCore ? coreKey : pod.uid();
-    int priority = queues.jobRoom().holdFor(first).isPresent() ? HOLDS_ROOM : queues.priority(first);
+    boolean holdsRoom = queues.jobRoom().holdFor(first).isPresent() || queues.vacancies().needsOtherNode(first);
+    int priority = holdsRoom ? HOLDS_ROOM : queues.priority(first);
     Job known = byKey.get(key);
     if (known != null && known.shape.equals(shape) && known.priority == priority) {
       return known;
@@ -171,7 +179,7 @@ public final class NodeDemand implements QueueListener {
     if (known != null) {
       List.copyOf(known.pods.keySet()).forEach(this::remove);
     }
-    Instant created = PodAges.of(handle).since(first);
+    Instant created = Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(PodAges.of(handle)::since).toList());
     var job = new Job(key, shape, priority, created, known == null ? nextSequence++ : known.sequence);
     job.turnStart = handle.timers().now();
     byKey.put(key, job);
@@ -244,6 +252,7 @@ public final class NodeDemand implements QueueListener {
   }
 
   private void review(Set<String> changed) {
+    passedOn.clear();
     List<Job> turned = new ArrayList<>();
     if (queuesEdited) {
       queuesEdited = false;
@@ -319,6 +328,7 @@ public final class NodeDemand implements QueueListener {
 
   private QueueUsage usage(Scope scope, String queue) {
     return queues.accounting().tree().usage(queue).plus(queues.planned().reserved(queue))
-        .plus(scope.asked.getOrDefault(queue, QueueUsage.ZERO));
+        .plus(scope.asked.getOrDefault(queue, QueueUsage.ZERO))
+        .minus(passedOn.computeIfAbsent(queue, queues.vacancies()::passedOnElsewhere));
   }
 }

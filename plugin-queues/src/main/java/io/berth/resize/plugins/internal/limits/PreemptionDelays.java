@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.QueueCapacity;
@@ -17,19 +18,22 @@ import java.util.stream.Stream;
 
 /**
  * KAI's delay before a pending job may cause evictions, which gives an autoscaler time to add a node. It counts from the creation of each
- * pod, so the replacement of an evicted pod waits anew. The replacement of a replica also waits while its own room is coming free.
+ * pod, so the replacement of an evicted pod waits anew. The replacement of a replica also waits while its own room is coming free, and
+ * that of a gang's member while the gang has {@link LeavingMembers}.
  */
 public final class PreemptionDelays {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Lister<KaiPodGroup> podGroups;
   private final Remedies remedies;
+  private final LeavingMembers leavingMembers;
 
   PreemptionDelays(Handle handle, SchedulerQueues queues, Remedies remedies) {
     this.remedies = remedies;
     this.handle = handle;
     this.queues = queues;
     this.podGroups = handle.lister(KaiPodGroup.KIND);
+    this.leavingMembers = new LeavingMembers(handle, queues, remedies);
   }
 
   /** Returns whether the pod's delay is over. If not, the pod is retried when it is. */
@@ -39,14 +43,25 @@ public final class PreemptionDelays {
     }
     Instant end = endOf(pod);
     if (!end.isAfter(handle.timers().now())) {
-      return PreemptionEligibility.ELIGIBLE;
+      return mayPreemptForItsGang(pod);
     }
     remedies.refuseForNow(pod, PreemptionRefusals.delayed(end));
     return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
   }
 
+  private PreemptionEligibility mayPreemptForItsGang(PodInfo pod) {
+    Refusal refusal = leavingMembers.refusalOf(pod);
+    if (refusal == null) {
+      return PreemptionEligibility.ELIGIBLE;
+    }
+    if (refusal.until() != null) {
+      remedies.refuseForNow(pod, refusal);
+    }
+    return new PreemptionEligibility.NotEligible(refusal.clause(), QueueCapacity.NAME);
+  }
+
   public boolean isDelayed(PodInfo pod) {
-    return endOf(pod).isAfter(handle.timers().now()) || queues.vacancies().awaitsPredecessor(pod);
+    return endOf(pod).isAfter(handle.timers().now()) || queues.vacancies().awaitsPredecessor(pod) || leavingMembers.refusalOf(pod) != null;
   }
 
   private Instant endOf(PodInfo pod) {

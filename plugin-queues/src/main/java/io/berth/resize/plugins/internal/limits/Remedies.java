@@ -134,6 +134,10 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return budgets;
   }
 
+  boolean isProtectedByBudget(PodInfo pod) {
+    return budgets != null && budgets.open(DisruptionBudgets.Purpose.EVICTION).take(pod) != null;
+  }
+
   public void checkAllAgain() {
     uncleared.forEach(checks::add);
   }

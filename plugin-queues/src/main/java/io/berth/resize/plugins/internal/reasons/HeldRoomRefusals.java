@@ -37,6 +37,11 @@ final class HeldRoomRefusals {
       return held(job.view().job(), (isNamed ? job.view().job() : "the missing pods of " + STRANGER)
           + ", until that job has its pods or the hold expires; that usually takes a few minutes at most.");
     }
+    Instant expiry = job.awaitsNodesUntil();
+    if (expiry != null) {
+      return held(job.view().job(), (isNamed ? job.view().job() : STRANGER) + ", whose other nodes are starting, until "
+          + Figures.time(expiry) + " at the latest; wait for other room.").endingAt(expiry);
+    }
     Instant start = job.view().start();
     String rest = start == null
         ? "; its start is not known, so even a job with a deadline cannot use the room meanwhile."

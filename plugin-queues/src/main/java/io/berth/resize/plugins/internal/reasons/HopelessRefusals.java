@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.NodeInfo;
@@ -12,11 +13,11 @@ import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The sentences about a job that would not fit the empty cluster. Nodes fail for different reasons, and the sentence is about those that
@@ -31,8 +32,10 @@ final class HopelessRefusals {
   private final List<NodeInfo> all;
   private final NodeAmounts amounts;
   private final RejectionKinds kinds;
+  private final Instant now;
 
-  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts, RejectionKinds kinds) {
+  HopelessRefusals(Verdict.Hopeless verdict, PodNeeds needs, List<NodeInfo> all, NodeAmounts amounts, RejectionKinds kinds, Instant now) {
+    this.now = now;
     this.kinds = kinds;
     this.verdict = verdict;
     this.pod = verdict.members().get(0);
@@ -42,6 +45,13 @@ final class HopelessRefusals {
   }
 
   Refusal refusal() {
+    Refusal today = ofPresentNodes();
+    List<String> starting = nodesAwaitingGpus();
+    return starting.isEmpty() ? today : Refusal.of(today.kind(), today.subject(),
+        today.sentence() + " But " + inWords(starting) + " still starting, and may bring the missing GPUs within minutes.");
+  }
+
+  private Refusal ofPresentNodes() {
     if (!verdict.closed().isEmpty()) {
       return closedNodes();
     }
@@ -67,25 +77,54 @@ final class HopelessRefusals {
         .flatMap(rejection -> rejection.getValue().stream());
   }
 
-  /** A taint that the node keeps comes before its cordon. */
-  private Refusal closedNodes() {
-    List<String> taints = verdict.closed().stream().flatMap(node -> Stream.ofNullable(untolerated(node))).map(NodeTaint::key).distinct()
-        .limit(NAMED_NODES).toList();
-    List<String> names = verdict.closed().stream().map(NodeInfo::name).toList();
-    String needed = "The job would fit with " + Figures.nodes(names, NAMED_NODES);
-    if (taints.isEmpty()) {
-      return noSuitableNode("cordon",
-          needed + ", which " + (names.size() == 1 ? "is" : "are") + " cordoned; wait for that to end, or add nodes.");
-    }
-    String wayOut =
-        taints.stream().allMatch(key -> key.startsWith("node.kubernetes.io/")) ? "wait for a repair, or add nodes."
-            : "add a toleration, or other nodes.";
-    return noSuitableNode("taints", needed + ", but does not tolerate the taint " + String.join(" or ", taints) + "; " + wayOut);
+  /** Returns the young nodes that the pod may use, and that have yet to offer their GPUs. */
+  private List<String> nodesAwaitingGpus() {
+    boolean wantsGpus = amounts.of(pod).get(QueueResource.GPU).signum() > 0 || !needs.claims().isEmpty();
+    return !wantsGpus ? List.of() : all.stream()
+        .filter(node -> NodeStates.mayBeStarting(node.node(), now) && amounts.roomOn(node).offered().get(QueueResource.GPU).signum() == 0)
+        .filter(node -> NodeStates.isMarkedForGpus(node.node()) && needs.isInPool(node))
+        .filter(node -> needs.nodes().areAllowedOn(NodeInfo.of(NodeStates.started(node.node())))).map(NodeInfo::name).toList();
   }
 
-  private @Nullable NodeTaint untolerated(NodeInfo node) {
-    return pod.tolerations().firstUntolerated(node.taints(),
-        taint -> taint.preventsScheduling() && !taint.key().equals("node.kubernetes.io/unschedulable"));
+  /** A toleration is advised only for the taints that a node keeps, and only if all the nodes stay. A cordon is named last. */
+  private Refusal closedNodes() {
+    List<String> names = verdict.closed().stream().map(NodeInfo::name).toList();
+    List<String> leaving = verdict.closed().stream().filter(node -> NodeStates.isLeaving(node.node())).map(NodeInfo::name).toList();
+    List<String> lasting = untolerated(key -> !key.startsWith("node.kubernetes.io/") && !NodeStates.isStartupTaint(key));
+    List<String> taints = lasting.isEmpty() ? untolerated(key -> !key.equals(NodeTaint.UNSCHEDULABLE.key())) : lasting;
+    String obstacle = "The job would fit with " + Figures.nodes(names, NAMED_NODES)
+        + (taints.isEmpty() ? ", which " + isOrAre(names) + " cordoned; "
+            : ", but does not tolerate the taint " + String.join(" or ", taints) + "; ");
+    String subject = taints.isEmpty() ? "cordon" : "taints";
+    if (!leaving.isEmpty()) {
+      return noSuitableNode(subject, obstacle + inWords(leaving) + " being removed, so wait for new nodes, or add some.");
+    }
+    if (taints.isEmpty()) {
+      return noSuitableNode(subject, obstacle + "wait for that to end, or add nodes.");
+    }
+    if (!lasting.isEmpty()) {
+      return noSuitableNode(subject, obstacle + "add a toleration, or other nodes.");
+    }
+    boolean areStarting = verdict.closed().stream().map(NodeInfo::node)
+        .allMatch(node -> NodeStates.hasNotStarted(node) && NodeStates.mayBeStarting(node, now));
+    return noSuitableNode(subject,
+        obstacle + (areStarting ? inWords(names) + " still starting, so wait." : "wait for a repair, or add nodes."));
+  }
+
+  /** Returns text such as {@code nodes a, b are}. */
+  private static String inWords(List<String> nodes) {
+    return Figures.nodes(nodes, NAMED_NODES) + " " + isOrAre(nodes);
+  }
+
+  private static String isOrAre(List<String> nodes) {
+    return nodes.size() == 1 ? "is" : "are";
+  }
+
+  /** Returns, of these keys, the first that keeps the pod off each closed node. */
+  private List<String> untolerated(Predicate<String> among) {
+    Predicate<NodeTaint> counts = taint -> taint.preventsScheduling() && among.test(taint.key());
+    return verdict.closed().stream().flatMap(node -> Stream.ofNullable(pod.tolerations().firstUntolerated(node.taints(), counts)))
+        .map(NodeTaint::key).distinct().limit(NAMED_NODES).toList();
   }
 
   private Refusal gangTooLarge() {

@@ -138,8 +138,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     return emptyCluster.ofJob(pod) instanceof Verdict.Hopeless verdict
         ? ofHopeless.computeIfAbsent(verdict,
             unused -> new HopelessRefusals(verdict, emptyCluster.needsOf(verdict.members().get(0)), handle.snapshot().nodes(), amounts,
-                kinds)
-                .refusal())
+                kinds, handle.timers().now()).refusal())
         : null;
   }
 

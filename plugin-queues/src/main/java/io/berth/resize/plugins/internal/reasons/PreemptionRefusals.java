@@ -4,10 +4,13 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
+import java.util.List;
 
 /** The refusals of a preemption within a queue, and those that apply to every eviction. */
 public final class PreemptionRefusals {
   static final String DELAY = "preemptionDelay";
+  private static final String LEAVING_NODES = "leavingNodes";
+  private static final int NAMED_NODES = 3;
 
   public static final Refusal DEVICES_COMING_FREE = Refusal.of(RefusalKind.ROOM_COMING_FREE, "claims",
       "No pod is evicted for the job yet, because the devices of ended pods are being released.")
@@ -28,6 +31,24 @@ public final class PreemptionRefusals {
   public static Refusal delayed(Instant until) {
     return Refusal.of(RefusalKind.EVICTIONS_DELAYED, DELAY,
         "The job can evict other pods from " + Figures.time(until) + ", when its own " + DELAY + " ends.").endingAt(until);
+  }
+
+  /** Returns the answer to a broken gang that will also lose these members, and then lacks nodes. */
+  public static Refusal tooFewNodesRemain(List<PodInfo> leaving) {
+    String clause = "the gang is also losing " + nodesOf(leaving) + ", and too few nodes remain for it";
+    return Refusal.of(RefusalKind.EVICTION_REFUSED, LEAVING_NODES, "No pod is evicted, because " + clause + "; add nodes.")
+        .withClause(clause);
+  }
+
+  /** Returns the answer to a broken gang that waits until these members need room too. */
+  public static Refusal awaitsFurtherLosses(List<PodInfo> leaving, Instant until) {
+    String clause = "the gang is also losing " + nodesOf(leaving);
+    return new Refusal(RefusalKind.EVICTIONS_DELAYED, LEAVING_NODES, until, "No pod is evicted yet, because " + clause
+        + "; it asks for room when its pods there have been replaced, or at " + Figures.time(until) + ".", clause);
+  }
+
+  private static String nodesOf(List<PodInfo> pods) {
+    return Figures.nodes(pods.stream().map(PodInfo::nodeName).distinct().sorted().toList(), NAMED_NODES);
   }
 
   public static Refusal cheaperVictims(Instant until) {

@@ -5,6 +5,7 @@ import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,6 +36,14 @@ public final class TurnRefusals {
         .orElse("it starts when the pods in its way have ended, at a time that is not known.");
     return new Refusal(RefusalKind.OWN_TURN, String.join(",", notice.nodes()), notice.start().orElse(null),
         "It is the job's turn, and " + start, new TurnNotice(notice.nodes(), Optional.empty()).toString());
+  }
+
+  /** Returns the answer to a gang that keeps new nodes until these others have started. */
+  public static Refusal awaitsStartingNodes(List<String> starting, Instant expiry) {
+    return starting.isEmpty() ? Refusal.NOT_NEEDED : Refusal.of(RefusalKind.ROOM_COMING_FREE, "newNodeHold",
+        "The gang waits for " + Figures.nodes(starting, NAMED_NODES) + " to start; its other nodes are kept for it until "
+            + Figures.time(expiry) + ".")
+        .endingAt(expiry);
   }
 
   /** Returns the answer to a job that has lost its turn, and still waits. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
@@ -35,11 +36,15 @@ import org.jspecify.annotations.Nullable;
  * <p>For as long, the pod that won a reclaim is not preempted for a larger pod of its own queue. That pod was refused the room. It would
  * take the queue over its share, and the loser would reclaim the room again.
  *
- * <p>The next pod that a workload creates after an eviction is the victim's replacement, and inherits its {@link Past}.
+ * <p>The next pod that a workload creates after an eviction is the victim's replacement, and inherits its {@link Past}. After
+ * {@link NodeLosses}, it inherits only the age.
  */
 public final class ReplacedPods {
   private static final int REMEMBERED_WORKLOADS = 10_000;
   private static final Duration HEIR_AWAITED = Duration.ofDays(1);
+
+  /** Longer than the longest backoff of a ReplicaSet. */
+  private static final Duration REPLICA_AWAITED = Duration.ofMinutes(20);
   /** Creation times are in whole seconds, and the watch shows an eviction a little late. */
   private static final Duration CLOCK_TOLERANCE = Duration.ofSeconds(2);
 
@@ -168,7 +173,16 @@ public final class ReplacedPods {
     } else {
       demandChanged();
     }
-    pasts.remove(pod.uid());
+    Past inherited = pasts.remove(pod.uid());
+    if (inherited != null && !evicted && pod.nodeName().isEmpty() && inherited.reclaims.times == 0 && !LongRunning.isPlainServer(pod)) {
+      awaitReplacement(inherited); // an operator that restarts its whole job deletes the first replacement too
+    }
+  }
+
+  /** The earlier reclaims are not passed on, or each upgrade of a pool would renew the protection of its borrowers. */
+  void lostItsNode(PodInfo pod, Instant time) {
+    awaitReplacement(new Past(workload(pod), pod.uid(), time, since.apply(pod), Reclaimed.NEVER));
+    left(pod, false, time);
   }
 
   private void awaitReplacement(Past past) {
@@ -180,12 +194,30 @@ public final class ReplacedPods {
   }
 
   void created(PodInfo pod) {
+    if (!missing.isEmpty()) {
+      dropOutdatedFor(pod);
+    }
     if (missing.isEmpty() || !missing.containsKey(workload(pod))) {
       demandChanged();
       return;
     }
     pasts.put(pod.uid(), takeAwaited(workload(pod)));
     onChange.run();
+  }
+
+  /** A pod that comes long after a loss replaces nothing: its service has grown, or a new job has the same name. */
+  private void dropOutdatedFor(PodInfo pod) {
+    missing.computeIfPresent(workload(pod), (workload, awaited) -> {
+      while (!awaited.isEmpty() && awaited.element().evicted.isBefore(since.apply(pod).minus(longestWaitFor(pod)))) {
+        awaited.remove();
+      }
+      return awaited.isEmpty() ? null : awaited;
+    });
+  }
+
+  private static Duration longestWaitFor(PodInfo heir) {
+    long grace = Math.min(requireNonNullElse(heir.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), HEIR_AWAITED.toSeconds());
+    return LongRunning.isPlainServer(heir) ? REPLICA_AWAITED.plusSeconds(grace) : HEIR_AWAITED;
   }
 
   private Past takeAwaited(String workload) {
@@ -211,7 +243,7 @@ public final class ReplacedPods {
    * counts now. Its Job has a pod that is younger than the eviction, which is taken for its replacement.
    *
    * @param pods the pods that are not terminating
-   * @param victims the pods that are terminating after an eviction
+   * @param victims the pods that are terminating after an eviction, or the loss of their node
    */
   void restorePasts(List<StoredPast> stored, List<PodInfo> pods, List<PodInfo> victims, Instant now) {
     Set<String> counted = stored.stream().map(entry -> entry.past.victim).collect(Collectors.toCollection(HashSet::new));
@@ -238,7 +270,7 @@ public final class ReplacedPods {
 
   /** A standby sees evictions but counts no reclaims. So the stored past of a victim goes first, and then the mark on the victim. */
   private List<StoredPast> ownPastsBeside(Set<String> storedVictims, List<PodInfo> marked, Instant now) {
-    Set<String> markedUids = marked.stream().map(PodInfo::uid).collect(Collectors.toSet());
+    Set<String> markedUids = marked.stream().filter(Evictor::isMarked).map(PodInfo::uid).collect(Collectors.toSet());
     return savePasts(now).stream().filter(entry -> !storedVictims.contains(entry.past.victim))
         .filter(entry -> entry.past.reclaims.times > 0 || !markedUids.contains(entry.past.victim)).toList();
   }
@@ -262,6 +294,10 @@ public final class ReplacedPods {
     ObjectMeta meta = victim.pod().getMetadata();
     Instant evicted = LeavingPods.endOfGrace(victim).orElse(Instant.EPOCH)
         .minusSeconds(requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L));
+    if (!Evictor.isMarked(victim)) {
+      lostItsNode(victim, evicted);
+      return;
+    }
     if (!Evictor.isPreempted(victim)) {
       victimsOfReclaims.put(victim.uid(), evicted);
     }

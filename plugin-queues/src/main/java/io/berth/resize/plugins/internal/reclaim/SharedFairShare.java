@@ -8,6 +8,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.internal.FurtherLosses;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Followers;
@@ -83,6 +84,7 @@ public final class SharedFairShare implements QueueListener {
   private final FairShareMetrics metrics;
   final ClusterTotal total;
   final StrayPods strays;
+  private final NodeLosses nodeLosses;
   private final TaintedGpus tainted;
   private final Set<String> nodesWithGpus = new TreeSet<>();
   private final Usage<PodState> states;
@@ -114,11 +116,13 @@ public final class SharedFairShare implements QueueListener {
     this.args = args;
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
+    nodeLosses = new NodeLosses(handle, profiles.keySet());
     tainted = new TaintedGpus(handle, queues.accounting(), () -> List.copyOf(nodesWithGpus).forEach(this::gpusChanged));
     replaced = new ReplacedPods(PodAges.of(handle)::since, StoredState.of(handle)::changed);
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
+      FurtherLosses.follow(handle);
       NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
     }
     shares = new Shares(queues, args, handle.timers().now(), StoredState.of(handle)::changed);
@@ -244,7 +248,7 @@ public final class SharedFairShare implements QueueListener {
       replaced.created(pod);
     } else if (after == null || after.key().terminating) {
       if (!before.key().terminating) {
-        replaced.left(pod, PreemptionExecutor.isVictim(pod) || handle.room().isVictim(pod), handle.timers().now());
+        left(pod);
       }
     } else if (!before.amount().equals(after.amount()) || before.key().gated) {
       replaced.demandChanged();
@@ -253,6 +257,19 @@ public final class SharedFairShare implements QueueListener {
     }
     judgeAgain(pod.key());
     ticker.request();
+  }
+
+  private void left(PodInfo pod) {
+    boolean isVictim = PreemptionExecutor.isVictim(pod) || handle.room().isVictim(pod);
+    if (!isVictim && keepsAgeAfterNodeLoss(pod)) {
+      replaced.lostItsNode(pod, handle.timers().now());
+    } else {
+      replaced.left(pod, isVictim, handle.timers().now());
+    }
+  }
+
+  boolean keepsAgeAfterNodeLoss(PodInfo pod) {
+    return args.savesWork() && handle.planning().isSynced() && nodeLosses.hasLostItsNode(pod);
   }
 
   @Override

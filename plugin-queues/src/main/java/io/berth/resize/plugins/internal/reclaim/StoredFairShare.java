@@ -46,7 +46,8 @@ final class StoredFairShare {
   private void restorePasts(List<ReplacedPods.StoredPast> stored) {
     List<ReplacedPods.StoredPast> pasts = stored.stream().filter(entry -> entry.isPlausibleAt(handle.timers().now())).toList();
     List<PodInfo> pods = shared.stayingPods();
-    List<PodInfo> victims = RoomTracker.of(handle).leavingPods().stream().filter(Evictor::isMarked).toList();
+    List<PodInfo> victims = RoomTracker.of(handle).leavingPods().stream()
+        .filter(pod -> Evictor.isMarked(pod) || shared.keepsAgeAfterNodeLoss(pod)).toList();
     shared.replaced.restorePasts(pasts, pods, victims, handle.timers().now());
     PodAges.of(handle).changed(pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
         .sorted(Comparator.comparing(PodInfo::key)).toList());

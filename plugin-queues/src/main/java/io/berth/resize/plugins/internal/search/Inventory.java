@@ -18,6 +18,8 @@ import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.resize.plugins.internal.accounting.GangOutlook;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.QueueAmounts;
@@ -50,6 +52,7 @@ public final class Inventory {
   private final Map<String, List<String>> paths = new HashMap<>();
   private final Map<PodInfo, Optional<PodRoom>> leaving = new HashMap<>();
   private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
+  private final Map<IndexedGroup, Boolean> beyondRepair = new HashMap<>();
   private final RunningJobs running;
   private Groups groups;
 
@@ -141,12 +144,18 @@ public final class Inventory {
       RunningPod pod = requireNonNull(members.get(member.uid()));
       VictimRank rank = queues.ranks().of(member);
       boolean countsWork = queues.savesWork() && !pod.queue().equals(RunningPod.NO_QUEUE);
-      Duration lost = countsWork ? LostWork.timeOf(pod.info(), running) : Duration.ZERO;
+      Duration lost = countsWork ? lostTimeOf(pod.info()) : Duration.ZERO;
       price = price.plus(new VictimPrice(0, rank.priority(), LostWork.of(pod.charge(), lost, unit.effect())));
       leaders += rank.leader() ? 1 : 0;
       pods.add(pod);
     }
     return new PricedUnit(unit, pods, leaders, price.withLoss(price.loss().plus(lossOfDependents(unit))));
+  }
+
+  private Duration lostTimeOf(PodInfo pod) {
+    boolean hasLostItsWork = queues.savesWork() && handle.podGroups().of(pod) instanceof IndexedGroup gang
+        && beyondRepair.computeIfAbsent(gang, unused -> new GangOutlook(queues, handle, gang, snapshot).isBeyondRepair(steps::spend));
+    return hasLostItsWork ? Duration.ZERO : LostWork.timeOf(pod, running);
   }
 
   /** A leader is often the smallest pod of its job, and would otherwise be the cheapest victim. */
@@ -155,18 +164,19 @@ public final class Inventory {
     unit.pods().forEach(pod -> others.addAll(queues.dependents().of(pod)));
     Set<String> own = others.isEmpty() ? Set.of() : unit.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     return others.stream().filter(pod -> !own.contains(pod.uid()))
-        .map(pod -> LostWork.of(chargeOf(pod), LostWork.timeOf(pod, running), Loss.Effect.ENDS_JOB)).reduce(Loss.NONE, Loss::plus);
+        .map(pod -> LostWork.of(chargeOf(pod), lostTimeOf(pod), Loss.Effect.ENDS_JOB)).reduce(Loss.NONE, Loss::plus);
   }
 
   private RunningPod read(PodInfo pod) {
+    boolean isDead = queues.lost().isDead(pod);
     List<Budget> covering = budgets == null ? List.of() : budgets.covering(pod, purpose);
     if (budgets == null || covering.isEmpty()) {
-      return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpus().usesOf(pod), List.of(), false);
+      return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpus().usesOf(pod), List.of(), false, isDead);
     }
     DisruptionBudgets.Account alone = budgets.open(purpose);
     boolean overBudget = alone.take(pod) != null;
     List<Budget> charged = covering.stream().filter(budget -> alone.left(budget) < disruptionsLeft(budget)).toList();
-    return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpus().usesOf(pod), charged, overBudget);
+    return new RunningPod(pod, pathOf(pod), chargeOf(pod), queues.gpus().usesOf(pod), charged, overBudget, isDead);
   }
 
   int disruptionsLeft(Budget budget) {

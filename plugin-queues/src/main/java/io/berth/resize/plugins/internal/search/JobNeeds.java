@@ -89,7 +89,7 @@ final class JobNeeds {
   /** The amount that victims must release below a queue, so that the job fits its limit. */
   record Excess(String queue, QueueResource resource, BigDecimal amount) {
     boolean isCoveredBy(VictimSet victims) {
-      return victims.takenFrom(queue).get(resource).compareTo(amount) >= 0;
+      return victims.releasedIn(queue).get(resource).compareTo(amount) >= 0;
     }
 
     boolean isEasedBy(PricedUnit unit) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A {@link VictimUnit} with its price and its charges. Immutable, and compared by identity. */
 public final class PricedUnit {
@@ -44,7 +45,9 @@ public final class PricedUnit {
     QueueAmounts sum = QueueAmounts.ZERO;
     Set<String> queueNames = new LinkedHashSet<>();
     Set<String> nodeNames = new LinkedHashSet<>();
+    boolean hasDeadPods = false;
     for (RunningPod pod : pods) {
+      hasDeadPods |= pod.dead();
       sum = pod.charge().plus(sum);
       queueNames.add(pod.queue());
       nodeNames.add(pod.info().nodeName());
@@ -52,15 +55,16 @@ public final class PricedUnit {
     charge = sum;
     queues = List.copyOf(queueNames);
     nodes = List.copyOf(nodeNames);
-    chargeByLevel = byLevel(pods);
+    chargeByLevel = byLevel(pods, RunningPod::charge);
     VictimGroup group = unit.group();
     boolean shrinksFirst = unit.endsJob() && group.surplus() > 0 && group.leaders() == 0 && !group.composite();
-    coreByLevel = shrinksFirst ? byLevel(pods.subList(0, pods.size() - group.surplus())) : chargeByLevel;
+    List<RunningPod> core = shrinksFirst ? pods.subList(0, pods.size() - group.surplus()) : pods;
+    coreByLevel = shrinksFirst || hasDeadPods ? byLevel(core, RunningPod::plannedCharge) : chargeByLevel;
   }
 
-  private static Map<String, QueueAmounts> byLevel(List<RunningPod> pods) {
+  private static Map<String, QueueAmounts> byLevel(List<RunningPod> pods, Function<RunningPod, QueueAmounts> chargeOf) {
     Map<String, QueueAmounts> charges = new LinkedHashMap<>();
-    pods.forEach(pod -> pod.path().forEach(level -> charges.merge(level, pod.charge(), QueueAmounts::plus)));
+    pods.forEach(pod -> pod.path().forEach(level -> charges.merge(level, chargeOf.apply(pod), QueueAmounts::plus)));
     return charges;
   }
 

@@ -14,12 +14,18 @@ import java.util.List;
  * @param gpus the most that its node gets back, which is less if another pod shares its claim
  * @param budgets the disruption budgets that its eviction counts against
  * @param overBudget whether a budget protects the pod even if it is the only victim
+ * @param dead whether its node is lost, so that only limits count its charge
  */
 public record RunningPod(PodInfo info, List<String> path, QueueAmounts charge, List<GpuUse> gpus, List<Budget> budgets,
-    boolean overBudget) {
+    boolean overBudget, boolean dead) {
   public static final String NO_QUEUE = "";
 
   public String queue() {
     return path.get(0);
+  }
+
+  /** Returns the pod's part of the planned usage, by which quotas and shares are judged. */
+  QueueAmounts plannedCharge() {
+    return dead ? QueueAmounts.ZERO : charge;
   }
 }

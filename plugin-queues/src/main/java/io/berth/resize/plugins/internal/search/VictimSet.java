@@ -40,6 +40,7 @@ public final class VictimSet {
   /** The victims below one queue. For each resource, it counts the units of each size. */
   private static final class Level {
     QueueAmounts taken = QueueAmounts.ZERO;
+    QueueAmounts ofDeadPods = QueueAmounts.ZERO;
     final Map<QueueResource, NavigableMap<BigDecimal, Integer>> sizes = new EnumMap<>(QueueResource.class);
 
     NavigableMap<BigDecimal, Integer> sizesIn(QueueResource resource) {
@@ -96,7 +97,11 @@ public final class VictimSet {
     file(podsByQueue, pod.queue(), pod.info(), sign);
     for (String queue : pod.path()) {
       Level level = level(queue);
-      level.taken = sign > 0 ? level.taken.plus(pod.charge()) : level.taken.minus(pod.charge());
+      if (pod.dead()) {
+        level.ofDeadPods = sign > 0 ? level.ofDeadPods.plus(pod.charge()) : level.ofDeadPods.minus(pod.charge());
+      } else {
+        level.taken = sign > 0 ? level.taken.plus(pod.charge()) : level.taken.minus(pod.charge());
+      }
     }
   }
 
@@ -161,7 +166,12 @@ public final class VictimSet {
     return podsByQueue.getOrDefault(queue, Set.of());
   }
 
-  /** Returns the charges of the victims in and below a queue. */
+  /** Returns the room that the victims release under the limit of a queue. */
+  QueueAmounts releasedIn(String queue) {
+    return takenFrom(queue).plus(level(queue).ofDeadPods);
+  }
+
+  /** Returns the part of a queue's planned usage that the victims in and below it have. */
   public QueueAmounts takenFrom(String queue) {
     return level(queue).taken;
   }

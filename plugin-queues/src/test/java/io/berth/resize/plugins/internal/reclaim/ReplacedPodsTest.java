@@ -10,8 +10,10 @@ import io.berth.resize.plugins.internal.reclaim.ReplacedPods.StoredPast;
 import io.berth.testkit.Fixtures;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ReplacedPodsTest {
@@ -56,6 +58,18 @@ final class ReplacedPodsTest {
     pods.restorePasts(stored, List.of(), List.of(), minute(2));
 
     assertThat(pods.savePasts(minute(2))).isEqualTo(stored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Always, 10, true", "Always, 30, false", "Never, 30, true", "Never, 1500, false"})
+  void aPodThatComesLongAfterALossInheritsNothing(String restartPolicy, int created, boolean inherits) {
+    Function<String, PodInfo> named = name -> Fixtures.pod(name).restartPolicy(restartPolicy).ownerReference("v1", "Set", "set").info();
+    var pods = new ReplacedPods(pod -> minute(pod.name().equals("lost") ? 0 : created), () -> {});
+    pods.lostItsNode(named.apply("lost"), minute(1));
+
+    pods.created(named.apply("next"));
+
+    assertThat(pods.inheritedTime(named.apply("next"))).isEqualTo(inherits ? minute(0) : null);
   }
 
   private static Past pastOfFirst() {

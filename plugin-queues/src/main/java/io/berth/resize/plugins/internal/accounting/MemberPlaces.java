@@ -1,0 +1,105 @@
+package io.berth.resize.plugins.internal.accounting;
+
+import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.internal.nodes.NodeStates;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.Resources;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A count of places for the members of one gang, where no trial can answer: on nodes that have not started, or for pods that do not
+ * exist yet. It knows labels, taints, node pools, the gang's required topology, GPUs and requests, and no other filter. So it may find
+ * too many places.
+ */
+public final class MemberPlaces {
+
+  private final SchedulerQueues queues;
+  private final List<String> topology;
+  private final NodeInfo anchor;
+
+  /** A node with the requests of the pods that stay on it, and the GPUs that they leave. */
+  record Room(NodeInfo node, Resources requested, double freeGpus) {}
+
+  private record Size(NodeNeeds needs, Resources requests, double gpus) {}
+
+  /** Prepares the count for a gang that runs, or is to run, on this node. */
+  public MemberPlaces(SchedulerQueues queues, PodGroupState gang, NodeInfo anchor) {
+    this.queues = queues;
+    this.topology = gang.root().requiredKeys();
+    this.anchor = anchor;
+  }
+
+  /** Returns whether the gang's topology lets it use the node. */
+  public boolean isInDomain(NodeInfo node) {
+    return topology.stream()
+        .allMatch(key -> node.labels().containsKey(key) && Objects.equals(node.labels().get(key), anchor.labels().get(key)));
+  }
+
+  /** Returns the starting nodes that the members would take, or {@code null} if there are too few besides the excepted ones. */
+  public @Nullable List<String> startingNodesFor(List<PodInfo> members, Set<String> except) {
+    return firstFit(members, starting(members).filter(room -> !except.contains(room.node.name())));
+  }
+
+  /** Returns whether the members have places on the open and the starting nodes, beside the pods that stay. */
+  boolean areEnoughFor(List<PodInfo> members, List<NodeInfo> nodes, Predicate<PodInfo> stays) {
+    Stream<Room> open = nodes.stream().filter(node -> isInDomain(node) && !NodeStates.isClosed(node.node())).map(node -> {
+      List<PodInfo> staying = node.pods().stream().filter(stays).toList();
+      double used = queues.gpus().usesOf(staying).stream().mapToDouble(GpuUse::amount).sum();
+      return new Room(node, PlannedUsage.requests(staying.stream()), queues.gpus().withinReachOf(node.name()).doubleValue() - used);
+    });
+    return firstFit(members, Stream.concat(open, starting(members))) != null;
+  }
+
+  private Stream<Room> starting(List<PodInfo> members) {
+    return queues.starting().expectedBeside(anchor, members.stream().anyMatch(member -> queues.gpus().countOf(member) > 0))
+        .filter(room -> isInDomain(room.node));
+  }
+
+  /** Fills one node after the other, with the largest members first. */
+  private @Nullable List<String> firstFit(List<PodInfo> members, Stream<Room> rooms) {
+    Map<Size, Deque<PodInfo>> unplaced = members.stream().sorted(Comparator.comparingDouble(queues.gpus()::countOf).reversed())
+        .collect(Collectors.groupingBy(this::sizeOf, LinkedHashMap::new, Collectors.toCollection(ArrayDeque::new)));
+    Set<String> used = new LinkedHashSet<>();
+    for (Iterator<Room> next = rooms.iterator(); !unplaced.isEmpty() && next.hasNext();) {
+      Room room = next.next();
+      for (Map.Entry<Size, Deque<PodInfo>> equal : unplaced.entrySet()) {
+        Size size = equal.getKey();
+        while (!equal.getValue().isEmpty() && fits(equal.getValue().element(), size, room)) {
+          equal.getValue().remove();
+          used.add(room.node.name());
+          room = new Room(room.node, room.requested.plus(size.requests), room.freeGpus - size.gpus);
+        }
+      }
+      unplaced.values().removeIf(Deque::isEmpty);
+    }
+    return unplaced.isEmpty() ? List.copyOf(used) : null;
+  }
+
+  private Size sizeOf(PodInfo member) {
+    return new Size(NodeNeeds.of(member), member.resources().incoming(), queues.gpus().countOf(member));
+  }
+
+  private boolean fits(PodInfo member, Size size, Room room) {
+    if (size.gpus > Math.max(0, room.freeGpus) + NodeGpus.TOLERANCE || !PlannedUsage.mayFit(member, room.node, room.requested)) {
+      return false;
+    }
+    NodeConfinement.Rule pool = queues.nodePoolOf(member);
+    return size.needs.areAllowedOn(room.node) && (pool == null || pool.allows(room.node.labels()));
+  }
+}

@@ -1,0 +1,53 @@
+package io.berth.resize.plugins.internal.reclaim;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.Evictor;
+import io.berth.framework.internal.LongRunning;
+import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.nodes.NodeStates;
+import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PodCondition;
+import java.util.Set;
+
+/**
+ * Tells the pods that leave because of their node from those that crash, finish or are scaled down. Only the first pass their age on.
+ *
+ * <p>For example, a pod that is evicted from a cordoned node has lost it. A pod that fails on the same node has not.
+ */
+final class NodeLosses {
+
+  /** The reasons of the condition {@code DisruptionTarget} that always mean a lost node or device. */
+  private static final Set<String> REASONS = Set.of("DeletionByTaintManager", "DeletionByDeviceTaintManager", "DeletionByPodGC");
+
+  private final Lister<Node> nodes;
+  private final Set<String> profiles;
+
+  /** Creates the test for the pods of these profiles. The set is read live. */
+  NodeLosses(Handle handle, Set<String> profiles) {
+    this.nodes = handle.lister(ResourceKind.NODES);
+    this.profiles = profiles;
+  }
+
+  /** Judges the last version of a pod that has begun to terminate, or has ended without that. */
+  boolean hasLostItsNode(PodInfo pod) {
+    if (pod.nodeName().isEmpty() || !profiles.contains(pod.schedulerName())
+        || OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet")) {
+      return false;
+    }
+    Node node = nodes.get("", pod.nodeName());
+    if (Evictor.isDisrupted(pod)) {
+      PodCondition disruption = requireNonNull(PodConditions.find(pod.pod(), "DisruptionTarget"));
+      return node == null || NodeStates.isClosed(node) || REASONS.contains(String.valueOf(disruption.getReason()));
+    }
+    if (pod.terminating()) { // some drains delete pods, but so does a service that shrinks
+      return !LongRunning.restartsAlways(pod) && (node == null || NodeStates.isClosed(node));
+    }
+    return node == null || NodeStates.hasFailed(node); // the watch does not show the last status of a pod that has ended
+  }
+}
