@@ -19,6 +19,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.simulator.controllers.ReplicaSetController;
@@ -55,7 +56,8 @@ class RemedyOrderScenarioTest {
     String name = template.obj().getMetadata().getName();
     Pod pod = template.label("app", name).obj();
     return stage -> stage.create(replicaSet(name, count, "app", name).edit().editSpec().withNewTemplate()
-        .withNewMetadata().withLabels(pod.getMetadata().getLabels()).endMetadata().withSpec(pod.getSpec()).endTemplate().endSpec().build());
+        .withNewMetadata().withLabels(pod.getMetadata().getLabels()).withAnnotations(pod.getMetadata().getAnnotations()).endMetadata()
+        .withSpec(pod.getSpec()).endTemplate().endSpec().build());
   }
 
   @ParameterizedTest
@@ -122,6 +124,20 @@ class RemedyOrderScenarioTest {
         .when("the stuck pod begins to end", stage -> stage.delete("stuck"))
         .arrives(in("b", "large", 4)).after(ofMinutes(4))
         .then(bound("large", 1))
+        .run();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPlanServesAGangWithinItsQuotaBeforeABorrowerOfHigherPriority(Mode mode) {
+    cluster(OpscheArgs.builder().mode(mode).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4), gpuNode("n3", 4))
+        .with(queue("a", 4), queue("team", 8), queue("guests", 0), KaiPodGroup.of("default", "gang", "team").withMinMember(2))
+        .running(in("a", "filler-1", 3).on("n1"), in("a", "filler-2", 3).on("n2"), in("a", "filler-3", 3).on("n3"))
+        .when("a small pod starts on each node", replicas(3, in("a", "small", 1))).after(PAST_MINIMUM_RUN_TIME)
+        .when("the fillers end", stage -> stage.delete("filler-1").delete("filler-2").delete("filler-3")).after(ofMinutes(1))
+        .when("the gang arrives", replicas(2, in("team", "owner", 4).annotation("pod-group-name", "gang")))
+        .arrives(in("guests", "borrower", 4).priority(75)).after(ofMinutes(2))
+        .then(bound("owner", 2)).then(bound("borrower", 0))
         .run();
   }
 

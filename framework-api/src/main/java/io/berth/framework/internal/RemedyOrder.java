@@ -18,6 +18,11 @@ public final class RemedyOrder {
       return false;
     }
 
+    /** Divides waiting jobs, each given by one pod, into the ranks in which a plan serves them: jobs within their quota come first. */
+    default List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
+      return List.of(jobs);
+    }
+
     /** Drops their refusals of the pod, because a protection has ended. */
     default void startOver(PodInfo pod) {}
 

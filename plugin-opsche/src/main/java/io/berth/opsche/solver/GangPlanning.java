@@ -1,6 +1,7 @@
 package io.berth.opsche.solver;
 
 import io.berth.framework.Handle;
+import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
@@ -24,6 +25,9 @@ import java.util.stream.Collectors;
  * The planning for a snapshot with pending gangs. Solvers know no gangs, so each gets a turn, in the order of priority. In its turn its
  * core counts as pending, limited to one domain, beside the pods that earlier turns have placed. A plan is kept only if it places them all.
  * The pods without a gang share one turn.
+ *
+ * <p>Solvers know no quotas either. So with queues, the jobs within their quota have all their turns before the borrowers have theirs.
+ * For example, two moves would start a team's gang, and one of them a borrower of higher priority. The gang gets both moves.
  */
 final class GangPlanning {
   private static final int DOMAINS_OF_GANG = 3;
@@ -53,15 +57,22 @@ final class GangPlanning {
     void later(Runnable task);
   }
 
-  GangPlanning(Handle handle, Problem problem, Attempts attempts) {
+  GangPlanning(Handle handle, Problem problem, List<List<PodInfo>> ranks, Attempts attempts) {
     this.problem = problem;
     this.attempts = attempts;
+    ranks.forEach(rank -> addTurns(handle, rank.stream().map(PodInfo::uid).collect(Collectors.toSet())));
+  }
+
+  /** Adds the turns of one rank, whose jobs are given by the UIDs of their first pods. */
+  private void addTurns(Handle handle, Set<String> rank) {
     PlanSnapshot snapshot = problem.snapshot();
-    List<GangDomains> gangs = snapshot.gangs().stream().map(members -> new GangDomains(handle, snapshot, members))
+    List<SnapshotPod> pods = snapshot.pending().stream().filter(pod -> rank.contains(pod.uid())).toList();
+    List<GangDomains> gangs = snapshot.gangs().stream().filter(members -> rank.contains(members.get(0).uid()))
+        .map(members -> new GangDomains(handle, snapshot, members))
         .filter(GangDomains::mayFit).sorted(Comparator.comparingInt(GangDomains::priority).reversed()).toList();
-    int singles = snapshot.pending().stream().mapToInt(pod -> pod.info().priority()).max().orElse(Integer.MIN_VALUE);
+    int singles = pods.stream().mapToInt(pod -> pod.info().priority()).max().orElse(Integer.MIN_VALUE);
     gangs.stream().filter(gang -> gang.priority() >= singles).forEach(gang -> turns.add(() -> tryGang(gang, DOMAINS_OF_GANG)));
-    turns.add(this::trySingles);
+    turns.add(() -> trySingles(pods));
     gangs.stream().filter(gang -> gang.priority() < singles).forEach(gang -> turns.add(() -> tryGang(gang, DOMAINS_OF_GANG)));
   }
 
@@ -112,25 +123,25 @@ final class GangPlanning {
   }
 
   /** A solver may prefer these pods to members. They then get a second attempt, away from the members' nodes. */
-  private void trySingles() {
-    if (problem.snapshot().pending().isEmpty() && (problem.goal().equals(Goal.PLACE_PENDING) || !best.isEmpty())) {
+  private void trySingles(List<SnapshotPod> singles) {
+    if (singles.isEmpty() && (problem.goal().equals(Goal.PLACE_PENDING) || !best.isEmpty())) {
       next();
       return;
     }
     Set<String> taken = best.placements().stream().map(Step::to).collect(Collectors.toSet());
-    attempt(singlesOn(node -> true), false, rejected -> {
+    attempt(singlesOn(singles, node -> true), false, rejected -> {
       if (taken.isEmpty()) {
         next();
       } else {
-        attempt(singlesOn(node -> !taken.contains(node)), false, again -> next());
+        attempt(singlesOn(singles, node -> !taken.contains(node)), false, again -> next());
       }
     });
   }
 
-  private Map<SnapshotPod, Set<String>> singlesOn(Predicate<String> open) {
+  private Map<SnapshotPod, Set<String>> singlesOn(List<SnapshotPod> singles, Predicate<String> open) {
     Set<String> nodes = problem.snapshot().nodes().stream().map(SnapshotNode::name).filter(open).collect(Collectors.toSet());
     Map<SnapshotPod, Set<String>> pods = new LinkedHashMap<>();
-    problem.snapshot().pending().forEach(pod -> pods.put(pod, nodes));
+    singles.forEach(pod -> pods.put(pod, nodes));
     return pods;
   }
 

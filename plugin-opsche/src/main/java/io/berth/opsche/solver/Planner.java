@@ -9,6 +9,7 @@ import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.LikelyMistakes;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Goal;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -107,11 +109,21 @@ public final class Planner {
           + String.join(", ", unknown) + "; use the names that kubectl get nodes prints");
     }
     var attempts = new Attempts(problem.goal(), cancellation, onSolving, onValidating);
-    if (problem.snapshot().gangs().isEmpty() || !problem.goal().nodes().isEmpty()) {
+    List<List<PodInfo>> ranks = ranksOfJobs(problem);
+    if ((problem.snapshot().gangs().isEmpty() && ranks.size() <= 1) || !problem.goal().nodes().isEmpty()) {
       return attempts.solve(problem, Set.of());
     }
     onSolving.run();
-    return new GangPlanning(handle, problem, attempts).start();
+    return new GangPlanning(handle, problem, ranks, attempts).start();
+  }
+
+  /** Returns one pod of each waiting job, in the ranks of their quotas. */
+  private List<List<PodInfo>> ranksOfJobs(Problem problem) {
+    PlanSnapshot snapshot = problem.snapshot();
+    List<PodInfo> jobs =
+        Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().map(members -> members.get(0))).map(SnapshotPod::info)
+            .toList();
+    return problem.goal().equals(Goal.PLACE_PENDING) ? RemedyOrder.of(handle).beforePlans().ownersFirst(jobs) : List.of(jobs);
   }
 
   /**

@@ -1,15 +1,21 @@
 package io.berth.resize.fairshare.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +83,20 @@ public record QuotaStanding(List<String> path, Set<String> above, Set<String> bo
   /** Returns whether the job has a queue, and stays within the quota of that queue. */
   public boolean isWithinOwnQuota() {
     return !path.isEmpty() && !borrowing.contains(path.get(0));
+  }
+
+  /** Divides jobs into ranks. Each rank has the jobs against which no remaining job is an {@linkplain #isOwnerAgainst owner}. */
+  public static <J> List<List<J>> ownersFirst(List<J> jobs, Function<J, QuotaStanding> standingOf) {
+    Map<QuotaStanding, List<J>> left = jobs.stream().collect(Collectors.groupingBy(standingOf, LinkedHashMap::new, Collectors.toList()));
+    List<List<J>> ranks = new ArrayList<>();
+    while (!left.isEmpty()) {
+      List<QuotaStanding> all = List.copyOf(left.keySet());
+      List<QuotaStanding> first = all.stream().filter(own -> all.stream().noneMatch(other -> other.isOwnerAgainst(own))).toList();
+      List<J> rank = new ArrayList<>();
+      (first.isEmpty() ? all : first).forEach(standing -> rank.addAll(requireNonNull(left.remove(standing))));
+      ranks.add(rank);
+    }
+    return ranks;
   }
 
   /** Returns whether the job stays within the quota of at least one of its queues. */

@@ -27,6 +27,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
@@ -403,6 +404,12 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (reclaiming != null) {
       reclaiming.askAgain(pod);
     }
+  }
+
+  @Override
+  public List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
+    Gangs gangs = Limits.of(handle).gangs();
+    return QuotaStanding.ownersFirst(jobs, pod -> queues.counted(pod) == null ? QuotaStanding.WITHOUT_QUEUE : gangs.standingOf(pod));
   }
 
   /** A pod in the active queue is about to try a preemption. */
