@@ -7,6 +7,16 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # Without these three, a plan may evict a pod whose claim template or class is gone, so that its replacement cannot start.
+  - apiGroups: [resource.k8s.io]
+    resources: [resourceclaimtemplates]
+    verbs: [list, watch]
+  - apiGroups: [scheduling.k8s.io]
+    resources: [priorityclasses]
+    verbs: [list, watch]
+  - apiGroups: [node.k8s.io]
+    resources: [runtimeclasses]
+    verbs: [list, watch]
   # Optional, for movable: [jobs]. Without it, a plan cannot see a Job's template or whether the Job has a retry left.
   - apiGroups: [batch]
     resources: [jobs]

@@ -34,6 +34,11 @@
 - for: [DynamicResources, GpuPacking, QueueCapacity, OPSche]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [resourceclaims, resourceslices], verbs: [list, watch]}
+- for: [OPSche]
+  rules:
+    - {apiGroups: [resource.k8s.io], resources: [resourceclaimtemplates], verbs: [list, watch]}
+    - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
+    - {apiGroups: [node.k8s.io], resources: [runtimeclasses], verbs: [list, watch]}
 - for: [DynamicResources, GpuPacking]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [devicetaintrules], verbs: [list, watch]}

@@ -1,73 +1,98 @@
 package io.berth.examples;
 
-import static java.util.Objects.requireNonNull;
-
-import io.berth.framework.Handle;
-import io.berth.framework.Plugin;
-import io.berth.framework.PluginFactory;
-import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.model.NodeInfo;
+import io.berth.framework.Cancellation;
+import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.planning.Trial;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
-import io.berth.opsche.enforce.PlanEvent;
+import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.snapshot.Pods;
-import io.fabric8.kubernetes.api.model.Node;
-import java.util.LinkedHashMap;
+import io.berth.scheduler.Explanation.NodeExplanation;
+import io.berth.scheduler.Scheduler;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Cordons a node and has OPSche move its pods, each to a node that is reserved for it. Use it as the plugin's factory. */
-final class NodeEmptier implements PluginFactory {
-  private final PluginFactory factory;
-  private final CompletableFuture<Running> running = new CompletableFuture<>();
+/**
+ * Empties a cordoned node with one plan for each pod, so that limits on moves, disruption budgets and ordered StatefulSets only slow it
+ * down. Each replacement has its node reserved before the old pod is evicted.
+ */
+final class NodeEmptier {
+  private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  private record Running(Opsche plugin, Handle handle) {}
+  private final Scheduler scheduler;
+  private final Timers timers;
+  private final String node;
+  private final Cancellation stop;
+  /** The reason for each pod that cannot move, by {@code namespace/name}. */
+  private final Map<String, String> staying = new TreeMap<>();
 
-  NodeEmptier(OpscheArgs args) {
-    factory = Opsche.factory(args);
+  NodeEmptier(Scheduler scheduler, Timers timers, String node, Cancellation stop) {
+    this.scheduler = scheduler;
+    this.timers = timers;
+    this.node = node;
+    this.stop = stop;
   }
 
-  @Override
-  public Plugin create(Handle handle) {
-    Opsche plugin = (Opsche) factory.create(handle);
-    running.complete(new Running(plugin, handle));
-    return plugin;
-  }
-
-  /** Returns the plan's last event. Call it once the scheduler runs, which needs the right to update nodes. */
-  CompletionStage<PlanEvent> empty(Node node) {
-    Opsche plugin = running.join().plugin();
-    Handle handle = running.join().handle();
-    Node cordoned = node.edit().editOrNewSpec().withUnschedulable(true).endSpec().build();
-    return handle.writes().update(ResourceKind.NODES, cordoned).thenComposeAsync(written -> {
-      if (!written.isDone()) {
-        throw new IllegalStateException("the node was not cordoned: " + written.describe());
+  /** Moves pods until none is left to try, and returns those that stay, each with its reason. Call it once the scheduler is ready. */
+  CompletionStage<Map<String, String>> empty() {
+    return betweenPlans(() -> {
+      List<String> pods = podsOnNode();
+      staying.keySet().retainAll(pods);
+      if (staying.keySet().containsAll(pods)) {
+        return CompletableFuture.completedStage(staying);
       }
-      return submitMoves(plugin, handle, node.getMetadata().getName());
-    }, handle.schedulingExecutor());
-  }
-
-  private static CompletionStage<PlanEvent> submitMoves(Opsche plugin, Handle handle, String node) {
-    Map<String, String> nodesByPod = handle.planning().trial(trial -> targets(trial, node));
-    return plugin.submit(nodesByPod);
-  }
-
-  /** Gives each pod the first other node that it fits. This is the place for an optimiser of your own. */
-  private static Map<String, String> targets(Trial trial, String source) {
-    List<String> others = trial.snapshot().nodes().stream().map(NodeInfo::name).filter(name -> !name.equals(source)).toList();
-    Map<String, String> nodesByPod = new LinkedHashMap<>();
-    for (PodInfo pod : requireNonNull(trial.snapshot().node(source)).pods()) {
-      if (!Pods.isNodeAgent(pod) && !pod.terminating()) {
-        trial.remove(pod);
-        String target = others.stream().filter(name -> trial.place(pod, name).isSuccess()).findFirst()
-            .orElseThrow(() -> new IllegalStateException("pod " + pod.key() + " fits on no other node"));
-        nodesByPod.put(pod.key(), target);
+      CompletionStage<Void> round = CompletableFuture.completedStage(null);
+      for (String pod : pods.stream().filter(key -> !staying.containsKey(key)).toList()) {
+        round = round.thenCompose(previous -> betweenPlans(() -> move(pod)));
       }
+      return round.thenCompose(done -> pause()).thenCompose(done -> empty());
+    });
+  }
+
+  private List<String> podsOnNode() {
+    return Stream.ofNullable(scheduler.updateSnapshot().node(node)).flatMap(info -> info.pods().stream())
+        .filter(pod -> !Pods.isNodeAgent(pod) && !pod.terminating()).map(PodInfo::key).sorted().toList();
+  }
+
+  private CompletionStage<Void> move(String pod) {
+    String target = bestOtherNode(pod).orElse(null);
+    if (target == null) {
+      staying.put(pod, "this scheduler has no other node for it");
+      return CompletableFuture.completedStage(null);
     }
-    return nodesByPod;
+    Opsche plugin = scheduler.plugin(Opsche.class);
+    return plugin.submit(Map.of(pod, target), stop).thenAccept(result -> {
+      if (result.event().state() != PlanState.DONE && !result.retryable()) {
+        staying.put(pod, result.event().reason());
+      }
+    });
+  }
+
+  /** This is the place for an optimiser of your own. An explanation ties a pod with allocated claims to its node, unlike a plan. */
+  private Optional<String> bestOtherNode(String pod) {
+    return scheduler.explain(pod).filter(explanation -> node.equals(explanation.nodeName())).stream()
+        .flatMap(explanation -> explanation.nodes().stream())
+        .filter(other -> other.fits() && !other.nodeName().equals(node))
+        .max(Comparator.comparingLong(NodeExplanation::total)).map(NodeExplanation::nodeName);
+  }
+
+  /** Runs a step on the scheduler's thread when no plan is under way, since a plan may close nodes for a while. */
+  private <T> CompletionStage<T> betweenPlans(Supplier<CompletionStage<T>> step) {
+    return scheduler
+        .call(() -> scheduler.plugin(Opsche.class).state() == PlanState.IDLE ? step.get() : pause().thenCompose(over -> betweenPlans(step)))
+        .thenCompose(stage -> stage);
+  }
+
+  private CompletionStage<Void> pause() {
+    var over = new CompletableFuture<Void>();
+    timers.schedule(PAUSE, () -> over.complete(null));
+    return over;
   }
 }

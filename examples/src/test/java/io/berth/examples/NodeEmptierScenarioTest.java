@@ -2,49 +2,94 @@ package io.berth.examples;
 
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
-import static io.berth.testkit.Fixtures.replicaSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
-import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.solver.StopSignal;
 import io.berth.scenario.Scenario;
-import io.berth.simulator.controllers.ReplicaSetController;
-import io.berth.testkit.PodFixture;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.berth.scenario.Stage;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class NodeEmptierScenarioTest {
-  private static PodFixture replica(String name) {
-    return pod(name).cpu("2").label("app", "web").ownerReference("apps/v1", "ReplicaSet", "web");
+  private final CompletableFuture<Map<String, String>> staying = new CompletableFuture<>();
+  private final StopSignal stop = new StopSignal();
+  private final List<String> refusals = new ArrayList<>();
+
+  private static Scenario fullNode() {
+    return Scenario.fromManifests(Path.of("src/test/resources/full-node.yaml")).withConfiguration(Path.of("config/opsche.yaml"))
+        .strict().inThisOrderOnly().after(Duration.ofMinutes(10))
+        .when("two nodes join", stage -> stage.create(node("n2").cpu("6").obj()).create(node("n3").cpu("6").obj()))
+        .when("n1 is cordoned",
+            stage -> stage.cluster().update(stage.cluster().node("n1").edit().editOrNewSpec().withUnschedulable(true).endSpec().build()))
+        .after(Duration.ofMinutes(1));
+  }
+
+  private void empty(Stage stage) {
+    new NodeEmptier(stage.world().scheduler(), stage.world().time(), "n1", stop).empty().thenAccept(staying::complete);
+  }
+
+  /** The simulated pods are ready at once. Here, each moved workload needs another 90 s after its plan. */
+  private void startSlowly(Stage stage) {
+    stage.plugin(Opsche.class).addObserver(event -> {
+      if (event.state() == PlanState.DISCARDED) {
+        refusals.add(event.reason());
+      } else if (event.state() == PlanState.DONE) {
+        Step move = event.plan().moves().get(0);
+        setReady(stage, move, "False");
+        stage.world().time().schedule(Duration.ofSeconds(90), () -> setReady(stage, move, "True"));
+      }
+    });
+  }
+
+  private static void setReady(Stage stage, Step move, String status) {
+    stage.cluster().list(ResourceKind.PODS).stream()
+        .filter(pod -> move.to().equals(pod.getSpec().getNodeName()))
+        .filter(pod -> pod.getMetadata().getLabels().get("app").equals(move.pod().info().labels().get("app")))
+        .forEach(pod -> stage.cluster().update(pod.edit().editStatus()
+            .editMatchingCondition(condition -> condition.getType().equals("Ready")).withStatus(status).endCondition().endStatus()
+            .build()));
+  }
+
+  private static List<String> appsOn(Stage stage, String... nodes) {
+    return stage.cluster().list(ResourceKind.PODS).stream().filter(pod -> Arrays.asList(nodes).contains(pod.getSpec().getNodeName()))
+        .map(pod -> pod.getMetadata().getLabels().get("app")).toList();
   }
 
   @Test
-  void aCordonedNodeIsEmptiedByASubmittedPlan() {
-    Pod template = replica("web").obj();
-    ReplicaSet web = replicaSet("web", 2, "app", "web").edit().editSpec().withNewTemplate()
-        .withNewMetadata().addToLabels("app", "web").endMetadata().withSpec(template.getSpec()).endTemplate().endSpec().build();
-    var emptier = new NodeEmptier(OpscheArgs.DEFAULT);
-    var end = new CompletableFuture<PlanEvent>();
+  void tenPodsLeaveDespiteABudgetAndAnOrderedSet() {
+    fullNode().when("pods start slowly", this::startSlowly).when("n1 is emptied", this::empty).after(Duration.ofMinutes(20)).then(stage -> {
+      assertThat(staying).isCompletedWithValue(Map.of());
+      assertThat(appsOn(stage, "n1")).containsExactly("agent");
+      assertThat(appsOn(stage, "n2", "n3")).hasSize(12);
+      assertThat(refusals).anyMatch(reason -> reason.contains("disruption budget")).anyMatch(reason -> reason.contains("lower members"));
+    }).run();
+  }
 
-    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("2"), node("n3").cpu("2")).strict().inThisOrderOnly()
-        .using(Opsche.NAME, emptier)
-        .running(replica("web-a").on("n1"), replica("web-b").on("n1"))
-        .with(web)
-        .when("its controller runs", stage -> ReplicaSetController.on(stage.world().time(), stage.cluster()).start())
-        .when("n1 is emptied", stage -> emptier.empty(stage.cluster().node("n1")).thenAccept(end::complete))
-        .after(Duration.ofMinutes(1))
-        .then(stage -> {
-          assertThat(end).isCompletedWithValueMatching(event -> event.state() == PlanState.DONE);
-          assertThat(stage.cluster().node("n1").getSpec().getUnschedulable()).isTrue();
-          assertThat(stage.cluster().list(ResourceKind.PODS)).extracting(pod -> pod.getSpec().getNodeName())
-              .containsExactlyInAnyOrder("n2", "n3");
-        })
-        .run();
+  @Test
+  void aPodThatMayNeverMoveIsReportedAndTheOthersLeave() {
+    fullNode().when("a pod without a controller starts", stage -> stage.create(pod("alone").label("app", "alone").on("n1").obj()))
+        .when("n1 is emptied", this::empty).after(Duration.ofMinutes(20)).then(stage -> {
+          assertThat(staying.getNow(Map.of()).get("default/alone")).contains("has no controller");
+          assertThat(appsOn(stage, "n1")).containsExactlyInAnyOrder("agent", "alone");
+        }).run();
+  }
+
+  @Test
+  void noFurtherPodLeavesAfterTheSignal() {
+    fullNode().when("n1 is emptied", this::empty).when("that is called off", stage -> stop.fire("no maintenance"))
+        .after(Duration.ofMinutes(20)).then(stage -> {
+          assertThat(staying.getNow(Map.of())).hasSize(9);
+          assertThat(appsOn(stage, "n1")).hasSize(10);
+        }).run();
   }
 }

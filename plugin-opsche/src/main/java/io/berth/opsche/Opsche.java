@@ -169,22 +169,39 @@ public final class Opsche
   }
 
   /**
-   * Hands a plan to the scheduler, such as one from your own optimiser. No pod needs to be pending. The plan waits for the end of an
-   * active one, is validated like a solver's, and passes the same {@linkplain PlanState states}. Disruption budgets apply to it, and so do
-   * the arguments {@code maxMoves}, {@code movable} and {@code protectServices}. Pods may leave a cordoned node, and get only the nodes
-   * that the plan names.
+   * Hands a plan to the scheduler, such as one from your own optimiser. No pod needs to be pending. Get the plugin with
+   * {@code scheduler.plugin(Opsche.class)}, and call this method on any thread.
    *
-   * <p>This method may be called on any thread. To get the plugin, keep what its {@linkplain #factory(OpscheArgs) factory} creates.
+   * <p>The plan waits until a started scheduler has read the cluster, earlier plans have ended, and {@code maxEvictionsPerMinute} allows
+   * its evictions. Cancelling a future of the returned stage does <em>not</em> withdraw it; use {@link #submit(Map, Cancellation)} for that.
+   *
+   * <p>It is then validated like a solver's, and passes the same {@linkplain PlanState states}. Disruption budgets apply to it, and so do
+   * the arguments {@code maxMoves}, {@code movable} and {@code protectServices}. The victim rules are asked with the plan's pending pods
+   * and replacements as preemptors, and must let one of them evict each victim. So for a single move, a rule is asked whether the pod's own
+   * replacement may evict it, with the cause {@link EvictionCause#PLAN_MOVE}. {@code PlanRequest.forSubmission} plans by the same rules.
+   *
+   * <p>Pods may leave a cordoned node, and get only the nodes that the plan names. If such a node is deleted, cordoned or tainted, the run
+   * ends as {@link PlanState#FAILED}, and its pods are scheduled as usual.
    *
    * @param nodesByPod the target node of each pod, by {@code namespace/name}. A running pod is moved, and a pending pod is placed. An empty
    *     node name evicts a running pod, for a pending pod of higher priority
    * @return a stage that completes normally with the run's last event: {@link PlanState#DONE}, {@link PlanState#DISCARDED} for a plan that
-   *     was refused, {@link PlanState#NO_PLAN} if there was nothing to do, or another end with its reason. If the scheduler is not
-   *     running, it is {@link PlanState#CANCELLED} with the run number 0. Dependent actions run on the scheduler's thread, and must not
-   *     block
+   *     was refused before any eviction, {@link PlanState#NO_PLAN} if there was nothing to do, or another end with its reason. If the
+   *     scheduler has not been started, is a standby or has stopped, it is {@link PlanState#CANCELLED} at once, with the run number 0.
+   *     Dependent actions may run on the scheduler's thread, and must not block
    */
   public CompletionStage<PlanEvent> submit(Map<String, String> nodesByPod) {
-    return parts.submissions().add(nodesByPod);
+    return submit(nodesByPod, Cancellation.NEVER).thenApply(SubmissionResult::event);
+  }
+
+  /**
+   * As {@link #submit(Map)}, for a controller: the plan can be withdrawn, and the result says whether to try it again.
+   *
+   * @param withdrawal ends a plan that still waits as {@link PlanState#CANCELLED}, with the run number 0. A plan that has begun goes on,
+   *     so that its evicted pods keep their reserved nodes. {@link io.berth.opsche.solver.StopSignal} is an implementation
+   */
+  public CompletionStage<SubmissionResult> submit(Map<String, String> nodesByPod, Cancellation withdrawal) {
+    return parts.submissions().add(nodesByPod, Objects.requireNonNull(withdrawal, "withdrawal"));
   }
 
   /** Returns the state of the scheduler's run, or {@link PlanState#IDLE}. */

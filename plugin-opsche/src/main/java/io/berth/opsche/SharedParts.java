@@ -52,7 +52,7 @@ record SharedParts(
     PlanObserver all = event -> observers.forEach(each -> PluginExceptions.run(Opsche.NAME, "its observer", () -> each.changed(event)));
     Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), all);
     Trigger trigger = Trigger.create(handle, args, reader, enforcer);
-    var submissions = new Submissions(handle, reader, enforcer, trigger);
+    var submissions = new Submissions(handle, args, reader, enforcer, trigger);
     observers.add(submissions);
     return new SharedParts(args, profiles, reader, enforcer, trigger, observers, submissions);
   }

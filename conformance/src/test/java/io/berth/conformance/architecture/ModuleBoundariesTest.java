@@ -63,6 +63,7 @@ final class ModuleBoundariesTest {
       "api-defaults", Set.of("simulator", "fit-check", "whatif"),
       "manifests", Set.of("config", "whatif", "app"),
       "simulator", Set.of("whatif"),
+      "plugin-opsche", Set.of("whatif"),
       "scenario-runner", Set.of("testkit-scenario"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));

@@ -60,7 +60,7 @@ final class EvictionPhase implements RoomListener {
     }
   }
 
-  /** Either calls {@code finished} or ends the run. Until then, it calls {@code meanwhile} after each pause. */
+  /** Either calls {@code finished} or ends the run. Until then, it calls {@code meanwhile} after each pause, which may end it too. */
   void poll(Reservation reservation, Runnable meanwhile, Runnable finished) {
     List<String> awaited = reservation.awaited();
     Duration left = limit.minus(elapsed());
@@ -74,7 +74,9 @@ final class EvictionPhase implements RoomListener {
         if (!reservation.awaited().isEmpty()) {
           meanwhile.run();
         }
-        poll(reservation, meanwhile, finished);
+        if (reservation.state() != Reservation.State.ABANDONED) {
+          poll(reservation, meanwhile, finished);
+        }
       });
     }
   }

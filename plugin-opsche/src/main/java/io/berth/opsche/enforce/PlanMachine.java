@@ -6,6 +6,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -19,6 +20,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.internal.SubmittedPlan;
+import io.berth.opsche.internal.MoveLimit;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
@@ -34,6 +37,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,7 +83,7 @@ final class PlanMachine implements Enforcer {
 
   @Override
   public void start(PlanSnapshot snapshot, PlanObserver progress) {
-    begin(progress, false).solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(maxMoves()));
+    begin(progress, false).solve(Problem.of(snapshot).withTimeLimit(args.solverTimeout()).withMaxMoves(MoveLimit.of(args).moves()));
   }
 
   @Override
@@ -93,10 +97,6 @@ final class PlanMachine implements Enforcer {
     }
     current = new Run(++runs, progress, isSubmitted);
     return current;
-  }
-
-  private int maxMoves() {
-    return args.limits().maxPerMinute() == 0 ? args.maxMoves() : Math.min(args.maxMoves(), args.limits().maxPerMinute());
   }
 
   @Override
@@ -237,11 +237,21 @@ final class PlanMachine implements Enforcer {
         Planner.Result given = SubmittedPlan.of(nodesByPod, snapshot.get());
         if (given.kind() == Planner.Kind.VALID) {
           enter(PlanState.VALIDATING, "");
-          solved(planner.validate(given.plan(), Goal.SUBMITTED, maxMoves(), ended));
+          validateSubmitted(given.plan());
         } else {
           solved(given);
         }
       });
+    }
+
+    private void validateSubmitted(Plan plan) {
+      MoveLimit limit = MoveLimit.of(args);
+      Planner.Result result = planner.validate(plan, Goal.SUBMITTED, limit.moves(), ended);
+      if (plan.victims().size() > limit.moves()) {
+        end(PlanState.DISCARDED, result.reason() + " (" + limit.argument() + ")");
+      } else {
+        solved(result);
+      }
     }
 
     /** Lets a job that is about to evict use the unreserved room of the plan's nodes, if it fits there. A job gets one such attempt. */
@@ -288,7 +298,8 @@ final class PlanMachine implements Enforcer {
       Slots installed = new Slots(handle, valid, this);
       boolean isAmendable = args.hold() == Hold.PLAN_NODES && !isSubmitted; // a program wants the very steps that it has submitted
       EvictionPhase evictions = new EvictionPhase(handle, args, installed, isAmendable, this);
-      RoomService.Opening opening = handle.room().open(installed.request().limits(args.limits()).build(), evictions);
+      RoomRequest request = installed.request().limits(args.limits()).build();
+      RoomService.Opening opening = handle.room().open(request, evictions);
       if (opening instanceof RoomService.Opening.Opened opened) {
         installed.opened(opened.reservation());
         slots = installed;
@@ -297,15 +308,20 @@ final class PlanMachine implements Enforcer {
         if (args.blocking()) {
           wakeHeldPods(event);
         }
-        evictions.poll(opened.reservation(), this::startEarly, () -> activate(installed));
+        evictions.poll(opened.reservation(), () -> review(installed), () -> activate(installed));
       } else if (opening instanceof RoomService.Opening.Refused refused) {
+        boolean isProtected = isSubmitted && RoomTracker.of(handle).protectionIn(request).isPresent();
         // A discarded state is not solved again, and a failed one is after a backoff.
-        end(args.limits().reportOnly() ? PlanState.DISCARDED : PlanState.FAILED, refused.status().message());
+        end(isProtected || args.limits().reportOnly() ? PlanState.DISCARDED : PlanState.FAILED, refused.status().message());
       }
     }
 
-    private void startEarly() {
-      if (earlyStarts != null) {
+    /** The pods of a submitted plan would wait for a lost node until the time-out, so its loss ends the run. */
+    private void review(Slots installed) {
+      Optional<String> loss = isSubmitted ? installed.lostDestination() : Optional.empty();
+      if (loss.isPresent()) {
+        end(PlanState.FAILED, loss.get());
+      } else if (earlyStarts != null) {
         earlyStarts.review();
       }
     }
@@ -341,7 +357,7 @@ final class PlanMachine implements Enforcer {
         if (installed.unfinished(handle.timers().now().isBefore(replacementDeadline)).isEmpty()) {
           finish(installed);
         } else {
-          startEarly();
+          review(installed);
           monitor(installed, start);
         }
       });
@@ -397,6 +413,9 @@ final class PlanMachine implements Enforcer {
 
     @Override
     public void after(Duration delay, Runnable task) {
+      if (ended.isCancelled()) {
+        return;
+      }
       Object token = new Object();
       timers.put(token, handle.timers().schedule(delay, () -> execute(() -> {
         timers.remove(token);

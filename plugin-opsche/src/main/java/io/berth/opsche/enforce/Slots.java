@@ -5,20 +5,23 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
+import io.berth.framework.selector.NodeTaint;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotReader;
-import io.fabric8.kubernetes.api.model.Pod;
+import io.berth.opsche.snapshot.internal.StandIns;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -103,10 +106,7 @@ final class Slots {
   }
 
   private PodInfo standIn(Slot slot) {
-    Pod pod = slot.step.pod().replacement().pod().edit()
-        .editMetadata().withName(slot.planned().name() + " (replacement)").withUid(slot.planned().uid() + "/replacement").endMetadata()
-        .editSpec().withNodeName(null).endSpec().build();
-    return PodInfo.of(pod, handle.effectiveRequests());
+    return StandIns.of(slot.step.pod().replacement(), handle);
   }
 
   void opened(Reservation opened) {
@@ -160,6 +160,24 @@ final class Slots {
   /** Returns the slots whose pods are neither reserved nor bound, the vacant ones included. A deleted pending pod needs no room. */
   List<Slot> withoutNode() {
     return unfinished.stream().filter(slot -> !slot.reserved && (slot.holder == null || LivePods.isPending(handle, slot.holder))).toList();
+  }
+
+  /** Returns why a node can no longer take a pod that has yet to arrive there. A node that is not ready has a taint. */
+  Optional<String> lostDestination() {
+    Snapshot cluster = handle.planning().currentSnapshot();
+    boolean comparisons = handle.featureGates().enabled(FeatureGates.TAINT_TOLERATION_COMPARISON_OPERATORS);
+    for (Slot slot : withoutNode()) {
+      NodeInfo node = cluster.node(slot.step.to());
+      if (node == null || node.unschedulable()) {
+        return Optional.of("node " + slot.step.to() + (node == null ? " was deleted" : " was cordoned"));
+      }
+      NodeTaint taint =
+          slot.step.pod().replacement().tolerations().firstUntolerated(node.taints(), NodeTaint::preventsScheduling, comparisons);
+      if (taint != null) {
+        return Optional.of("node " + node.name() + " has got the taint " + taint);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the pod or stand-in for which the room service holds the slot's room. */

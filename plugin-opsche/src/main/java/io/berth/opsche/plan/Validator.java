@@ -7,6 +7,7 @@ import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
+import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
@@ -59,6 +60,13 @@ public final class Validator {
   /** Runs the checks in order and returns the first failure. */
   public Verdict validate(Plan plan, Goal goal, Cancellation run) {
     PlanSnapshot fresh = reader.take();
+    Verdict verdict = validate(plan, goal, run, fresh);
+    return verdict instanceof Verdict.Valid valid && PlanPremises.of(handle).isForSubmission()
+        ? validate(valid.plan(), Goal.SUBMITTED, run, fresh)
+        : verdict;
+  }
+
+  private Verdict validate(Plan plan, Goal goal, Cancellation run, PlanSnapshot fresh) {
     Optional<Verdict> stale = check("V0", noImprovement(plan, goal, fresh))
         .or(() -> check("V1", plan.moves().stream().flatMap(step -> drift(step, fresh))))
         .or(() -> check("V2", plan.placements().stream().flatMap(step -> drift(step, fresh))))
@@ -157,7 +165,8 @@ public final class Validator {
   }
 
   private static Stream<String> noImprovement(Plan plan, Goal goal, PlanSnapshot fresh) {
-    return goal.isImprovedBy(plan, fresh) ? Stream.empty() : Stream.of("the plan is not an improvement for the goal " + goal);
+    String advice = goal.equals(Goal.SUBMITTED) ? "; an eviction needs a pending pod of higher priority that the plan places" : "";
+    return goal.isImprovedBy(plan, fresh) ? Stream.empty() : Stream.of("the plan is not an improvement for the goal " + goal + advice);
   }
 
   private static Stream<String> drift(Step step, PlanSnapshot fresh) {

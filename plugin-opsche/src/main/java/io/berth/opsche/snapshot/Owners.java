@@ -74,7 +74,7 @@ final class Owners {
     return one == null || other == null || one.equals(other);
   }
 
-  private static boolean isInferred(@Nullable ObjectMeta metadata) {
+  static boolean isInferred(@Nullable ObjectMeta metadata) {
     return !Pods.annotation(metadata, INFERRED).isEmpty();
   }
 

@@ -69,7 +69,12 @@ public record Pin(String name, String description) {
     if (reason.equals(VictimRules.NOT_SAFE_TO_DISRUPT)) {
       return NO_DISRUPTION;
     }
-    return reason.equals(VictimRules.NON_PREEMPTIBLE) ? NON_PREEMPTIBLE : new Pin(VICTIM_RULES, "may not move: " + reason);
+    return reason.equals(VictimRules.NON_PREEMPTIBLE) ? NON_PREEMPTIBLE : ofVictimRule(reason);
+  }
+
+  /** Returns a reason that no option lifts. */
+  static Pin ofVictimRule(String reason) {
+    return new Pin(VICTIM_RULES, "may not move: " + reason);
   }
 
   static Pin ofBlockedReplacement(Status refusal) {

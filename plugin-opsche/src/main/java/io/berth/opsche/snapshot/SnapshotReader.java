@@ -6,12 +6,15 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
@@ -21,6 +24,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.internal.Outages;
+import io.berth.opsche.snapshot.internal.StandIns;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -46,8 +50,8 @@ public final class SnapshotReader {
   public static final String PLUGIN = "OPSche";
 
   /** The kinds that a reader watches but can do without. A plugin with a reader returns them from {@code optionalKinds()}. */
-  public static final Set<ResourceKind<?>> OPTIONAL_KINDS = Stream.<ResourceKind<?>>concat(Owners.KINDS.stream(),
-      Stream.of(ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, ResourceKind.DEVICE_CLASSES))
+  public static final Set<ResourceKind<?>> OPTIONAL_KINDS = Stream
+      .of(Owners.KINDS, ReplacementNeeds.KINDS, List.<ResourceKind<?>>of(ResourceKind.RESOURCE_SLICES)).flatMap(List::stream)
       .collect(Collectors.toUnmodifiableSet());
 
   private static final Comparator<PodInfo> OLDEST_FIRST =
@@ -63,6 +67,8 @@ public final class SnapshotReader {
   private final DeviceReader devices;
   private final PodFacts.Cache facts = new PodFacts.Cache();
   private final Owners owners;
+  private final ReplacementNeeds needs;
+  private final PlanPremises premises;
   private final MissingReplacements missingReplacements;
   private final SearchFailures failures;
   private final Outages outages;
@@ -100,6 +106,8 @@ public final class SnapshotReader {
     storageByProfile = Storage.byProfile(handle);
     missingReplacements = MissingReplacements.of(handle);
     owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
+    needs = new ReplacementNeeds(handle);
+    premises = PlanPremises.of(handle);
     ComingRoom.of(handle); // validation needs its watches
   }
 
@@ -277,6 +285,10 @@ public final class SnapshotReader {
       Owners.Prediction next = owners.predict(pod);
       List<Pin> pins = new ArrayList<>(volumes.refine(next.pins(), next.replacement()));
       handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
+      if (premises.replacementsPreempt()) {
+        refusalForReplacement(next, node).ifPresent(pins::add);
+      }
+      needs.unmet(next.replacement(), next.owner() == null && !owners.isOfUnknownKind(pod)).ifPresent(pins::add);
       if (missingReplacements.concern(pod)) {
         pins.add(Pin.REPLACEMENT_MISSING);
       }
@@ -320,6 +332,13 @@ public final class SnapshotReader {
       return new SnapshotPod(pod, next.replacement(), null, budget, moveCosts.of(pod), moveCosts.readyPodsLike(pod),
           orderedSets.position(pod), system || pins.contains(Pin.NON_PREEMPTIBLE), devices.devices(pod),
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
+    }
+
+    private Optional<Pin> refusalForReplacement(Owners.Prediction next, NodeInfo node) {
+      VictimRules rules = handle.room().victimRules(EvictionCause.PLAN_MOVE, StandIns.of(next.replacement(), handle));
+      return rules.mayEvict(next.pod(), node) instanceof PreemptionEligibility.NotEligible not
+          ? Optional.of(Pin.ofVictimRule(not.reason()))
+          : Optional.empty();
     }
 
     /** An operator's sessions, such as the head of a Ray cluster, also move with the other pods of operators. */

@@ -8,18 +8,15 @@ import io.berth.framework.podgroup.Placement;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.internal.RoomEstimate;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class GangDomains {
   /** The weight of a domain's moves in a node's cost, and the number of moves that stands for a member without room. */
   private static final long MANY = 1 << 12;
-  /** The sum of the shares of DRA devices, which the estimates count as one resource. */
-  private static final ResourceName DEVICE_SHARES = ResourceName.of("opsche.berth.io/device-shares");
 
   private final Handle handle;
   private final PlanSnapshot snapshot;
@@ -61,29 +56,13 @@ final class GangDomains {
     if (group == null) {
       return false;
     }
-    Resources needed = group.missingCore().stream().flatMap(pod -> Stream.ofNullable(snapshot.pod(pod.uid()))).map(GangDomains::needs)
+    Resources needed = group.missingCore().stream().flatMap(pod -> Stream.ofNullable(snapshot.pod(pod.uid()))).map(RoomEstimate::needs)
         .reduce(Resources.EMPTY, Resources::plus);
     int priority = priority();
-    List<Resources> room = usableNodes().map(node -> capacity(node).minus(node.pods().stream()
-        .filter(pod -> pod.pin() != null || pod.info().priority() >= priority).map(GangDomains::holds)
+    List<Resources> room = usableNodes().map(node -> RoomEstimate.capacity(node).minus(node.pods().stream()
+        .filter(pod -> pod.pin() != null || pod.info().priority() >= priority).map(RoomEstimate::holds)
         .reduce(Resources.EMPTY, Resources::plus))).toList();
     return needed.names().stream().allMatch(name -> needed.get(name) <= room.stream().mapToDouble(it -> Math.max(0, it.get(name))).sum());
-  }
-
-  private static Resources needs(SnapshotPod pod) {
-    return pod.requests().plus(shares(Model.leastShares(pod)));
-  }
-
-  private static Resources holds(SnapshotPod pod) {
-    return pod.holds().plus(shares(Model.sum(pod.devices().held())));
-  }
-
-  private static Resources capacity(SnapshotNode node) {
-    return node.allocatable().plus(shares(Model.availableShares(node)));
-  }
-
-  private static Resources shares(long amount) {
-    return amount == 0 ? Resources.EMPTY : Resources.builder().add(DEVICE_SHARES, amount).build();
   }
 
   int priority() {
@@ -150,7 +129,7 @@ final class GangDomains {
 
   /** Rates each node by the moves that so many copies of the largest member need in its placement, and then by its own first moves. */
   private Map<String, Long> costs(List<Placement> placements, int count) {
-    Resources largest = members.stream().map(GangDomains::needs).reduce((a, b) -> a.fits(b, Resources.EMPTY) ? b : a).orElseThrow();
+    Resources largest = RoomEstimate.largest(members);
     Map<String, List<Long>> moves = new HashMap<>();
     usableNodes().forEach(node -> moves.put(node.name(), movesForEach(node, largest, count)));
     Map<String, Long> costs = new HashMap<>();
@@ -165,24 +144,6 @@ final class GangDomains {
 
   /** Returns the number of further pods that must leave the node for the first such pod, for the second, and so on. */
   private static List<Long> movesForEach(SnapshotNode node, Resources request, int most) {
-    Iterator<SnapshotPod> largestFirst = movable(node).sorted(Comparator.comparingDouble(pod -> -request.names().stream()
-        .mapToDouble(name -> (double) holds(pod).get(name) / Math.max(1, request.get(name))).sum())).iterator();
-    Resources used = node.pods().stream().map(GangDomains::holds).reduce(Resources.EMPTY, Resources::plus);
-    Resources capacity = capacity(node);
-    List<Long> moves = new ArrayList<>();
-    long leaving = 0;
-    while (moves.size() < most) {
-      if (request.fits(capacity, used)) {
-        moves.add(leaving);
-        leaving = 0;
-        used = used.plus(request);
-      } else if (largestFirst.hasNext()) {
-        used = used.minus(holds(largestFirst.next()));
-        leaving++;
-      } else {
-        break;
-      }
-    }
-    return moves;
+    return RoomEstimate.departures(node, movable(node), request, most).stream().map(leaving -> (long) leaving.size()).toList();
   }
 }

@@ -2,6 +2,7 @@ package io.berth.opsche.solver;
 
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.internal.RoomEstimate;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
@@ -121,9 +122,9 @@ final class Model {
     outageSet = indexOutageSets();
     List<ResourceName> resources = requestedResources(pods);
     columns = resources.size() + 1;
-    requests = pods.stream().map(pod -> row(resources, pod.requests(), leastShares(pod))).toArray(long[][]::new);
-    holds = pods.stream().map(pod -> row(resources, pod.holds(), sum(pod.devices().held()))).toArray(long[][]::new);
-    capacity = nodes.stream().map(node -> row(resources, node.allocatable(), availableShares(node))).toArray(long[][]::new);
+    requests = pods.stream().map(pod -> row(resources, pod.requests(), RoomEstimate.leastShares(pod))).toArray(long[][]::new);
+    holds = pods.stream().map(pod -> row(resources, pod.holds(), RoomEstimate.heldShares(pod))).toArray(long[][]::new);
+    capacity = nodes.stream().map(node -> row(resources, node.allocatable(), RoomEstimate.availableShares(node))).toArray(long[][]::new);
     IntStream.range(0, nodes.size()).filter(node -> problem.goal().nodes().contains(nodes.get(node).name())).forEach(excludedNodes::set);
     largest = IntStream.range(0, columns)
         .mapToLong(column -> Arrays.stream(capacity).mapToLong(node -> node[column]).max().orElse(0))
@@ -302,18 +303,6 @@ final class Model {
       row[PODS_COLUMN + i] = Math.min(MAX_AMOUNT, amounts.get(resources.get(i)));
     }
     return row;
-  }
-
-  static long leastShares(SnapshotPod pod) {
-    return pod.devices().demands().stream().mapToLong(Demand::leastTotal).sum();
-  }
-
-  static long availableShares(SnapshotNode node) {
-    return sum(node.devices()) + node.pods().stream().mapToLong(pod -> sum(pod.devices().held())).sum();
-  }
-
-  static long sum(Map<Integer, Integer> shares) {
-    return shares.isEmpty() ? 0 : shares.values().stream().mapToLong(Integer::longValue).sum();
   }
 
   private static <T> Map<T, Integer> index(Stream<T> keys) {

@@ -76,7 +76,8 @@ final class FailureTrigger implements Trigger {
     }
     if (!launcher.isReady()) {
       postponed.put(pod.uid(), pod);
-      String cause = enforcer.state() == PlanState.IDLE ? "backing off after a failed run." : "a placement plan is in progress.";
+      boolean backsOff = enforcer.state() == PlanState.IDLE && !launcher.remainingBackoff().isZero();
+      String cause = backsOff ? "backing off after a failed run." : "a placement plan is in progress.";
       refusals.postponed(pod, cause);
       return CompletableFuture.completedStage(PostFilterResult.unschedulable());
     }

@@ -17,6 +17,8 @@ import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.internal.MoveLimit;
+import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
@@ -46,6 +48,7 @@ final class Launcher {
   private final Timers timers;
   private final Duration firstBackoff;
   private final Duration minPendingTime;
+  private final MoveLimit moveLimit;
   private final SnapshotReader reader;
   private final Enforcer enforcer;
   private final Set<Long> solved = new LinkedHashSet<>();
@@ -62,6 +65,7 @@ final class Launcher {
     this.timers = handle.timers();
     this.firstBackoff = args.failureBackoff();
     this.minPendingTime = args.minPendingTime();
+    this.moveLimit = MoveLimit.of(args);
     this.reader = reader;
     this.enforcer = enforcer;
     this.resumeAt = timers.nanoTime();
@@ -98,7 +102,7 @@ final class Launcher {
   }
 
   boolean isReady() {
-    return enforcer.state() == PlanState.IDLE && remainingBackoff().isZero();
+    return enforcer.state() == PlanState.IDLE && remainingBackoff().isZero() && !RateWait.of(handle).isActive();
   }
 
   /** Returns whether the current state is worth waiting for: it is unsolved, and runs do not keep failing. */
@@ -167,7 +171,7 @@ final class Launcher {
         }
       }
       if (event.state() == PlanState.NO_PLAN) {
-        new PlanRefusals(handle).noPlanIn(snapshot);
+        new PlanRefusals(handle).noPlanIn(snapshot, moveLimit);
       } else if (event.state() == PlanState.EVICTING || event.state() == PlanState.DISCARDED) {
         new PlanRefusals(handle).waitsIn(snapshot);
       }

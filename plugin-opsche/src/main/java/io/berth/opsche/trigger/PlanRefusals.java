@@ -12,6 +12,8 @@ import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.internal.MoveLimit;
+import io.berth.opsche.internal.RoomEstimate;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
@@ -23,7 +25,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +37,8 @@ final class PlanRefusals {
   private static final String POSTPONED = "postponed";
   private static final String TERMINATING = "terminating";
   private static final String YOUNG = "young";
-  private static final int LISTED_PODS = 20;
-  private static final Refusal NO_PLAN = Refusal.of(RefusalKind.NO_PLAN, SEARCHED, "No placement plan makes room for the job.")
+  static final int LISTED_PODS = 20;
+  static final Refusal NO_PLAN = Refusal.of(RefusalKind.NO_PLAN, SEARCHED, "No placement plan makes room for the job.")
       .withClause("no placement plan makes room for the pod.");
 
   private final Handle handle;
@@ -46,7 +50,8 @@ final class PlanRefusals {
   }
 
   /** Answers all jobs of a run that has found no plan. */
-  void noPlanIn(PlanSnapshot snapshot) {
+  void noPlanIn(PlanSnapshot snapshot, MoveLimit limit) {
+    var rules = new LimitingRules(handle, snapshot, limit);
     Map<Object, Refusal> byShape = new HashMap<>();
     Map<String, Resources> freeByNode = new HashMap<>();
     Function<SnapshotNode, Resources> free =
@@ -55,12 +60,22 @@ final class PlanRefusals {
       PodInfo first = job.get(0).info();
       Resources requests = job.stream().map(SnapshotPod::requests).reduce(Resources.EMPTY, Resources::plus);
       NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
-      Object shape = Arrays.asList(requests, first.requiredNodeAffinity(), first.tolerations(), pool);
-      Refusal refusal = isClusterFull(first)
-          ? NO_PLAN
-          : byShape.computeIfAbsent(shape, unused -> explain(requests, suitableNodes(snapshot, job.get(0), pool), free));
-      answer(first, refusal);
+      List<SnapshotPod> core = coreOf(job);
+      Object shape = Arrays.asList(requests, core.stream().map(RoomEstimate::needs).toList(), first.priority(),
+          first.requiredNodeAffinity(), first.tolerations(), pool);
+      answer(first, isClusterFull(first) ? NO_PLAN : byShape.computeIfAbsent(shape, unused -> {
+        List<SnapshotNode> nodes = suitableNodes(snapshot, job.get(0), pool);
+        return rules.causeFor(core, nodes).orElseGet(() -> explain(requests, nodes, free));
+      }));
     });
+  }
+
+  /** Returns the pods without which the job cannot start. */
+  private List<SnapshotPod> coreOf(List<SnapshotPod> job) {
+    Set<String> missing = Stream.ofNullable(handle.podGroups().of(job.get(0).info())).flatMap(gang -> gang.missingCore().stream())
+        .map(PodInfo::uid).collect(Collectors.toSet());
+    List<SnapshotPod> core = job.stream().filter(pod -> missing.contains(pod.uid())).toList();
+    return core.isEmpty() ? job : core;
   }
 
   /** Answers the jobs that a run has left out because room is coming free, and takes back such answers that no longer hold. */
@@ -137,7 +152,7 @@ final class PlanRefusals {
 
   /** Answers a job for which the present state is known to have no plan. The result of the last search stays. */
   void noPlan(PodInfo pod) {
-    answer(pod, last(pod).filter(known -> known.subject().equals(SEARCHED)).orElse(NO_PLAN));
+    answer(pod, last(pod).filter(known -> known.kind() == RefusalKind.PODS_UNMOVABLE).orElse(NO_PLAN));
   }
 
   /** Answers a job for which no run can start now. That does not replace the answer of a run. */

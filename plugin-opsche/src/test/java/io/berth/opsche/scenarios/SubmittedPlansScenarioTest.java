@@ -7,12 +7,24 @@ import static io.berth.opsche.enforce.PlanState.REALISING;
 import static io.berth.opsche.enforce.PlanState.SOLVING;
 import static io.berth.opsche.enforce.PlanState.VALIDATING;
 import static io.berth.testkit.Fixtures.node;
+import static io.berth.testkit.Fixtures.pdb;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.Cancellation;
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
+import io.berth.opsche.SubmissionResult;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.Mode;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.PlanEvent;
+import io.berth.opsche.enforce.PlanState;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.solver.StopSignal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plans that a program hands to the plugin. */
 class SubmittedPlansScenarioTest {
@@ -100,6 +113,142 @@ class SubmittedPlansScenarioTest {
 
     assertThat(world.after(1).create(pod("four").cpu("7")).after(30).nodesOf("four")).containsExactly("n2");
     assertThat(end).isCompletedWithValue("done: ");
+  }
+
+  private SubmissionResult resultOf(Map<String, String> nodesByPod) {
+    CompletableFuture<SubmissionResult> end = world.plugin.submit(nodesByPod, Cancellation.NEVER).toCompletableFuture();
+    world.after(1);
+    return end.getNow(null);
+  }
+
+  private PlanWorld twoPodsAndTwoEmptyNodes() {
+    world.start(node("n1").cpu("4"), node("n2").cpu("4"), node("n3").cpu("4"));
+    return world.workload(pod("a").cpu("1"), "n1").workload(pod("b").cpu("1"), "n1").after(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      ended,    n1, false
+      three-0,  n9, false
+      three-0,  n3, false
+      alone,    n1, false
+      three-0,  '', false
+      picky-0,  n1, false
+      one-0,    n2, true
+      port-0,   n2, true
+      young-0,  n1, true
+      """)
+  void aRefusalIsRetryableOnlyIfWaitingCanHelp(String pod, String node, boolean retryable) {
+    world.figureOne().create(pod("alone").on("n3")).workload(pod("port").hostPort(80), "n1", "n2")
+        .workload(pod("picky").nodeSelector("kubernetes.io/hostname", "n3"), "n3")
+        .workload(pod("young").annotation("karpenter.sh/do-not-disrupt", "1h"), "n3").after(5);
+
+    SubmissionResult result = resultOf(Map.of("default/" + pod, node));
+
+    assertThat(result.event().state()).isEqualTo(PlanState.DISCARDED);
+    assertThat(result.retryable()).as(result.event().reason()).isEqualTo(retryable);
+  }
+
+  @Test
+  void aBudgetOfOneRefusesOneMoveForNowAndTwoMovesForGood() {
+    twoPodsAndTwoEmptyNodes().workload(pod("web"), "n1", "n1", "n1").after(5);
+    world.world.cluster().create(pdb("web").matchLabel("app", "web").maxUnavailable("1").disruptionsAllowed(0).healthy(2, 2).obj()
+        .edit().editStatus().withExpectedPods(3).withObservedGeneration(1L).endStatus().build());
+    world.after(1);
+
+    assertThat(List.of(resultOf(Map.of("default/web-0", "n2")), resultOf(Map.of("default/web-0", "n2", "default/web-1", "n2"))))
+        .allMatch(result -> result.event().reason().contains("disruption budget"))
+        .extracting(SubmissionResult::retryable).containsExactly(true, false);
+  }
+
+  @Test
+  void aVictimRuleThatRefusesTheReplacementDiscardsThePlan() {
+    world.profile = builder -> builder.enable("Rule", handle -> new PreemptionExtensions() {
+      @Override
+      public String name() {
+        return "Rule";
+      }
+
+      @Override
+      public VictimEligibility victimsOf(PodInfo preemptor) {
+        return (pod, victim, node) -> PreemptionEligibility.notEligible("not for " + pod.name());
+      }
+    });
+    twoPodsAndTwoEmptyNodes();
+
+    assertThat(resultOf(Map.of("default/a-0", "n2")).retryable()).isFalse();
+    assertThat(world.firstEnd()).isEqualTo("discarded: pod default/a-0 may not be evicted: not for a-0 (replacement)");
+    assertThat(world.settle().evicted()).isEmpty();
+  }
+
+  @Test
+  void aWithdrawalEndsAWaitingPlanAndNotTheActiveOne() {
+    twoPodsAndTwoEmptyNodes();
+    var stop = new StopSignal();
+    var active = world.plugin.submit(Map.of("default/a-0", "n2"), stop).toCompletableFuture();
+    var waiting = world.plugin.submit(Map.of("default/b-0", "n3"), stop).toCompletableFuture();
+    world.after(1);
+
+    stop.fire("called off");
+    world.after(0);
+
+    assertThat(waiting).isCompletedWithValue(
+        new SubmissionResult(new PlanEvent(0, PlanState.CANCELLED, Plan.EMPTY, "the plan was withdrawn: called off"), false));
+    assertThat(world.settle().evicted()).containsExactly("a-0");
+    assertThat(active).isCompletedWithValueMatching(result -> result.event().state() == DONE);
+  }
+
+  @Test
+  void cancellingAFutureWithdrawsNothing() {
+    twoPodsAndTwoEmptyNodes().plugin.submit(Map.of("default/a-0", "n2")).toCompletableFuture().cancel(true);
+
+    assertThat(world.settle().nodesOf("a")).containsExactly("n2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"was deleted", "was cordoned", "has got the taint"})
+  void aLostTargetEndsTheRunAndTheReplacementStartsElsewhere(String loss) {
+    twoPodsAndTwoEmptyNodes().replicaSets.stop();
+    CompletableFuture<String> end = submit(Map.of("default/a-0", "n2"));
+    var cluster = world.after(2).world.cluster();
+    var spec = cluster.node("n2").edit().editOrNewSpec();
+
+    switch (loss) {
+      case "was deleted" -> cluster.delete(cluster.node("n2"));
+      case "was cordoned" -> cluster.update(spec.withUnschedulable(true).endSpec().build());
+      default -> cluster.update(spec.addNewTaint("NoSchedule", "broken", null, null).endSpec().build());
+    }
+    world.after(1).replicaSets.start();
+
+    assertThat(end.getNow("")).startsWith("failed: node n2 " + loss);
+    assertThat(world.after(1).holdsNothing().nodesOf("a")).containsAnyOf("n1", "n3");
+  }
+
+  @Test
+  void aPlanWaitsForTheRateOfEvictionsUnlessItExceedsItAlone() {
+    world.args.limits(OpscheArgs.read(Map.of("maxEvictionsPerMinute", 1)).limits());
+    twoPodsAndTwoEmptyNodes();
+    CompletableFuture<String> both = submit(Map.of("default/a-0", "n2", "default/b-0", "n3"));
+    var single = List.of(submit(Map.of("default/a-0", "n2")), submit(Map.of("default/b-0", "n3")));
+
+    assertThat(world.after(59).evicted()).containsExactly("a-0");
+    assertThat(world.after(2).evicted()).containsExactly("a-0", "b-0");
+    world.settle();
+    assertThat(single).allMatch(end -> end.getNow("").equals("done: "));
+    assertThat(both.getNow("")).startsWith("discarded").endsWith("the limit is 1 (maxEvictionsPerMinute)");
+  }
+
+  @Test
+  void thePluginsOwnPlansPauseUntilAPlanThatWaitsForTheRateIsWithdrawn() {
+    world.args.limits(OpscheArgs.read(Map.of("maxEvictionsPerMinute", 2)).limits());
+    world.figureOne().workload(pod("tiny"), "n1", "n1", "n1");
+    var stop = new StopSignal();
+    world.plugin.submit(Map.of("default/tiny-0", "n3"));
+    world.plugin.submit(Map.of("default/tiny-1", "n3", "default/tiny-2", "n3"), stop);
+
+    assertThat(world.after(15).create(pod("four").cpu("7")).after(15).evicted()).containsExactly("tiny-0");
+    stop.fire("called off");
+    assertThat(world.after(15).nodesOf("four")).containsExactly("n2");
   }
 
   @Test

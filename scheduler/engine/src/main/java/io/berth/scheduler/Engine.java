@@ -19,6 +19,7 @@ import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.Followers;
+import io.berth.framework.internal.Leadership;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
@@ -116,6 +117,7 @@ final class Engine {
     }
     watchedScopes = parts.stores().scopes();
     SharedWatches.of(handles.get(0)).connect(parts.stores());
+    Leadership.of(handles.get(0)).connect(this::whyNotLeading);
     queue = newQueue();
     PodAges ages = PodAges.of(handles.get(0));
     if (parts.room().held().turnGiver().isPresent() || ages.areInherited()) {
@@ -427,6 +429,16 @@ final class Engine {
 
   private boolean isRunning() {
     return !standby && watches.isSettled() && !parts.lifecycle().isClosed() && parts.health().isHealthy();
+  }
+
+  private Optional<String> whyNotLeading() {
+    boolean closed = parts.lifecycle().isClosed();
+    if (!parts.lifecycle().wasActivated()) {
+      return Optional.of((closed ? "the scheduler is closed, and has never run" : "the scheduler has not been started, or is a standby")
+          + "; a factory is also called for schedulers that never run, so get the plugin from Scheduler.plugin");
+    }
+    return closed ? Optional.of("the scheduler is closed")
+        : Optional.ofNullable(parts.health().problem()).map(problem -> "the scheduler has stopped: " + problem);
   }
 
   private boolean mayBegin() {

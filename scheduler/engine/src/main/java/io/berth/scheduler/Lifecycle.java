@@ -166,6 +166,11 @@ final class Lifecycle implements Executor {
     }
   }
 
+  /** Returns whether the scheduler has ever been started, other than as a standby. */
+  synchronized boolean wasActivated() {
+    return activated;
+  }
+
   boolean isClosed() {
     return closed;
   }

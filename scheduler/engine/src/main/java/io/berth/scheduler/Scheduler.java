@@ -1,5 +1,6 @@
 package io.berth.scheduler;
 
+import io.berth.framework.Plugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
@@ -140,6 +141,20 @@ public final class Scheduler implements AutoCloseable {
   /** Returns the scopes that the scheduler lists and watches: nodes, pods, and what its plugins read. Any thread, also before the start. */
   public Set<WatchScope<?>> watches() {
     return engine.watchedScopes();
+  }
+
+  /**
+   * Returns this scheduler's instance of a plugin, as in {@code scheduler.plugin(Opsche.class)}. If several plugins have the type, it is
+   * the first of the first such profile. Do not keep what a factory creates instead: fit checks and simulations call factories too.
+   * Any thread, also before the start; the plugin's own methods are for the scheduler's thread unless they say otherwise.
+   *
+   * @throws IllegalArgumentException if no profile has such a plugin
+   */
+  public <T extends Plugin> T plugin(Class<T> type) {
+    return engine.profiles().values().stream().flatMap(profile -> profile.plugins().all().stream())
+        .filter(type::isInstance).map(type::cast).findFirst()
+        .orElseThrow(() -> new IllegalArgumentException(
+            "the scheduler has no plugin of type " + type.getName() + "; enable it in one of the profiles " + engine.profiles().keySet()));
   }
 
   /** Where pods wait. */

@@ -3,6 +3,7 @@ package io.berth.scenario;
 import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.PlanPremises;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.Controller;
 import io.berth.simulator.controllers.ResourceClaimController;
@@ -103,6 +104,7 @@ public final class Replay {
       }
       Observed observed = new Observed(world);
       world.startScheduler(); // its watches open when time runs, after the initial objects are created
+      PlanPremises.of(world.handle()).readFromFile();
       PluginInputs inputs = PluginInputs.of(Objects.requireNonNull(world.scheduler()).watches());
       RecordingPlayer player = new RecordingPlayer(recording, world.cluster(), Mode.DECIDE, this::isServed, inputs);
       player.prepare(observed);

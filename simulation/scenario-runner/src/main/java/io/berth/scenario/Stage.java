@@ -1,5 +1,6 @@
 package io.berth.scenario;
 
+import io.berth.framework.Plugin;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.scenario.internal.ManifestSupport;
@@ -40,6 +41,15 @@ public final class Stage {
   /** Everything else. */
   public World world() {
     return world;
+  }
+
+  /**
+   * Returns the running scheduler's instance of a plugin, as {@link Scheduler#plugin} does. A restarted scheduler has a new one.
+   *
+   * @throws IllegalArgumentException if no profile has such a plugin
+   */
+  public <T extends Plugin> T plugin(Class<T> type) {
+    return Objects.requireNonNull(world.scheduler(), "no scheduler runs").plugin(type);
   }
 
   /** The cluster. */

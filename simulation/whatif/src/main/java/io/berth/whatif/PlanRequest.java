@@ -1,5 +1,9 @@
 package io.berth.whatif;
 
+import static java.util.Objects.requireNonNull;
+
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.internal.MoveLimit;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.solver.LocalSearch;
@@ -20,11 +24,13 @@ public final class PlanRequest {
   private final int maxMoves;
   private final Set<Pin> alsoMove;
   private final @Nullable Savings savings;
+  private final @Nullable OpscheArgs plugin;
   final boolean afterScheduling;
 
   private PlanRequest(
       Goal goal, @Nullable Solver solver, Duration timeLimit, int maxMoves, Set<Pin> alsoMove, @Nullable Savings savings,
-      boolean afterScheduling) {
+      boolean afterScheduling, @Nullable OpscheArgs plugin) {
+    this.plugin = plugin;
     this.afterScheduling = afterScheduling;
     this.savings = savings;
     this.goal = goal;
@@ -36,7 +42,7 @@ public final class PlanRequest {
 
   /** Returns a request for this goal. */
   public static PlanRequest of(Goal goal) {
-    return new PlanRequest(goal, null, Problem.DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, Set.of(), null, false);
+    return new PlanRequest(goal, null, Problem.DEFAULT_TIME_LIMIT, Integer.MAX_VALUE, Set.of(), null, false, null);
   }
 
   /**
@@ -44,7 +50,7 @@ public final class PlanRequest {
    * names simulated pods, so its steps suit no real cluster.
    */
   public PlanRequest afterScheduling() {
-    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, savings, true);
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, savings, true, plugin);
   }
 
   /**
@@ -52,7 +58,7 @@ public final class PlanRequest {
    * after the time limit, and without an answer two seconds later the result is a {@code failure()}.
    */
   public PlanRequest withSolver(Solver other) {
-    return new PlanRequest(goal, other, timeLimit, maxMoves, alsoMove, savings, afterScheduling);
+    return new PlanRequest(goal, other, timeLimit, maxMoves, alsoMove, savings, afterScheduling, plugin);
   }
 
   /** Returns a copy with this positive limit for one run of the solver. */
@@ -60,7 +66,7 @@ public final class PlanRequest {
     if (limit.isNegative() || limit.isZero()) {
       throw new IllegalArgumentException("the time limit " + limit + " is not positive");
     }
-    return new PlanRequest(goal, solver, limit, maxMoves, alsoMove, savings, afterScheduling);
+    return new PlanRequest(goal, solver, limit, maxMoves, alsoMove, savings, afterScheduling, plugin);
   }
 
   /** Returns a copy whose plan moves or evicts at most so many running pods. */
@@ -68,7 +74,7 @@ public final class PlanRequest {
     if (moves < 0) {
       throw new IllegalArgumentException("the number of moves " + moves + " is negative");
     }
-    return new PlanRequest(goal, solver, timeLimit, moves, alsoMove, savings, afterScheduling);
+    return new PlanRequest(goal, solver, timeLimit, moves, alsoMove, savings, afterScheduling, plugin);
   }
 
   /**
@@ -78,7 +84,22 @@ public final class PlanRequest {
    * @param reasons the reasons to disregard, out of {@link Pin#LIFTABLE}; they replace those of an earlier call
    */
   public PlanRequest alsoMoving(Set<Pin> reasons) {
-    return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons), savings, afterScheduling);
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, Set.copyOf(reasons), savings, afterScheduling, plugin);
+  }
+
+  /**
+   * Returns a copy whose plan {@link io.berth.opsche.Opsche#submit(java.util.Map)} will take, in a scheduler with the same configuration
+   * and plugins. The victim rules are then asked also for a move that only empties a node, with the pod's replacement as the preemptor.
+   * System pods stay, and pods with claims move only with the gate {@code DRAPreemption}.
+   *
+   * <p>Cordon the nodes to be emptied before you submit the plan. The scheduler may still refuse it if the cluster has changed, or if it
+   * protects pods because of its earlier evictions.
+   *
+   * @param args the plugin's arguments. The plan keeps to {@code maxMoves}, {@code maxEvictionsPerMinute} and {@code protectServices}, and
+   *     {@code movable} takes the place of {@link #alsoMoving}
+   */
+  public PlanRequest forSubmission(OpscheArgs args) {
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, savings, afterScheduling, requireNonNull(args, "args"));
   }
 
   /** Returns a copy that empties the nodes with the most capacity in total, instead of the most nodes. The goal must empty nodes. */
@@ -99,15 +120,18 @@ public final class PlanRequest {
     if (goal.equals(Goal.PLACE_PENDING)) {
       throw new IllegalStateException("only a goal that empties nodes can prefer a saving");
     }
-    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, measure, afterScheduling);
+    return new PlanRequest(goal, solver, timeLimit, maxMoves, alsoMove, measure, afterScheduling, plugin);
   }
 
   Question question(boolean ignoreVolumes) {
+    Solver chosen = solver == null ? new LocalSearch().thorough() : solver;
+    if (plugin != null) {
+      return new Question(goal, chosen, timeLimit, Math.min(maxMoves, MoveLimit.of(plugin).moves()), plugin.movable(), savings, plugin);
+    }
     Set<Pin> lifted = new HashSet<>(alsoMove);
     if (ignoreVolumes) {
       lifted.add(Pin.VOLUME_CLAIM);
     }
-    Solver chosen = solver == null ? new LocalSearch().thorough() : solver;
-    return new Question(goal, chosen, timeLimit, maxMoves, lifted, savings);
+    return new Question(goal, chosen, timeLimit, maxMoves, lifted, savings, null);
   }
 }

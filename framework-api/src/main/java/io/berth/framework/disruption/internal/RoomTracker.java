@@ -211,9 +211,14 @@ public final class RoomTracker implements RoomService {
         && winnerBrake.mayPreempt(winners.get(0)) instanceof PreemptionEligibility.NotEligible stopped) {
       return new Opening.Refused(Status.unschedulable(stopped.reason()), null);
     }
-    return request.victims().stream().flatMap(victim -> PluginRules.protection(this, victim, request).stream()).findFirst()
+    return protectionIn(request)
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
         .orElseGet(() -> open(request, listener, Owner.of(request)));
+  }
+
+  /** Returns why the victim rules protect one of the request's victims from all its winners. */
+  public Optional<String> protectionIn(RoomRequest request) {
+    return request.victims().stream().flatMap(victim -> PluginRules.protection(this, victim, request).stream()).findFirst();
   }
 
   Opening open(RoomRequest request, RoomListener listener, Owner owner) {

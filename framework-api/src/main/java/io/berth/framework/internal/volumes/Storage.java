@@ -200,6 +200,10 @@ public final class Storage {
     return waits;
   }
 
+  public boolean hasClasses() {
+    return !classes.isEmpty();
+  }
+
   public @Nullable ClassInfo storageClass(String name) {
     return classes.get(name);
   }

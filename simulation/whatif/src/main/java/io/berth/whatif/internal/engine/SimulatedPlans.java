@@ -1,13 +1,17 @@
 package io.berth.whatif.internal.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Card;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Note.Tone;
+import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
+import io.berth.framework.internal.PlanPremises;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
@@ -38,6 +42,7 @@ final class SimulatedPlans implements SimulationFeature {
   private final Map<Long, Life> lives = new LinkedHashMap<>();
   private Consumer<Note> notes = note -> {};
   private @Nullable Opsche plugin;
+  private @Nullable PlanPremises premises;
 
   private final Loops loops;
   private final Controllers controllers;
@@ -78,13 +83,14 @@ final class SimulatedPlans implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream()
         .filter(enabled -> enabled.name().equals(Opsche.NAME))
-        .forEach(enabled -> builder.replace(Opsche.NAME, handle -> keep(enabled.factory().create(handle))));
+        .forEach(enabled -> builder.replace(Opsche.NAME, handle -> keep(enabled.factory().create(handle), handle)));
     return builder.build();
   }
 
-  private Plugin keep(Plugin created) {
+  private Plugin keep(Plugin created, Handle handle) {
     if (created instanceof Opsche opsche) {
       plugin = opsche;
+      premises = PlanPremises.of(handle);
     }
     return created;
   }
@@ -115,6 +121,7 @@ final class SimulatedPlans implements SimulationFeature {
       plugin.addObserver(this::changed);
       if (!controllers.replacePods()) {
         replacements.start();
+        requireNonNull(premises).readFromFile(); // recordings and traces may lack templates and classes
       }
     }
   }

@@ -15,6 +15,7 @@ import io.berth.framework.resource.PodResources;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -70,6 +72,25 @@ public final class InputGaps {
       String advice = found.unlisted.isEmpty() ? "berth dump writes a complete input" : "read the cluster as a user who may list them";
       out.guess("input gaps", new Problem(null, "", "", "the input lacks " + String.join("; ", found.gaps), advice));
     }
+  }
+
+  /** Warns if the replacements of moved pods need a kind of which the input has no object. The plan has assumed that they get it. */
+  public static void warnOfUncheckedMoves(List<Manifest> input, List<Pod> moved, Problems out) {
+    var found = new InputGaps(input);
+    found.neededKind("priorityclasses", moved,
+        spec -> Stream.ofNullable(spec.getPriorityClassName()).filter(name -> !name.startsWith("system-")));
+    found.neededKind("runtimeclasses", moved, spec -> Stream.ofNullable(spec.getRuntimeClassName()));
+    found.neededKind("resourceclaimtemplates", moved,
+        spec -> spec.getResourceClaims().stream().flatMap(claim -> Stream.ofNullable(claim.getResourceClaimTemplateName())));
+    if (!found.gaps.isEmpty()) {
+      out.warning("unchecked moves", new Problem(null, "", "", "the input has no " + String.join("; ", found.gaps),
+          "the plan assumes that they exist unchanged, so check that before you evict"));
+    }
+  }
+
+  private void neededKind(String kind, List<Pod> moved, Function<PodSpec, Stream<String>> names) {
+    Stream<Pod> affected = moved.stream().filter(pod -> names.apply(pod.getSpec()).anyMatch(name -> !name.isEmpty()));
+    add(givenKinds.contains(kind) ? "" : kind, "the replacement of", keys(affected));
   }
 
   private void index(Manifest manifest) {

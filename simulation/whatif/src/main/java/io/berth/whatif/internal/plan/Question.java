@@ -11,8 +11,10 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Obstacles;
 import io.berth.opsche.plan.Plan;
@@ -28,6 +30,7 @@ import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.engine.Simulation;
+import io.berth.whatif.internal.input.InputGaps;
 import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
@@ -57,8 +60,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A request for a plan, and its evaluation on a cluster read from files. */
-public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<Pin> lifted, @Nullable Savings savings) {
+/**
+ * A request for a plan, and its evaluation on a cluster read from files.
+ *
+ * @param plugin the arguments of the plugin to which the plan will be submitted, or {@code null} if a person carries it out
+ */
+public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMoves, Set<Pin> lifted, @Nullable Savings savings,
+    @Nullable OpscheArgs plugin) {
   /** The results of the scheduler's thread. */
   private record Found(PlanSnapshot snapshot, Goal goal, Planner.Result result, Map<String, String> pending,
       Map<String, List<String>> kept, Steering.Procedure procedure) {
@@ -207,6 +215,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Plan plan = found.result.plan();
     Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), plan.victims().stream().map(Step::pod));
     cluster.warnOfGaps(pods.map(pod -> pod.info().pod()).toList(), problems);
+    InputGaps.warnOfUncheckedMoves(cluster.input().manifests(), plan.moves().stream().map(step -> step.pod().info().pod()).toList(),
+        problems);
     cluster.warnOfDeletedPods(problems);
     plan.moves().stream().map(Step::pod).filter(SnapshotPod::hasUncheckedVolumes).forEach(pod -> problems.guess("ignored volumes",
         ofFile("Pod " + pod, "is moved as if it had no volumes", "its data may not be reachable from the new node")));
@@ -264,12 +274,19 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Set<String> names = profiles.stream().map(Profile::schedulerName).collect(Collectors.toSet());
     profiles.set(0, profiles.get(0).toBuilder().enable(SnapshotReader.PLUGIN, handle -> {
       Map<String, PodInfo> presumed = new TreeMap<>();
-      var reader = new SnapshotReader(handle, names::contains, lifted, pod -> !presumed.containsKey(pod.key()));
+      var reader = new SnapshotReader(handle, names::contains, lifted, pod -> plugin == null && !presumed.containsKey(pod.key()));
+      PlanPremises.of(handle).readFromFile();
+      if (plugin != null) {
+        PlanPremises.of(handle).planForSubmission(!goal.equals(Goal.PLACE_PENDING));
+        if (plugin.protectServices()) {
+          reader.protectServices();
+        }
+      }
       var probe = new Probe(handle, reader, handle.lister(ResourceKind.PODS), presumed);
       created.accept(probe);
       return probe;
     }).build());
-    return given.withProfiles(profiles).withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
+    return given.withProfiles(profiles).withGates(plugin != null ? given.gates() : given.gates().with(FeatureGates.DRA_PREEMPTION, true));
   }
 
   private CompletionStage<Optional<Found>> search(Probe probe, Solver awaited, Forecast forecast, Map<String, String> keptNodes,

@@ -1,4 +1,4 @@
-package io.berth.opsche.enforce;
+package io.berth.opsche.enforce.internal;
 
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The translation of a program's pods and target nodes into a plan. */
-final class SubmittedPlan {
+public final class SubmittedPlan {
   private SubmittedPlan() {}
 
   /** Returns the steps, which have yet to be validated, or why there are none. A pod that is on its node already needs no step. */
-  static Planner.Result of(Map<String, String> nodesByPod, PlanSnapshot snapshot) {
+  public static Planner.Result of(Map<String, String> nodesByPod, PlanSnapshot snapshot) {
     Map<String, SnapshotPod> byKey = new HashMap<>();
     Stream.concat(snapshot.pods().stream(), snapshot.gangs().stream().flatMap(List::stream))
         .forEach(pod -> byKey.put(pod.info().key(), pod));
@@ -24,9 +24,9 @@ final class SubmittedPlan {
     for (Map.Entry<String, String> target : nodesByPod.entrySet()) {
       SnapshotPod pod = byKey.get(target.getKey());
       if (pod == null) {
-        return without(Planner.Kind.REJECTED,
-            "pod " + target.getKey() + " neither runs nor waits for room; name each pod as namespace/name,"
-                + " and leave out pending pods that are protected, blocked or another scheduler's");
+        String advice = target.getKey().contains("/") ? "check that it still exists" : "name each pod as namespace/name";
+        return without(Planner.Kind.REJECTED, "pod " + target.getKey() + " neither runs nor waits for room; " + advice
+            + ", and leave out pending pods that are protected, blocked or another scheduler's");
       }
       if (!pod.node().equals(target.getValue())) {
         steps.add(new Step(pod, target.getValue()));

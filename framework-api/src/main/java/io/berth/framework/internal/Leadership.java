@@ -1,0 +1,27 @@
+package io.berth.framework.internal;
+
+import io.berth.framework.Handle;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** A scheduler's role, for plugins that programs call on their own threads. Thread-safe. */
+public final class Leadership {
+  private volatile Supplier<Optional<String>> source = Optional::empty;
+
+  private Leadership() {}
+
+  /** Returns the instance of the handle's scheduler. Call it while plugins are created. */
+  public static Leadership of(Handle handle) {
+    return handle.shared(Leadership.class, Leadership::new);
+  }
+
+  /** Must be called by the engine once all plugins exist. */
+  public void connect(Supplier<Optional<String>> whyNotLeading) {
+    source = whyNotLeading;
+  }
+
+  /** Returns why the scheduler neither runs cycles nor is about to. One that is started leads while it still reads the cluster. */
+  public Optional<String> whyNotLeading() {
+    return source.get();
+  }
+}

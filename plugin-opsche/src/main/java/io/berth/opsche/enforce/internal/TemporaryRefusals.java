@@ -1,0 +1,123 @@
+package io.berth.opsche.enforce.internal;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Cancellation;
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.Budget;
+import io.berth.framework.disruption.internal.AwayNodes;
+import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.nodes.NodeRemoval;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.internal.MoveLimit;
+import io.berth.opsche.plan.Goal;
+import io.berth.opsche.plan.Plan;
+import io.berth.opsche.plan.Step;
+import io.berth.opsche.plan.Validator;
+import io.berth.opsche.plan.Verdict;
+import io.berth.opsche.snapshot.Pin;
+import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.opsche.snapshot.SnapshotReader;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The decision whether a discarded plan may be taken later as it is. For example, a budget lets one replica go at a time. A plan for one
+ * replica only has to wait until the others are ready, while a plan for two will never be taken.
+ */
+public final class TemporaryRefusals {
+  /** The names of the pins that end without any change to the pod, its workload or the configuration. */
+  private static final Set<String> TEMPORARY_PINS = Set.of(Pin.BINDING.name(), Pin.NOMINATED.name(), Pin.ORDERED_SET.name(),
+      Pin.NOT_REPLACED.name(), "protect-services", "replacement-blocked");
+
+  private final Handle handle;
+  private final OpscheArgs args;
+  private final SnapshotReader reader;
+  private final Lister<PodDisruptionBudget> budgets;
+
+  /** Call it while plugins are created. */
+  public TemporaryRefusals(Handle handle, OpscheArgs args, SnapshotReader reader) {
+    this.handle = handle;
+    this.args = args;
+    this.reader = reader;
+    this.budgets = handle.lister(ResourceKind.POD_DISRUPTION_BUDGETS);
+  }
+
+  /** Validates the plan again, since an event has only the words of its refusal. Call it in the task that has discarded the plan. */
+  public boolean isTemporary(Map<String, String> nodesByPod) {
+    PlanSnapshot snapshot = reader.take();
+    Plan plan = SubmittedPlan.of(nodesByPod, snapshot).plan();
+    if (plan.isEmpty() || plan.victims().size() > MoveLimit.of(args).moves()) {
+      return false;
+    }
+    if (!(new Validator(handle, reader).validate(plan, Goal.SUBMITTED, Cancellation.NEVER) instanceof Verdict.Rejected rejected)) {
+      return false; // a victim rule has refused the replacements, or reportOnly is set
+    }
+    List<SnapshotPod> victims = plan.victims().stream().map(Step::pod).toList();
+    if (victims.stream().anyMatch(pod -> isPinnedForGood(pod, snapshot))) {
+      return false;
+    }
+    return switch (rejected.check()) {
+      case "V5" -> plan.arrivals().stream().allMatch(step -> fitsEmptyNode(step, snapshot));
+      case "V6" -> victims.stream().anyMatch(pod -> pod.pin() != null); // otherwise it moves two members of an ordered set
+      case "V8" -> budgetsCanAllow(victims, snapshot);
+      case "Order" -> true;
+      case "Filter" -> plan.arrivals().stream().allMatch(step -> needsOnlyDepartures(step, rejected));
+      default -> false;
+    };
+  }
+
+  private boolean isPinnedForGood(SnapshotPod pod, PlanSnapshot snapshot) {
+    Pin pin = pod.pin();
+    if (pin == null || TEMPORARY_PINS.contains(pin.name())) {
+      return false;
+    }
+    if (pin.equals(Pin.NO_DISRUPTION)) {
+      return !NodeRemoval.undisruptedUntil(pod.info().pod()).isAfter(handle.timers().now());
+    }
+    NodeInfo node = requireNonNull(snapshot.node(pod.node())).info();
+    return !pin.isVictimRule() || !ProtectionEnds.of(handle).areReportedBy(() -> handle.room().refusalsToMove(pod.info(), node));
+  }
+
+  private static boolean fitsEmptyNode(Step step, PlanSnapshot snapshot) {
+    return step.pod().requests().fits(requireNonNull(snapshot.node(step.to())).allocatable(), Resources.EMPTY);
+  }
+
+  /** A pod that only lacks room on its node, devices or a place in its spread, gets them when other pods leave. */
+  private boolean needsOnlyDepartures(Step step, Verdict.Rejected rejected) {
+    boolean isRejected = rejected.cuts().stream().anyMatch(cut -> cut.pod().equals(step.pod().uid()) && cut.node().equals(step.to()));
+    List<PodInfo> leaving = step.isMove() ? List.of(step.pod().info()) : List.of();
+    return !isRejected || !AwayNodes.isAway(handle, AwayNodes.statusOf(handle, step.pod().replacement().withNodeName(step.to()), leaving));
+  }
+
+  private boolean budgetsCanAllow(List<SnapshotPod> victims, PlanSnapshot snapshot) {
+    Map<String, Long> needed = victims.stream().flatMap(pod -> Stream.ofNullable(pod.budget()))
+        .collect(Collectors.groupingBy(key -> key, Collectors.counting()));
+    Map<String, Integer> atBest = new HashMap<>(snapshot.budgets());
+    budgets.list().forEach(budget -> atBest.merge(Budget.of(budget).key(), allowedWhenAllAreReady(budget), Math::max));
+    return needed.entrySet().stream().allMatch(need -> need.getValue() <= atBest.getOrDefault(need.getKey(), 0));
+  }
+
+  /** A budget whose status is missing or out of date may allow any number once its controller has caught up. */
+  private static int allowedWhenAllAreReady(PodDisruptionBudget budget) {
+    PodDisruptionBudgetStatus status = budget.getStatus();
+    if (status == null || status.getExpectedPods() == null || status.getDesiredHealthy() == null
+        || requireNonNullElse(status.getObservedGeneration(), 0L) < requireNonNullElse(budget.getMetadata().getGeneration(), 0L)) {
+      return Integer.MAX_VALUE;
+    }
+    return status.getExpectedPods() - status.getDesiredHealthy();
+  }
+}
