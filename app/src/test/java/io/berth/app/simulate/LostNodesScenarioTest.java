@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -115,6 +116,20 @@ class LostNodesScenarioTest {
     GpuOutcome outcome = GpuOutcome.of(withServices(false, -1).apply("10m", slowService("llm").spec("subdomain: v2")), until, folder);
 
     assertThat(outcome.message("llm")).containsAnyOf("No node is requested", "has won room"); // autoscalers skip a nominated pod
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n0", "n1", "n2", "n3"})
+  void aLeaderWorkerSetThatShrinksAfterALossKeepsAWholeGroup(String lost) throws IOException {
+    IntFunction<String> groups = """
+        apply: {apiVersion: leaderworkerset.x-k8s.io/v1, kind: LeaderWorkerSet, metadata: {name: llm, labels: {kai.scheduler/queue: serving}},
+          spec: {replicas: %d, leaderWorkerTemplate: {size: 2, workerTemplate: {spec: {schedulerName: berth,
+          containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 8}}}]}}}}}"""::formatted;
+    GpuOutcome outcome = play(nodes(false, 5).queue("serving", 32).step("0s", groups.apply(2)).step("10m", "delete: node/" + lost)
+        .step("11m", groups.apply(1)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 0, 0, 0, 10);
+    assertThat(outcome.minutes("preempted", "llm")).isEmpty();
   }
 
   private static GpuStory withDeadJob(int limit) {

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -47,7 +48,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   private final Map<String, Map<String, Deployment>> byObject = new HashMap<>();
   /** For objects with several gangs: the numbers of pods that each Deployment has in its gangs, by link. */
   private final Map<String, List<Integer>> sizes = new HashMap<>();
-  private final Map<String, Seat> seatsByUid = new HashMap<>();
+  private final Map<String, Seat> seatsByUid = new LinkedHashMap<>();
   /** The links that were asked for before the Deployments were listed. */
   private final Set<String> early = new TreeSet<>();
   private boolean synced;
@@ -192,7 +193,26 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
     if (seat != null) {
       List<Integer> taken = requireNonNull(sizes.get(seat.link));
       taken.set(seat.position, taken.get(seat.position) - 1);
+      fillFromSurplus(seat, taken);
     }
+  }
+
+  /**
+   * An operator that scales down deletes its last gangs, but each Deployment chooses its pods by itself. So a remaining pod of those gangs
+   * takes the seat of a deleted one. Otherwise a leader could be left without its workers for good.
+   */
+  private void fillFromSurplus(Seat free, List<Integer> taken) {
+    Deployment part = byLink.get(free.link);
+    int wanted = part == null || minimum(part) == 0 ? 0 : requireNonNullElse(part.getSpec().getReplicas(), 1) / minimum(part);
+    if (free.position >= wanted || taken.stream().skip(wanted).allMatch(count -> count == 0)) {
+      return;
+    }
+    Seat surplus =
+        seatsByUid.entrySet().stream().filter(each -> each.getValue().link.equals(free.link) && each.getValue().position >= wanted)
+            .findFirst().orElseThrow().setValue(free);
+    taken.set(surplus.position, taken.get(surplus.position) - 1);
+    taken.set(free.position, taken.get(free.position) + 1);
+    handle.podGroups().changed(NAME, free.link);
   }
 
   /** Returns whether the Deployment has pods for the gang of this number, which is negative for an object's only gang. */
