@@ -3,9 +3,11 @@ package io.berth.opsche.snapshot;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.selector.NodeTaint;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,7 @@ public final class PlanSnapshot {
     return podsByUid.get(uid);
   }
 
-  /** Returns the pods that a plan may place, ordered by namespace and name. */
+  /** Returns the pods that a plan may place, ordered by namespace and name. With {@code leastLostWork}, the older jobs come first. */
   public List<SnapshotPod> pending() {
     return pending;
   }
@@ -91,7 +93,12 @@ public final class PlanSnapshot {
     Map<String, Set<String>> limits = new HashMap<>(admittedNodes);
     nodesByPod.forEach((pod, names) -> limits.merge(pod.uid(), names,
         (reached, given) -> reached.stream().filter(given::contains).collect(Collectors.toSet())));
-    List<SnapshotPod> sorted = nodesByPod.keySet().stream().sorted(Comparator.comparing(pod -> pod.info().key())).toList();
+    List<SnapshotPod> sorted = new ArrayList<>(nodesByPod.keySet());
+    sorted.sort(Comparator.comparing(pod -> pod.info().key()));
+    // The pods that are pending already keep their order among each other.
+    Set<SnapshotPod> known = Set.copyOf(pending);
+    Iterator<SnapshotPod> inOrder = pending.stream().filter(nodesByPod::containsKey).iterator();
+    sorted.replaceAll(pod -> known.contains(pod) ? inOrder.next() : pod);
     return new PlanSnapshot(nodes, sorted, List.of(), budgets, namespaceLabels, limits, gates);
   }
 

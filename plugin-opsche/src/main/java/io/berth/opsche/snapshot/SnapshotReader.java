@@ -15,6 +15,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.PlanPremises;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
@@ -132,6 +133,11 @@ public final class SnapshotReader {
         .toList();
   }
 
+  /** Of equal pods, the local search places the first. So where queues promise an order by age, a snapshot has that order. */
+  private Comparator<PodInfo> byInheritedAge() {
+    return Comparator.comparing(PodAges.of(handle)::sinceIfInherited);
+  }
+
   /** The gate of a gang holds the other members of those that this plugin holds. */
   private static boolean isHeldByOthers(PodWait wait) {
     return wait.isHeld() && !(wait.isHeldBy(PLUGIN) && Set.of(PLUGIN, PodGroupSource.GANG_SCHEDULING).containsAll(wait.holds().keySet()));
@@ -192,7 +198,7 @@ public final class SnapshotReader {
     List<SnapshotPod> pending = waiting.stream()
         .filter(pod -> !placed.contains(pod.uid()) && handle.podGroups().canBePlacedAlone(pod))
         .map(pod -> new SnapshotPod(pod, null, devices.devices(pod)))
-        .sorted(BY_KEY)
+        .sorted(Comparator.comparing(SnapshotPod::info, byInheritedAge()).thenComparing(BY_KEY))
         .toList();
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
@@ -209,7 +215,7 @@ public final class SnapshotReader {
   /** Leaves out a gang for which room is being made already. */
   private List<List<SnapshotPod>> gangs(List<PodInfo> waiting, Set<String> holders) {
     Map<PodGroupState, List<SnapshotPod>> members = new LinkedHashMap<>();
-    waiting.stream().filter(pod -> !handle.podGroups().canBePlacedAlone(pod)).sorted(OLDEST_FIRST).forEach(pod -> {
+    waiting.stream().filter(pod -> !handle.podGroups().canBePlacedAlone(pod)).sorted(byInheritedAge().thenComparing(OLDEST_FIRST)).forEach(pod -> {
       PodGroupState group = Objects.requireNonNull(handle.podGroups().of(pod));
       members.computeIfAbsent(group, key -> new ArrayList<>()).add(SnapshotPod.member(pod, devices.devices(pod), group.root()));
     });
