@@ -11,7 +11,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +18,10 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One Job under the simulated controller, in a story of the {@link JobsSuite}. The story plays the kubelets. */
-final class JobRun {
+/** One Job under the simulated controller, in a story of the {@link ControllerSuite}. */
+final class JobRun implements ControllerSuite.Run {
   private static final String ANNOTATION = "batch.kubernetes.io/job-";
 
-  private final Instant start;
-  private final VirtualTime time;
   private final InMemoryCluster cluster;
   private final Job job;
   /** By UID, a pod's name in the story: its index, if it has one, and the number of earlier pods of that index. */
@@ -32,27 +29,16 @@ final class JobRun {
   private final Map<String, Integer> podsByIndex = new HashMap<>();
   private final Map<String, Pod> podsByName = new HashMap<>();
 
-  JobRun(Job job, Instant start) {
-    this.start = start;
-    this.time = VirtualTime.startingAt(start);
+  JobRun(JsonNode input, VirtualTime time) {
     this.cluster = InMemoryCluster.on(time);
     JobController.on(time, cluster).start();
-    advanceToMiddleOf(0);
-    this.job = cluster.create(job);
+    time.run();
+    this.job = cluster.create(KubeObjects.read(input.path("job"), Job.class));
   }
 
-  /** Returns whether the controller has nothing to do until this second is over. */
-  boolean restsThrough(int second) {
-    return time.nextEvent().map(next -> !next.isBefore(start.plusSeconds(second + 1L))).orElse(true);
-  }
-
-  void advanceToMiddleOf(int second) {
-    time.runUntil(start.plusSeconds(second).plusMillis(500));
+  @Override
+  public boolean take(JsonNode step) {
     nameNewPods();
-  }
-
-  /** Takes the step, or returns false if its pod does not exist. */
-  boolean take(JsonNode step) {
     if (step.has("suspend")) {
       cluster.update(requireNonNull(cluster.get(job)).edit().editSpec().withSuspend(step.path("suspend").asBoolean()).endSpec().build());
       return true;
@@ -72,8 +58,8 @@ final class JobRun {
     return true;
   }
 
-  ObjectNode stateAtEndOf(int second) {
-    time.runUntil(start.plusSeconds(second).plusMillis(900));
+  @Override
+  public JsonNode state() {
     nameNewPods();
     ObjectNode state = KubeObjects.object();
     ObjectNode active = state.putObject("pods");

@@ -23,7 +23,10 @@ enum SuiteKind {
   VOLUMES("the four volume plugins: statuses, scores and hints", VolumesSuite::new),
   CLAIMNOMINATION("scripts of preemption for devices: victims, nominations, bindings, allocations", ClaimNominationSuite::new),
   PODGROUPS("scripts with pod groups: bindings, victims, nominations, conditions", PodGroupsSuite::new),
-  JOBS("stories of a Job's pods: when the simulated controller creates pods, and how the Job ends", JobsSuite::new);
+  JOBS("stories of a Job's pods: when the simulated controller creates pods, and how the Job ends",
+      () -> new ControllerSuite(JobRun::new)),
+  ROLLOUTS("rollouts of Deployments, StatefulSets and DaemonSets: the pods and ReplicaSets of the simulated controllers",
+      () -> new ControllerSuite(RolloutRun::new));
 
   private final String description;
   private final Supplier<Suite> factory;

@@ -193,4 +193,30 @@ class KubeletScenarioTest {
     assertThat(ran.status()).isNotZero();
     assertThat(ran.err()).contains("invalid exit code \"" + exitCode + "\"", "write a number from 0 to 255");
   }
+
+  private static String stoppingAfter(String time) {
+    return running("p", "n1", 0, 1).replace("labels:", "annotations: {berth.io/simulated-stop-time: '" + time + "'}, labels:");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 5s, 15s", "true, 1h, 40s", "false, 5s, 10s"})
+  void aGracefulDeletionTakesTheStopTimeUpToTheGracePeriod(boolean graceful, String stopTime, String end) throws IOException {
+    Ran ran = simulate(N1 + stoppingAfter(stopTime), "- {at: 10s, delete: pod/p, graceful: " + graceful + "}");
+
+    assertThat(ran.out()).contains(end + "  default/p is gone");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node/n1, true, is not a pod", "pod/p, 30s, is not a boolean"})
+  void aWrongGracefulDeletionIsAnError(String target, String graceful, String error) throws IOException {
+    Path script = Files.writeString(folder.resolve("wrong.yaml"), "- {at: 1s, delete: %s, graceful: %s}".formatted(target, graceful));
+
+    assertThat(Ran.withStdin(N1 + running("p", "n1", 0, 1), "simulate", "-", "--script", script.toString()).err()).contains(error);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"soon", "-1s", "1s,", ""})
+  void anInvalidStopTimeIsAnError(String time) {
+    assertThat(Ran.withStdin(N1 + stoppingAfter(time), "simulate", "-").err()).contains("invalid stop time \"" + time + "\"");
+  }
 }

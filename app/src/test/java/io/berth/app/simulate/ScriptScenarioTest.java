@@ -116,7 +116,7 @@ class ScriptScenarioTest {
         .contains(at + "8: scale: pod/default/a cannot be scaled; ")
         .contains(at + "10: replicas: is missing or no number of pods; ")
         .contains(at + "12: delete: \"web\" names no object; ")
-        .contains(at + "13: force: unknown field of a step that does delete; it has at, delete\n")
+        .contains(at + "13: force: unknown field of a step that does delete; it has at, delete, graceful\n")
         .contains(at + "15: Pod default/p: spec.containers[0].resources.requests.cpu: \"lots\" is no quantity; ")
         .contains(at + "17: apply: names the file nowhere.yaml, which cannot be read; ");
   }

@@ -36,7 +36,7 @@ final class ClaimSession {
   private record Item(boolean pod, ObjectKey key) {}
 
   ClaimSession(Session session, Duration releaseDelay) {
-    this.queue = session.queue(this::reconcile);
+    this.queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     this.pods = session.mirror(ResourceKind.PODS, this::podChanged);
     this.claims = new KnownClaims(session, this::claimChanged);
     Mirror<ResourceClaimTemplate> templates =

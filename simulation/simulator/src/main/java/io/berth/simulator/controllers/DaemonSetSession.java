@@ -32,7 +32,7 @@ final class DaemonSetSession {
 
   DaemonSetSession(Session session) {
     this.session = session;
-    queue = session.queue(this::reconcile);
+    queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     sets = session.mirror(ClusterKinds.DAEMON_SETS, this::setChanged);
     nodes = session.mirror(ResourceKind.NODES, (key, before, after) -> nodeChanged(key.name()));
     pods = new OwnedPods(session, ClusterKinds.DAEMON_SETS, queue::add, (key, before, after) -> {

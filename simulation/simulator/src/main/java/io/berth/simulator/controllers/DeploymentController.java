@@ -14,7 +14,7 @@ import java.util.function.BiFunction;
  * Has a ReplicaSet for each Deployment's current template and moves pods from older ones to it, all at once ({@code Recreate}) or within
  * {@code maxSurge} and {@code maxUnavailable} ({@code RollingUpdate}); a {@link ReplicaSetController} does the rest.
  *
- * <p>Left out: rollbacks and revisions, progress deadlines, adoption. The name's hash is not the one that upstream would compute.
+ * <p>Left out: the deletion of old ReplicaSets, progress deadlines, adoption. The name's hash is not the one that upstream would compute.
  *
  * <p>Source: pkg/controller/deployment (sync.go, rolling.go, recreate.go), v1.38.0-rc.0.
  */

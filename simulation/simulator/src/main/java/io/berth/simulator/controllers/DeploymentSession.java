@@ -1,6 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
@@ -30,7 +31,7 @@ final class DeploymentSession {
   DeploymentSession(Session session, BiFunction<Deployment, Integer, String> hashes) {
     this.hashes = hashes;
     this.session = session;
-    this.queue = session.queue(this::reconcile);
+    this.queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     this.deployments = session.mirror(ClusterKinds.DEPLOYMENTS, (key, before, after) -> queue.add(key));
     this.sets = session.mirror(ResourceKind.REPLICA_SETS, this::setChanged);
   }
@@ -52,19 +53,44 @@ final class DeploymentSession {
     ReplicaSet current =
         owned.stream().filter(set -> Templates.isOf(deployment, set)).max(Comparator.comparingInt(Rollout::wanted)).orElse(null);
     var sync = new Sync(session);
-    if (Boolean.TRUE.equals(deployment.getSpec().getPaused()) || Scaling.isDue(deployment, owned)) {
+    List<ReplicaSet> old = owned.stream().filter(set -> set != current).toList();
+    if (current != null && !isUpToDate(deployment, current, old)) {
+      sync.add(session.cluster().update(ResourceKind.REPLICA_SETS, asLatestRevision(deployment, current, old)));
+    } else if (Boolean.TRUE.equals(deployment.getSpec().getPaused()) || Scaling.isDue(deployment, owned)) {
       Scaling.scales(deployment, current, owned).forEach((set, replicas) -> scale(deployment, set, replicas, sync));
     } else {
-      rollOut(deployment, current, owned, sync);
+      rollOut(deployment, current, old, sync);
     }
     return sync.finish(ClusterKinds.DEPLOYMENTS, deployment, status(deployment, current, owned));
   }
 
-  private void rollOut(Deployment deployment, @Nullable ReplicaSet current, List<ReplicaSet> owned, Sync sync) {
-    List<ReplicaSet> old = owned.stream().filter(set -> set != current).toList();
-    if (current == null) {
-      ReplicaSet set = Templates.replicaSet(deployment, freeHash(deployment, owned.size()), Rollout.replicasOfNew(deployment, 0, old));
-      sync.add(session.cluster().create(ResourceKind.REPLICA_SETS, set));
+  private static boolean isUpToDate(Deployment deployment, ReplicaSet current, List<ReplicaSet> old) {
+    return revisionOf(current) >= nextRevision(old)
+        && Rollout.orZero(current.getSpec().getMinReadySeconds()) == Rollout.orZero(deployment.getSpec().getMinReadySeconds());
+  }
+
+  /** A rollback raises the revision of an old ReplicaSet at once. Its other annotations are renewed only when it is scaled. */
+  private static ReplicaSet asLatestRevision(Deployment deployment, ReplicaSet set, List<ReplicaSet> old) {
+    String revision = Long.toString(Math.max(revisionOf(set), nextRevision(old)));
+    ReplicaSet next = withAnnotations(set, Owned.with(set.getMetadata().getAnnotations(), AnnotationKeys.REVISION, revision));
+    next.getSpec().setMinReadySeconds(deployment.getSpec().getMinReadySeconds());
+    return next;
+  }
+
+  private static long nextRevision(List<ReplicaSet> old) {
+    return old.stream().mapToLong(DeploymentSession::revisionOf).filter(revision -> revision < Integer.MAX_VALUE).max().orElse(0) + 1;
+  }
+
+  private static long revisionOf(ReplicaSet set) {
+    return Scaling.number(set, AnnotationKeys.REVISION, 0);
+  }
+
+  private void rollOut(Deployment deployment, @Nullable ReplicaSet current, List<ReplicaSet> old, Sync sync) {
+    if (Rollout.isRecreate(deployment) && old.stream().anyMatch(Rollout::hasPods)) {
+      old.stream().filter(set -> Rollout.wanted(set) > 0 && isCounted(set)).forEach(set -> scale(deployment, set, 0, sync));
+    } else if (current == null) {
+      ReplicaSet set = Templates.replicaSet(deployment, freeHash(deployment, old.size()), Rollout.replicasOfNew(deployment, 0, old));
+      sync.add(session.cluster().create(ResourceKind.REPLICA_SETS, asLatestRevision(deployment, set, old)));
     } else if (old.stream().allMatch(DeploymentSession::isCounted)) {
       Map<ReplicaSet, Integer> scales = Rollout.scales(deployment, current, old);
       scales.forEach((set, replicas) -> scale(deployment, set, replicas, sync));
@@ -85,11 +111,17 @@ final class DeploymentSession {
     return sets.get(new ObjectKey(key.namespace(), key.name() + "-" + hash)) == null ? hash : freeHash(deployment, revision + 1);
   }
 
-  private void scale(Deployment deployment, ReplicaSet set, int replicas, Sync sync) {
+  /** Returns a copy whose spec may be changed too. */
+  private static ReplicaSet withAnnotations(ReplicaSet set, Map<String, String> annotations) {
     ReplicaSet next = Beans.shallow(set);
     next.setMetadata(Beans.shallow(set.getMetadata()));
-    next.getMetadata().setAnnotations(Scaling.annotations(deployment, set.getMetadata().getAnnotations()));
+    next.getMetadata().setAnnotations(annotations);
     next.setSpec(Beans.shallow(set.getSpec()));
+    return next;
+  }
+
+  private void scale(Deployment deployment, ReplicaSet set, int replicas, Sync sync) {
+    ReplicaSet next = withAnnotations(set, Scaling.annotations(deployment, set.getMetadata().getAnnotations()));
     next.getSpec().setReplicas(replicas);
     if (!next.equals(set)) {
       sync.add(session.cluster().update(ResourceKind.REPLICA_SETS, next));

@@ -106,7 +106,7 @@ final class JobSession {
     int wanted = wanted(job, tally, active.size());
     List<Pod> surplus = active.stream().filter(pod -> !JobPods.isNeeded(job, pod)).toList();
     if (surplus.isEmpty() && wanted < active.size()) {
-      surplus = Victims.inOrder(active, session.timers().now()).subList(0, active.size() - wanted);
+      surplus = Victims.inOrder(active, active, session.timers().now()).subList(0, active.size() - wanted);
     }
     List<Pod> present = JobSpecs.waitsForTermination(job) ? all.stream().filter(pod -> !PodRules.isFinished(pod)).toList() : active;
     if (!surplus.isEmpty()) {

@@ -7,6 +7,7 @@ import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.Session;
+import io.berth.simulator.internal.WorkQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -14,9 +15,12 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The pods of the objects of one kind: which are there, and which have been asked for. Lives on the controller's executor. */
@@ -30,6 +34,7 @@ final class OwnedPods {
   private final Mirror<Pod> pods;
   private final Expectations expectations;
   private final Index<Pod> byOwner;
+  private Consumer<ObjectKey> onReady = owner -> {};
 
   /**
    * Watches pods.
@@ -60,6 +65,10 @@ final class OwnedPods {
     }
     if (after != null) {
       told(after, PodRules.isTerminating(after));
+      OwnerReference owner = Owned.controller(after, kind);
+      if (owner != null && before != null && !PodRules.isReady(before) && PodRules.isReady(after)) {
+        onReady.accept(new ObjectKey(key.namespace(), owner.getName()));
+      }
     }
   }
 
@@ -73,6 +82,15 @@ final class OwnedPods {
       }
       changed.accept(key);
     }
+  }
+
+  /**
+   * Has the owner of a pod that becomes ready reconciled after its {@code minReadySeconds}. A reconciliation asks for that too, but not if
+   * it fails, as while a quota refuses another pod.
+   */
+  void awaitAvailability(WorkQueue<ObjectKey> queue, Function<ObjectKey, Optional<Integer>> minReadySeconds) {
+    onReady = owner -> minReadySeconds.apply(owner).filter(seconds -> seconds > 0)
+        .ifPresent(seconds -> queue.addAfter(owner, Duration.ofSeconds(seconds)));
   }
 
   /** All pods that the object controls, by name. */
@@ -112,11 +130,16 @@ final class OwnedPods {
     return gone;
   }
 
-  /** Creates or deletes interchangeable pods until the owner has this many, 1 by default. */
-  void scale(HasMetadata owner, @Nullable PodTemplateSpec template, @Nullable Integer replicas, List<Pod> active, Sync sync) {
+  /**
+   * Creates or deletes interchangeable pods until the owner has this many, 1 by default.
+   *
+   * @param related the pods that make a node crowded, for the order of deletions
+   */
+  void scale(HasMetadata owner, @Nullable PodTemplateSpec template, @Nullable Integer replicas, List<Pod> active,
+      Supplier<List<Pod>> related, Sync sync) {
     int missing = mayManage(owner, sync) ? Objects.requireNonNullElse(replicas, 1) - active.size() : 0;
     if (missing < 0) {
-      delete(owner, Victims.inOrder(active, session.timers().now()).subList(0, -missing), sync);
+      delete(owner, Victims.inOrder(active, related.get(), session.timers().now()).subList(0, -missing), sync);
     } else {
       create(owner, missing, i -> Owned.pod(template, owner, kind), sync);
     }

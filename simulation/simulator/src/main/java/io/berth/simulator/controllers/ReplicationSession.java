@@ -20,7 +20,7 @@ final class ReplicationSession {
 
   ReplicationSession(Session session) {
     this.session = session;
-    WorkQueue<ObjectKey> queue = session.queue(this::reconcile);
+    WorkQueue<ObjectKey> queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     pods = new OwnedPods(session, ResourceKind.REPLICATION_CONTROLLERS, queue::add);
     controllers = session.mirror(ResourceKind.REPLICATION_CONTROLLERS, (key, before, after) -> {
       pods.forgetIfGone(key, before, after);
@@ -36,7 +36,7 @@ final class ReplicationSession {
     var sync = new Sync(session);
     var spec = controller.getSpec();
     List<Pod> active = OwnedPods.active(pods.of(controller));
-    pods.scale(controller, spec.getTemplate(), spec.getReplicas(), active, sync);
+    pods.scale(controller, spec.getTemplate(), spec.getReplicas(), active, List::of, sync);
     var status = new ReplicationControllerStatus();
     status.setReplicas(active.size());
     status.setReadyReplicas((int) active.stream().filter(PodRules::isReady).count());

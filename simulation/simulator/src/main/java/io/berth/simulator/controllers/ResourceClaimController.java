@@ -55,9 +55,18 @@ public final class ResourceClaimController extends Restartable<ClaimSession> {
 
   /** Returns the same controllers, except that a claim stays reserved for this long after its pod has ended. */
   public static List<Controller> allForDevices(VirtualTime time, InMemoryCluster cluster, Duration releaseDelay) {
+    return allForDevices(time, cluster, releaseDelay, time);
+  }
+
+  /**
+   * As above, with the timers of this controller, so that a simulation can wait for its retries.
+   *
+   * @hidden not API
+   */
+  public static List<Controller> allForDevices(VirtualTime time, InMemoryCluster cluster, Duration releaseDelay, Timers timers) {
     List<ResourceKind<?>> owned = List.of(ResourceKind.PODS, ResourceKind.RESOURCE_CLAIMS);
     return List.of(
-        new ResourceClaimController(cluster, time, time.executor(), Duration.ZERO, releaseDelay),
+        new ResourceClaimController(cluster, timers, time.executor(), Duration.ZERO, releaseDelay),
         new OwnerGarbageCollector(cluster, time, time.executor(), Duration.ZERO, owned, true),
         DeviceReadiness.on(time, cluster, Duration.ofSeconds(1)));
   }

@@ -30,10 +30,6 @@ final class Rollout {
     if (old.stream().allMatch(set -> wanted(set) == 0)) {
       return result;
     }
-    if (isRecreate(deployment)) {
-      old.stream().filter(set -> wanted(set) > 0).forEach(set -> result.put(set, 0));
-      return result;
-    }
     List<ReplicaSet> oldestFirst = old.stream().sorted(Comparator.comparing(Rollout::created)).toList();
     int all = wanted(current) + old.stream().mapToInt(Rollout::wanted).sum();
     int least = replicas(deployment) - maxUnavailable(deployment);
@@ -65,9 +61,6 @@ final class Rollout {
     if (has >= goal) {
       return goal;
     }
-    if (isRecreate(deployment)) {
-      return old.stream().anyMatch(set -> wanted(set) > 0 || actual(set) > 0 || terminating(set) > 0) ? has : goal;
-    }
     int all = has + old.stream().mapToInt(Rollout::wanted).sum();
     int room = goal + maxSurge(deployment) - all;
     return room <= 0 ? has : Math.min(goal, has + room);
@@ -82,6 +75,11 @@ final class Rollout {
     return set.getStatus() == null ? 0 : orZero(set.getStatus().getReplicas());
   }
 
+  /** Returns whether the set has or wants pods, terminating ones included. */
+  static boolean hasPods(ReplicaSet set) {
+    return wanted(set) > 0 || actual(set) > 0 || terminating(set) > 0;
+  }
+
   private static int terminating(ReplicaSet set) {
     return set.getStatus() == null ? 0 : orZero(set.getStatus().getTerminatingReplicas());
   }
@@ -94,7 +92,7 @@ final class Rollout {
     return set.getStatus() == null ? 0 : orZero(set.getStatus().getAvailableReplicas());
   }
 
-  private static int orZero(@Nullable Integer value) {
+  static int orZero(@Nullable Integer value) {
     return value == null ? 0 : value;
   }
 
@@ -107,7 +105,7 @@ final class Rollout {
     return replicas == null ? 1 : replicas;
   }
 
-  private static boolean isRecreate(Deployment deployment) {
+  static boolean isRecreate(Deployment deployment) {
     return deployment.getSpec().getStrategy() != null && "Recreate".equals(deployment.getSpec().getStrategy().getType());
   }
 

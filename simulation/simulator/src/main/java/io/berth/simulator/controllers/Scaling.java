@@ -1,5 +1,6 @@
 package io.berth.simulator.controllers;
 
+import io.berth.framework.internal.AnnotationKeys;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.util.Comparator;
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: pkg/controller/deployment/sync.go (scale, isScalingEvent), v1.38.0-rc.0.
  */
 final class Scaling {
-  private static final String DESIRED = "deployment.kubernetes.io/desired-replicas";
+  private static final String DESIRED = AnnotationKeys.DESIRED_REPLICAS;
   private static final String MAX = "deployment.kubernetes.io/max-replicas";
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,10}");
+  private static final Comparator<ReplicaSet> OLDEST_FIRST = Comparator.comparing(Rollout::created);
 
   private Scaling() {}
 
@@ -38,20 +40,33 @@ final class Scaling {
 
   /** Returns the new sizes: all replicas for the only active ReplicaSet, or proportional shares in the middle of a rollout. */
   static Map<ReplicaSet, Integer> scales(Deployment deployment, @Nullable ReplicaSet current, List<ReplicaSet> sets) {
-    List<ReplicaSet> largestFirst =
-        sets.stream().sorted(Comparator.comparingInt(Rollout::wanted).thenComparing(Rollout::created).reversed()).toList();
-    List<ReplicaSet> active = largestFirst.stream().filter(set -> Rollout.wanted(set) > 0).toList();
-    if (active.size() > 1) {
-      return proportional(active, allowed(deployment));
+    int replicas = Rollout.replicas(deployment);
+    List<ReplicaSet> active = sets.stream().filter(set -> Rollout.wanted(set) > 0).toList();
+    if (active.isEmpty()) {
+      ReplicaSet latest = current != null ? current : sets.stream().max(OLDEST_FIRST).orElse(null);
+      return latest == null || replicas == 0 ? Map.of() : Map.of(latest, replicas);
     }
-    if (sets.isEmpty()) {
-      return Map.of();
+    if (active.size() == 1) {
+      return Map.of(active.get(0), replicas);
     }
-    return Map.of(active.isEmpty() && current != null ? current : largestFirst.get(0), Rollout.replicas(deployment));
+    if (current != null && isSaturated(current, replicas)) {
+      Map<ReplicaSet, Integer> sizes = new LinkedHashMap<>();
+      active.forEach(set -> sizes.put(set, set.equals(current) ? replicas : 0));
+      return sizes;
+    }
+    return proportional(active, allowed(deployment));
   }
 
-  private static Map<ReplicaSet, Integer> proportional(List<ReplicaSet> largestFirst, long allowed) {
-    long total = largestFirst.stream().mapToLong(Rollout::wanted).sum();
+  private static boolean isSaturated(ReplicaSet set, int replicas) {
+    return Rollout.wanted(set) == replicas && Rollout.available(set) == replicas && number(set, DESIRED, -1) == replicas;
+  }
+
+  /** Among sets of one size, the newest grows first and the oldest shrinks first. */
+  private static Map<ReplicaSet, Integer> proportional(List<ReplicaSet> active, long allowed) {
+    long total = active.stream().mapToLong(Rollout::wanted).sum();
+    Comparator<ReplicaSet> byAge = allowed > total ? OLDEST_FIRST.reversed() : OLDEST_FIRST;
+    List<ReplicaSet> largestFirst =
+        active.stream().sorted(Comparator.comparingInt(Rollout::wanted).reversed().thenComparing(byAge)).toList();
     long left = allowed - total;
     Map<ReplicaSet, Integer> sizes = new LinkedHashMap<>();
     for (ReplicaSet set : largestFirst) {
@@ -70,7 +85,7 @@ final class Scaling {
     return replicas == 0 ? 0 : replicas + Rollout.maxSurge(deployment);
   }
 
-  private static long number(ReplicaSet set, String annotation, long otherwise) {
+  static long number(ReplicaSet set, String annotation, long otherwise) {
     String text = Owned.orEmpty(set.getMetadata().getAnnotations()).getOrDefault(annotation, "");
     return NUMBER.matcher(text).matches() ? Long.parseLong(text) : otherwise;
   }

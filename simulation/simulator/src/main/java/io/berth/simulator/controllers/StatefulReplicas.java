@@ -68,14 +68,18 @@ final class StatefulReplicas {
     currentRevision = Optional.ofNullable(set.getStatus()).map(StatefulSetStatus::getCurrentRevision).orElse(updateRevision);
   }
 
-  /** Takes the next step: scaling up comes before scaling down, and both before the rollout. */
+  /** Takes the next step: scaling comes before the rollout, and an ordered set scales up before it scales down. */
   void manage() {
     List<Pod> toRecreate = recreate ? pods.of(set).stream().filter(pod -> !revisions.of(pod).equals(updateRevision)).toList() : List.of();
     if (!toRecreate.isEmpty()) {
       pods.delete(set, toRecreate.stream().filter(this::mayDelete).toList(), sync);
-    } else if (fillOrdinals() && removeCondemned() && !onDelete) {
+    } else if (scale() && !onDelete) {
       rollOut();
     }
+  }
+
+  private boolean scale() {
+    return ordered ? fillOrdinals() && removeCondemned() : removeCondemned() && fillOrdinals();
   }
 
   /** Creates missing pods and deletes finished ones; returns whether the later steps may run. */
@@ -94,13 +98,16 @@ final class StatefulReplicas {
     }
     pods.create(set, missing.size(), i -> newPod(missing.get(i)), sync);
     pods.delete(set, finished, sync);
-    return !blocked && finished.isEmpty();
+    return !blocked && finished.isEmpty() && missing.isEmpty(); // a refused pod stops the rollout
   }
 
   /** Deletes the pods outside the ordinals, highest first; returns whether the rollout may run. */
   private boolean removeCondemned() {
     List<Pod> condemned =
         pods.of(set).stream().filter(this::isCondemned).sorted(Comparator.comparingLong(StatefulReplicas::ordinal).reversed()).toList();
+    if (ordered && !condemned.isEmpty() && !isAvailable(condemned.get(0)) && !condemned.stream().skip(1).allMatch(this::isAvailable)) {
+      return false; // of several unavailable pods, the lowest must recover first
+    }
     pods.delete(set, condemned.stream().limit(ordered ? 1 : condemned.size()).filter(this::mayDelete).toList(), sync);
     return !ordered || condemned.isEmpty();
   }

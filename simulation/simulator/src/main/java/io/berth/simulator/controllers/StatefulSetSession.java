@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The StatefulSet controller from one start to the next stop. Confined to its executor. */
@@ -24,9 +25,11 @@ final class StatefulSetSession {
 
   StatefulSetSession(Session session) {
     this.session = session;
-    queue = session.queue(this::reconcile);
+    queue = session.queue(WorkQueue.Backoff.UPSTREAM, this::reconcile);
     sets = session.mirror(ResourceKind.STATEFUL_SETS, this::setChanged);
     pods = new OwnedPods(session, ResourceKind.STATEFUL_SETS, queue::add, (key, before, after) -> podChanged(key));
+    pods.awaitAvailability(queue,
+        key -> Optional.ofNullable(sets.get(key)).map(StatefulSet::getSpec).map(spec -> spec.getMinReadySeconds()));
   }
 
   private void setChanged(ObjectKey key, @Nullable StatefulSet before, @Nullable StatefulSet after) {

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** One reconciliation of a workload: the requests that it has sent, and when the workload is due again. */
@@ -57,14 +59,31 @@ final class Sync {
 
   /** Writes the status if it has changed, and returns the result of the reconciliation. */
   <T extends HasMetadata> Next finish(ResourceKind<T> kind, T object, Object status) {
-    if (!status.equals(Beans.get(object, "status"))) {
-      T next = Beans.shallow(object);
-      Beans.set(next, "status", status);
-      writes.add(session.cluster().updateStatus(kind, next));
-    }
+    writeStatus(kind, object, status).ifPresent(writes::add);
     if (!writes.isEmpty()) {
       return new Next.Answered(Writes.all(writes), again);
     }
     return again == null ? Next.DONE : new Next.After(again);
+  }
+
+  /** As {@link #finish}, for a status that shows whether the requests have failed. The function gets the first failure, if there is one. */
+  <T extends HasMetadata> Next finishWhenAnswered(ResourceKind<T> kind, T object, Function<Optional<WriteOutcome<?>>, Object> status) {
+    if (writes.isEmpty()) {
+      return finish(kind, object, status.apply(Optional.empty()));
+    }
+    CompletionStage<WriteOutcome<?>> requests = Writes.all(writes);
+    return new Next.Answered(requests.thenCompose(outcome -> {
+      Optional<WriteOutcome<?>> failure = outcome.isDone() ? Optional.empty() : Optional.of(outcome);
+      return writeStatus(kind, object, status.apply(failure)).map(written -> Writes.all(List.of(requests, written))).orElse(requests);
+    }), again);
+  }
+
+  private <T extends HasMetadata> Optional<CompletionStage<WriteOutcome<T>>> writeStatus(ResourceKind<T> kind, T object, Object status) {
+    if (status.equals(Beans.get(object, "status"))) {
+      return Optional.empty();
+    }
+    T next = Beans.shallow(object);
+    Beans.set(next, "status", status);
+    return Optional.of(session.cluster().updateStatus(kind, next));
   }
 }

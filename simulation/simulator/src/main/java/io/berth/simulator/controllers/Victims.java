@@ -14,28 +14,26 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * In which order a ReplicaSet gives up its pods: those without a node first, then those that do not run, are not ready, are cheap to
- * delete, share their node with more of the same, have been ready for a shorter time, have restarted more often, are younger. Times are
+ * delete, share their node with more related pods, have been ready for a shorter time, have restarted more often, are younger. Times are
  * compared by their orders of magnitude. Pure.
  *
- * <p>Source: pkg/controller/controller_utils.go (ActivePodsWithRanks), v1.38.0-rc.0; pods of other ReplicaSets of the same Deployment are
- * not
- * looked at.
+ * <p>Source: pkg/controller/controller_utils.go (ActivePodsWithRanks), v1.38.0-rc.0.
  */
 final class Victims {
   private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
 
   private Victims() {}
 
-  static List<Pod> inOrder(List<Pod> active, Instant now) {
+  static List<Pod> inOrder(List<Pod> active, List<Pod> related, Instant now) {
     Map<String, Integer> perNode = new HashMap<>();
-    active.forEach(pod -> perNode.merge(PodRules.nodeName(pod), 1, Integer::sum));
+    related.forEach(pod -> perNode.merge(PodRules.nodeName(pod), 1, Integer::sum));
     return active.stream()
         .sorted(
             Comparator.comparing((Pod pod) -> !PodRules.nodeName(pod).isEmpty())
                 .thenComparing(Victims::phaseRank)
                 .thenComparing(PodRules::isReady)
                 .thenComparing(Victims::deletionCost)
-                .thenComparing(pod -> -perNode.get(PodRules.nodeName(pod)))
+                .thenComparing(pod -> -perNode.getOrDefault(PodRules.nodeName(pod), 0))
                 .thenComparing((one, other) -> byReadiness(one, other, now))
                 .thenComparing(pod -> -restarts(pod))
                 .thenComparing((one, other) -> byTime(created(one), created(other), now))

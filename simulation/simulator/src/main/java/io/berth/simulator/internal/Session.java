@@ -60,7 +60,12 @@ public final class Session {
 
   /** A new queue. */
   public <K> WorkQueue<K> queue(WorkQueue.Reconciler<K> reconciler) {
-    WorkQueue<K> queue = new WorkQueue<>(timers, executor, delay, reconciler);
+    return queue(WorkQueue.Backoff.SHORT, reconciler);
+  }
+
+  /** Returns a new queue with these delays after failures. */
+  public <K> WorkQueue<K> queue(WorkQueue.Backoff backoff, WorkQueue.Reconciler<K> reconciler) {
+    WorkQueue<K> queue = new WorkQueue<>(timers, executor, delay, backoff, reconciler);
     queue.hold();
     queues.add(queue);
     return queue;

@@ -20,17 +20,36 @@ import org.jspecify.annotations.Nullable;
  * <p>Source of the idea: client-go/util/workqueue, v0.38.0-rc.0.
  */
 public final class WorkQueue<K> {
-  private static final Duration FIRST_RETRY = Duration.ofMillis(10);
-  private static final Duration LAST_RETRY = Duration.ofSeconds(10);
-
   private final Timers timers;
   private final Executor executor;
   private final Duration delay;
+  private final Backoff backoff;
   private final Reconciler<K> reconciler;
   private final Map<K, Item> items = new HashMap<>();
   private final List<Runnable> held = new ArrayList<>();
   private boolean holding;
   private volatile boolean stopped;
+
+  /** The delay after a failed request, which doubles with each failure of its key. */
+  public enum Backoff {
+    /** For the parts of a cluster whose retries no scheduler depends on. */
+    SHORT(Duration.ofMillis(10), Duration.ofSeconds(10)),
+    /** That of upstream's {@code DefaultTypedControllerRateLimiter}. */
+    UPSTREAM(Duration.ofMillis(5), Duration.ofSeconds(1000));
+
+    private final Duration first;
+    private final Duration longest;
+
+    Backoff(Duration first, Duration longest) {
+      this.first = first;
+      this.longest = longest;
+    }
+
+    private Duration after(int earlierFailures) {
+      Duration doubled = first.multipliedBy(1L << Math.min(earlierFailures, 20));
+      return doubled.compareTo(longest) > 0 ? longest : doubled;
+    }
+  }
 
   /** Does the next thing that is to be done for a key. */
   @FunctionalInterface
@@ -70,6 +89,8 @@ public final class WorkQueue<K> {
     int failures;
     @Nullable Timer timer;
     @Nullable Instant due;
+    /** When the key was due before an event brought its turn forward. */
+    @Nullable Instant formerlyDue;
     @Nullable Instant notBefore;
   }
 
@@ -79,6 +100,11 @@ public final class WorkQueue<K> {
    * @param delay from when a key is added to when it is looked at
    */
   public WorkQueue(Timers timers, Executor executor, Duration delay, Reconciler<K> reconciler) {
+    this(timers, executor, delay, Backoff.SHORT, reconciler);
+  }
+
+  WorkQueue(Timers timers, Executor executor, Duration delay, Backoff backoff, Reconciler<K> reconciler) {
+    this.backoff = backoff;
     this.timers = timers;
     this.executor = executor;
     this.delay = delay;
@@ -143,6 +169,13 @@ public final class WorkQueue<K> {
     }
   }
 
+  /** The key is to be looked at after this time, unless it is due earlier or is reconciled without a failure meanwhile. */
+  public void addAfter(K key, Duration wait) {
+    if (!stopped) {
+      addAfter(key, items.computeIfAbsent(key, k -> new Item()), wait);
+    }
+  }
+
   private void addAfter(K key, Item item, Duration wait) {
     Instant due = timers.now().plus(wait);
     if (item.timer != null && item.due != null && !due.isBefore(item.due)) {
@@ -170,6 +203,7 @@ public final class WorkQueue<K> {
     if (stopped) {
       return;
     }
+    item.formerlyDue = item.timer == null ? null : item.due;
     if (item.timer != null) { // the reconciler decides anew when the key is due
       item.timer.cancel();
       item.timer = null;
@@ -201,6 +235,9 @@ public final class WorkQueue<K> {
       }
     } else {
       addAfter(key, item, retry(item, outcome));
+      if (backoff == Backoff.UPSTREAM && item.formerlyDue != null && item.formerlyDue.isAfter(timers.now())) {
+        addAfter(key, item, Duration.between(timers.now(), item.formerlyDue)); // a failure in between postpones no retry
+      }
     }
     if (item.dirty) {
       item.dirty = false;
@@ -211,8 +248,7 @@ public final class WorkQueue<K> {
   }
 
   private Duration retry(Item item, @Nullable WriteOutcome<?> outcome) {
-    Duration backoff = FIRST_RETRY.multipliedBy(1L << Math.min(item.failures++, 20));
-    Duration wait = backoff.compareTo(LAST_RETRY) > 0 ? LAST_RETRY : backoff;
+    Duration wait = backoff.after(item.failures++);
     if (outcome instanceof WriteOutcome.Throttled<?> throttled && throttled.retryAfter().compareTo(wait) > 0) {
       item.notBefore = timers.now().plus(throttled.retryAfter());
       return throttled.retryAfter();

@@ -30,7 +30,7 @@ class VictimsTest {
   }
 
   private static List<String> order(List<Pod> pods) {
-    return Victims.inOrder(pods, NOW).stream().map(pod -> pod.getMetadata().getName()).toList();
+    return Victims.inOrder(pods, pods, NOW).stream().map(pod -> pod.getMetadata().getName()).toList();
   }
 
   @Test

@@ -67,8 +67,8 @@ sealed interface Action {
    */
   record Put(List<Manifest> manifests, boolean replace) implements Action {}
 
-  /** Pods, nodes or a workload's pods go at once. */
-  record Delete(Target target) implements Action {}
+  /** Objects go at once, or pods with their grace period if {@code graceful}. A workload is scaled to zero. */
+  record Delete(Target target, boolean graceful) implements Action {}
 
   /** The actions of a step on custom workloads, in their order. */
   record Sequence(List<Action> parts) implements Action {}

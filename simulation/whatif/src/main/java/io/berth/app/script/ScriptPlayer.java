@@ -115,7 +115,7 @@ public final class ScriptPlayer {
     } else if (action instanceof Action.Sequence sequence) {
       sequence.parts().forEach(part -> act(part, origin));
     } else if (action instanceof Action.Delete delete) {
-      targets.find(delete.target(), origin).forEach(object -> delete(object, delete.target()));
+      targets.find(delete.target(), origin).forEach(object -> delete(object, delete));
     } else if (action instanceof Action.Finish finish) {
       pods(finish.target(), origin).filter(pod -> !PodStates.isFinished(pod))
           .forEach(pod -> cluster.update(PodStates.exited(pod, finish.exitCode(), plane.now())));
@@ -130,11 +130,13 @@ public final class ScriptPlayer {
     }
   }
 
-  private void delete(HasMetadata object, Target target) {
+  private void delete(HasMetadata object, Action.Delete step) {
     if (object instanceof Node) {
       plane.nodes().delete(object.getMetadata().getName());
-    } else if (target.kind().isWorkload()) {
+    } else if (step.target().kind().isWorkload()) {
       plane.scale(object, 0);
+    } else if (step.graceful()) {
+      cluster.delete(object);
     } else {
       cluster.remove(object);
     }

@@ -50,7 +50,7 @@ public final class ScriptReader {
   static {
     VERBS.put("create", Set.of());
     VERBS.put("apply", Set.of());
-    VERBS.put("delete", Set.of());
+    VERBS.put("delete", Set.of("graceful"));
     VERBS.put("finish", Set.of("phase", "exitCode"));
     VERBS.put("patch", Set.of("with"));
     VERBS.put("cordon", Set.of());
@@ -184,7 +184,7 @@ public final class ScriptReader {
       return null;
     }
     return switch (verb) {
-      case "delete" -> new Action.Delete(target);
+      case "delete" -> delete(target, step);
       case "finish" -> finish(target, step);
       case "patch" -> patch(target, step);
       case "cordon", "uncordon" -> new Action.OnNode(target, (nodes, name) -> nodes.cordon(name, verb.equals("cordon")));
@@ -215,6 +215,16 @@ public final class ScriptReader {
     }
     new ManifestReader(inventory, problems, (source, bytes, objects) -> {}, readableKinds()).read(sources);
     return new Action.Put(inventory.manifests(), verb.equals("apply"));
+  }
+
+  private Action delete(Target target, StepReader.Step step) {
+    StepReader.Field graceful = step.fields().get("graceful");
+    if (graceful != null && target.kind() != TargetKind.POD) {
+      error(graceful.origin(), "graceful", target + " is not a pod", "leave the field out; only pods have a grace period");
+    } else if (graceful != null && !(graceful.value() instanceof Boolean)) {
+      error(graceful.origin(), "graceful", "\"" + graceful.value() + "\" is not a boolean", "give true or false");
+    }
+    return new Action.Delete(target, graceful != null && Boolean.TRUE.equals(graceful.value()));
   }
 
   private Action finish(Target target, StepReader.Step step) {

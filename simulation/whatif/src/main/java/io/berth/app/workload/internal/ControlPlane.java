@@ -4,6 +4,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.internal.Changes;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
@@ -266,6 +267,11 @@ public final class ControlPlane {
 
   public Kubelets kubelets() {
     return kubelets;
+  }
+
+  /** Returns the timers of the controllers, for a further one whose retries a run must {@linkplain #isWaiting await}. */
+  public Timers timers() {
+    return loop;
   }
 
   /** Returns whether a controller will act later, such as after a backoff or when a toleration ends. */

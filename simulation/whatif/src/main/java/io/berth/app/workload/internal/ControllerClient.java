@@ -29,7 +29,7 @@ final class ControllerClient extends ForwardingCluster {
     }
     Pod created = creator.create(pod);
     return CompletableFuture.completedStage(
-        created == null ? new WriteOutcome.Failed<>("the pod was refused", null) : new WriteOutcome.Done<>(kind.type().cast(created)));
+        created == null ? new WriteOutcome.Failed<>(creator.refusalOf(pod), null) : new WriteOutcome.Done<>(kind.type().cast(created)));
   }
 
   @Override

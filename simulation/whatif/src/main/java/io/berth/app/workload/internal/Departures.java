@@ -5,7 +5,11 @@ import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -20,10 +24,13 @@ final class Departures {
   private final InMemoryCluster cluster;
   private final Timers timers;
   private final Set<String> leaving = new HashSet<>();
+  private final StopTimes stopTimes;
+  private final Map<String, Duration> stopTimeByUid = new HashMap<>();
 
   Departures(InMemoryCluster cluster, Timers timers) {
     this.cluster = cluster;
     this.timers = timers;
+    stopTimes = new StopTimes(cluster);
   }
 
   /** Returns whether the grace period of a pod is running whose UID does not match. */
@@ -31,9 +38,11 @@ final class Departures {
     return !leaving.stream().allMatch(uids);
   }
 
-  /** Returns the whole grace period of a pod that is leaving; empty for other pods. */
+  /** Returns the grace period of a pod that is leaving, or its {@linkplain StopTimes stop time} if that is less; empty for other pods. */
   Optional<Duration> timeToStop(Pod pod) {
-    return leaving.contains(pod.getMetadata().getUid()) ? Optional.of(Duration.ofSeconds(grace(pod))) : Optional.empty();
+    String uid = pod.getMetadata().getUid();
+    Duration grace = Duration.ofSeconds(grace(pod));
+    return leaving.contains(uid) ? Optional.of(Collections.min(List.of(grace, stopTimeByUid.getOrDefault(uid, grace)))) : Optional.empty();
   }
 
   /** Notes the update of a bound pod. */
@@ -48,6 +57,7 @@ final class Departures {
 
   void forget(Pod pod) {
     leaving.remove(pod.getMetadata().getUid());
+    stopTimeByUid.remove(pod.getMetadata().getUid());
   }
 
   /** Lets a terminating pod leave, as far as the present state of its node allows. */
@@ -58,8 +68,8 @@ final class Departures {
       collect(pod);
     } else if (Kubelets.isUnreachable(node)) {
       forget(pod);
-    } else {
-      leaving.add(pod.getMetadata().getUid());
+    } else if (leaving.add(pod.getMetadata().getUid())) {
+      stopTimes.next(pod).ifPresent(time -> stopTimeByUid.put(pod.getMetadata().getUid(), time));
     }
   }
 

@@ -101,9 +101,13 @@ final class PodCreator {
     return refusals.get(workload.getMetadata().getUid());
   }
 
-  /** Forgets the refusals after a change by the user; those that still apply recur when the controllers retry. */
+  /** Returns why this pod has just been refused. */
+  String refusalOf(Pod draft) {
+    return Objects.requireNonNull(refusals.get(Objects.requireNonNull(OwnerReferences.controllerOf(draft)).getUid()));
+  }
+
+  /** Allows further attempts after a change by the user. A refusal stands until its controller retries, which can take 17 minutes. */
   void reset() {
-    refusals.clear();
     boundAtCreation.clear();
   }
 }

@@ -10,7 +10,9 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,13 @@ public final class RunTimes {
   private static final String TEMPLATE = "spec.template.metadata.annotations";
   private static final Pattern SIMILAR = Pattern.compile("(?i)berth\\.io/(sim.*|.*run.?time)");
   private static final Duration SHORTEST = Duration.ofSeconds(1);
+  private static final List<Setting> SETTINGS = List.of(
+      new Setting(StopExitCodes.ANNOTATION, "exit code", text -> StopExitCodes.parse(text).isPresent(), "write a number from 0 to 255"),
+      new Setting(StopTimes.ANNOTATION, "stop time", text -> !StopTimes.parse(text).isEmpty(), "write times like 5s or 2s,2s,1m"),
+      new Setting(ANNOTATION, "run time", text -> parse(text) != null, "write at least a second, like 30s, 19m, 1h30m or 2d"));
+
+  /** An annotation that tells the simulated kubelet how a pod behaves. */
+  private record Setting(String key, String name, Predicate<String> isValid, String advice) {}
 
   private RunTimes() {}
 
@@ -50,7 +59,7 @@ public final class RunTimes {
 
   /**
    * Reports an invalid value or a misspelt key on a pod or a workload's template, and an annotation on the workload itself. The {@linkplain
-   * StopExitCodes exit code} is checked too.
+   * StopExitCodes exit code} and the {@linkplain StopTimes stop time} are checked too.
    */
   public static void check(HasMetadata object, @Nullable Origin origin, Problems problems) {
     boolean workload = Workloads.isWorkload(object);
@@ -59,26 +68,28 @@ public final class RunTimes {
     }
     String path = workload ? TEMPLATE : "metadata.annotations";
     Map<?, ?> annotations = Fields.get(object, path) instanceof Map<?, ?> map ? map : Map.of();
-    Object exitCode = annotations.get(StopExitCodes.ANNOTATION);
-    if (exitCode != null && StopExitCodes.parse(exitCode.toString()).isEmpty()) {
-      problems.error(new Problem(origin, Workloads.subject(object), path + "[" + StopExitCodes.ANNOTATION + "]",
-          "invalid exit code \"" + exitCode + "\"", "write a number from 0 to 255"));
-    } else if (exitCode == null && object.getMetadata().getAnnotations().containsKey(StopExitCodes.ANNOTATION)) {
-      problems.guess("misplaced exit code", new Problem(origin, Workloads.subject(object),
-          "metadata.annotations[" + StopExitCodes.ANNOTATION + "]", "has no effect here", "move it to " + TEMPLATE));
+    for (Setting setting : SETTINGS) {
+      Object value = annotations.get(setting.key);
+      if (value != null && !setting.isValid.test(value.toString())) {
+        problems.error(new Problem(origin, Workloads.subject(object), path + "[" + setting.key + "]",
+            "invalid " + setting.name + " \"" + value + "\"", setting.advice));
+      } else if (value == null && object.getMetadata().getAnnotations().containsKey(setting.key)) {
+        problems.guess("misplaced " + setting.name, new Problem(origin, Workloads.subject(object),
+            "metadata.annotations[" + setting.key + "]", "has no effect here", "move it to " + TEMPLATE));
+      }
     }
-    Object value = annotations.get(ANNOTATION);
-    if (value != null && parse(value.toString()) == null) {
-      problems.error(new Problem(origin, Workloads.subject(object), path + "[" + ANNOTATION + "]",
-          "invalid run time \"" + value + "\"", "write at least a second, like 30s, 19m, 1h30m or 2d"));
-    } else if (value == null && object.getMetadata().getAnnotations().containsKey(ANNOTATION)) {
-      problems.guess("misplaced run time", new Problem(origin, Workloads.subject(object), "metadata.annotations[" + ANNOTATION + "]",
-          "has no effect here", "move it to " + TEMPLATE));
-    } else if (value == null) {
+    if (annotations.get(ANNOTATION) == null && !object.getMetadata().getAnnotations().containsKey(ANNOTATION)) {
       annotations.keySet().stream().map(String::valueOf).filter(SIMILAR.asMatchPredicate())
-          .filter(key -> !key.equals(StopExitCodes.ANNOTATION))
+          .filter(key -> SETTINGS.stream().noneMatch(setting -> setting.key.equals(key)))
           .forEach(key -> problems.guess("misspelt run time", new Problem(origin, Workloads.subject(object), path + "[" + key + "]",
-              "is unknown and has no effect", "write " + (key.contains("exit") ? StopExitCodes.ANNOTATION : ANNOTATION))));
+              "is unknown and has no effect", "write " + meantBy(key))));
     }
+  }
+
+  private static String meantBy(String misspelt) {
+    if (misspelt.contains("exit")) {
+      return StopExitCodes.ANNOTATION;
+    }
+    return misspelt.contains("stop") ? StopTimes.ANNOTATION : ANNOTATION;
   }
 }

@@ -5,11 +5,10 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.Kubelets;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.simulator.Controller;
-import io.berth.simulator.InMemoryCluster;
-import io.berth.simulator.VirtualTime;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -31,8 +30,8 @@ final class Controllers implements SimulationFeature {
   private final Assembly assembly;
   private final Loops loops;
   private final EvictionLoops evictionLoops;
-  private List<Controller> ofDevices;
-  private boolean delaysRelease;
+  private List<Controller> ofDevices = List.of();
+  private Duration releaseDelay = Duration.ZERO;
 
   /** Absent in replays of traces and recordings, which create their pods themselves. */
   private @Nullable ControlPlane plane;
@@ -45,9 +44,6 @@ final class Controllers implements SimulationFeature {
     this.assembly = assembly;
     this.loops = loops;
     this.evictionLoops = evictionLoops;
-    VirtualTime time = assembly.time();
-    InMemoryCluster cluster = assembly.cluster();
-    ofDevices = ResourceClaimController.allForDevices(time, cluster);
   }
 
   /** Lets deleted pods end after their grace period, also if no input is loaded. Call it before the start. */
@@ -60,10 +56,7 @@ final class Controllers implements SimulationFeature {
   }
 
   void delayClaimRelease(Duration delay) {
-    if (!delay.isZero()) {
-      delaysRelease = true;
-      ofDevices = ResourceClaimController.allForDevices(assembly.time(), assembly.cluster(), delay);
-    }
+    releaseDelay = delay;
   }
 
   private boolean isReleaseDue(ResourceClaim claim) {
@@ -76,6 +69,10 @@ final class Controllers implements SimulationFeature {
 
   /** Lets claims be created, released and deleted, and devices become ready a second after their allocation. */
   void runDevices() {
+    if (ofDevices.isEmpty()) {
+      Timers timers = plane == null ? assembly.time() : plane.timers();
+      ofDevices = ResourceClaimController.allForDevices(assembly.time(), assembly.cluster(), releaseDelay, timers);
+    }
     ofDevices.forEach(Controller::start);
   }
 
@@ -147,7 +144,7 @@ final class Controllers implements SimulationFeature {
     long since = loops.isActive() ? loops.lastChange() : Long.MAX_VALUE;
     return (kubelets != null && kubelets.areStoppingExcept(evictionLoops::contains))
         || (plane != null && (plane.isWaitingSince(since) || (awaitsRunTimes && plane.hasRunTimesSince(since))))
-        || (delaysRelease && !loops.isActive() && ofDevices.get(0).isRunning()
+        || (!releaseDelay.isZero() && !loops.isActive() && !ofDevices.isEmpty()
             && assembly.cluster().list(ResourceKind.RESOURCE_CLAIMS).stream().anyMatch(this::isReleaseDue));
   }
 }
