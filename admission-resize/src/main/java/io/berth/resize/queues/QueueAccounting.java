@@ -370,9 +370,24 @@ public final class QueueAccounting {
 
   /** Returns the problems of one queue, comparing only the usage of these resources with its bounds. */
   public List<Finding> queueFindings(String name, Set<QueueResource> counted) {
+    return findingsAt(name, tree.usage(name), counted);
+  }
+
+  /**
+   * Returns the problems of one queue, apart from the quota that terminating pods have passed on to their replacements.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public List<Finding> queueFindingsWithout(String name, QueueAmounts passedOn) {
+    QueueUsage usage = tree.usage(name).minus(new QueueUsage(QueueAmounts.ZERO, passedOn, QueueAmounts.ZERO));
+    return findingsAt(name, usage, EnumSet.allOf(QueueResource.class));
+  }
+
+  private List<Finding> findingsAt(String name, QueueUsage usage, Set<QueueResource> counted) {
     QueueInfo queue = tree.queue(name);
     return queue == null ? QueueFindings.ofMissing(name, tree)
-        : QueueFindings.of(queue, tree, counted, models.names(), gpus.supply(), pools);
+        : QueueFindings.of(queue, usage, tree, counted, models.names(), gpus.supply(), pools);
   }
 
   /** Returns the problems of the PodGroup with this {@code namespace/name}. */

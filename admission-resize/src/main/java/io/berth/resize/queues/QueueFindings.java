@@ -26,14 +26,14 @@ final class QueueFindings {
     this.queue = queue;
   }
 
-  static List<Finding> of(QueueInfo queue, QueueTree tree, Set<QueueResource> counted, Set<String> gpuModels, GpuSupply supply,
-      NodePools pools) {
+  static List<Finding> of(QueueInfo queue, QueueUsage usage, QueueTree tree, Set<QueueResource> counted, Set<String> gpuModels,
+      GpuSupply supply, NodePools pools) {
     var checks = new QueueFindings(queue);
     String defect = tree.defect(queue.name());
     if (defect != null) {
       checks.add("Orphan", defect);
     }
-    for (Breach breach : Breach.existing(queue, tree.usage(queue.name()))) {
+    for (Breach breach : Breach.existing(queue, usage)) {
       if (counted.contains(breach.resource())) {
         checks.add(breach.bound().reason(),
             breach.describe() + "; nothing is evicted, and growth is blocked until usage falls or the " + breach.bound() + " is raised");

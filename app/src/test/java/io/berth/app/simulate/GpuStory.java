@@ -260,8 +260,17 @@ final class GpuStory {
       return this;
     }
 
+    Work availableAfter(int seconds) {
+      strategy += ", minReadySeconds: " + seconds;
+      return this;
+    }
+
     Work inPodGroup(String group) {
-      podAnnotations += ", pod-group-name: " + group;
+      return podAnnotated("pod-group-name: " + group);
+    }
+
+    Work podAnnotated(String entry) {
+      podAnnotations += (podAnnotations.isEmpty() ? "" : ", ") + entry;
       return this;
     }
 

@@ -38,9 +38,11 @@ public final class AnnotationKeys {
   public static final String VPA_UPDATES = "vpaUpdates";
   public static final String VPA_IN_PLACE_UPDATED = "vpaInPlaceUpdated";
 
-  // The numbers that a Deployment notes on its ReplicaSets
+  // The numbers that a Deployment or an Argo Rollout notes on its ReplicaSets
   public static final String DESIRED_REPLICAS = "deployment.kubernetes.io/desired-replicas";
   public static final String REVISION = "deployment.kubernetes.io/revision";
+  public static final String ARGO_DESIRED_REPLICAS = "rollout.argoproj.io/desired-replicas";
+  public static final String ARGO_REVISION = "rollout.argoproj.io/revision";
 
   // Objects that a simulation has made up
   public static final String INFERRED = "berth.io/inferred";
@@ -56,7 +58,7 @@ public final class AnnotationKeys {
       SKIP_POD_GROUPER, STALENESS_GRACE_PERIOD, GPU_FRACTION, GPU_FRACTION_DEVICES, GPU_MEMORY, PREEMPTION_DELAY, SESSION,
       SAFE_TO_DISRUPT, DO_NOT_DISRUPT, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, SCALE_DOWN_DISABLED, MIRROR_POD,
       INDEX_FAILURE_COUNT, VPA_UPDATES, VPA_IN_PLACE_UPDATED, DESIRED_REPLICAS, REVISION, INFERRED, CUSTOM_WORKLOAD, CUSTOM_MINIMUM,
-      CUSTOM_TOTAL_MINIMUM, CUSTOM_FIRST_GANG, CUSTOM_REQUIRED_KEY, CUSTOM_PREFERRED_KEY);
+      CUSTOM_TOTAL_MINIMUM, CUSTOM_FIRST_GANG, CUSTOM_REQUIRED_KEY, CUSTOM_PREFERRED_KEY, ARGO_DESIRED_REPLICAS, ARGO_REVISION);
   private static final Pattern CONTAINER_GPU_MEMORY = Pattern.compile("nvidia\\.com/container\\..+\\.gpu-memory\\.(request|limit)");
 
   private AnnotationKeys() {}

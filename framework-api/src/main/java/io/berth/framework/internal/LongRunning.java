@@ -50,4 +50,10 @@ public final class LongRunning {
   public static boolean isPlainServer(PodInfo pod) {
     return restartsAlways(pod) && OwnerReferences.controllerOf(pod.pod()) != null && !isSession(pod);
   }
+
+  /** Returns whether the pod is a plain server of a ReplicaSet or StatefulSet. */
+  public static boolean isReplicaOfService(PodInfo pod) {
+    return (OwnerReferences.hasControllerOfKind(pod.pod(), "ReplicaSet") || OwnerReferences.hasControllerOfKind(pod.pod(), "StatefulSet"))
+        && isPlainServer(pod);
+  }
 }

@@ -88,6 +88,17 @@ class ComingRoomScenarioTest {
     assertThat(world.delete("db-0").create(waiting("new")).after(5).evicted()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 0"})
+  void aDaemonSetsPodComesBackToItsOwnNodeUnlessItsSuccessorRunsThere(boolean hasSurged, int evictions) {
+    cluster(pod("agent-old").cpu("4").ownerReference("apps/v1", "DaemonSet", "agent"), 30);
+    if (hasSurged) {
+      world.create(pod("agent-new").ownerReference("apps/v1", "DaemonSet", "agent").on("n1"));
+    }
+
+    assertThat(world.delete("agent-old").create(waiting("new")).after(5).evicted()).hasSize(evictions);
+  }
+
   private static ReplicaSet revision(String name, int replicas, int replicasOfDeployment) {
     return replicaSet(name, replicas, "app", name).edit().editMetadata()
         .addToAnnotations("deployment.kubernetes.io/desired-replicas", "" + replicasOfDeployment)
@@ -125,11 +136,11 @@ class ComingRoomScenarioTest {
 
   /** After a rollback, the older ReplicaSet has the higher revision. */
   @ParameterizedTest
-  @CsvSource({"1, 0", "3, 1"})
-  void aPodOfAnOldRevisionFirstWaitsForItsRolloutToDeleteIt(String revisionOfPod, int earlyEvictions) {
+  @CsvSource({"deployment.kubernetes.io, 1, 0", "deployment.kubernetes.io, 3, 1", "rollout.argoproj.io, 1, 0", "rollout.argoproj.io, 3, 1"})
+  void aPodOfAnOldRevisionFirstWaitsForItsRolloutToDeleteIt(String prefix, String revisionOfPod, int earlyEvictions) {
     cluster(pod("fixed").cpu("5"), 30).replicaSets.stop();
     Map.of("old", revisionOfPod, "new", "2").forEach((name, number) -> world.world.cluster().create(
-        revision(name, 1, 1).edit().editMetadata().addToAnnotations("deployment.kubernetes.io/revision", number).endMetadata().build()));
+        revision(name, 1, 1).edit().editMetadata().addToAnnotations(prefix + "/revision", number).endMetadata().build()));
     world.create(waiting("web-old").ownerReference("apps/v1", "ReplicaSet", "old"));
 
     assertThat(world.after(20).evicted()).hasSize(earlyEvictions);

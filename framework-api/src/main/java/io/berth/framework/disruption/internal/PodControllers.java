@@ -9,14 +9,19 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -24,15 +29,20 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Predicts what the controllers of pods are about to do, from the objects that a scheduler may read. */
+/**
+ * Predicts what the controllers of pods are about to do, from the objects that a scheduler may read. Any owner of ReplicaSets, such as an
+ * Argo Rollout, counts as a Deployment.
+ */
 public final class PodControllers {
   public static final String LEADER_WORKER_SET_LABEL = "leaderworkerset.sigs.k8s.io/name";
   /** The kinds that a plugin which calls {@link #of} must list as optional. */
@@ -42,15 +52,18 @@ public final class PodControllers {
   private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
   /** A rollback gives an old ReplicaSet the highest revision. One that is written by hand has none. */
   private static final Comparator<ReplicaSet> OLDEST_FIRST =
-      Comparator.comparingLong((ReplicaSet set) -> numberIn(set, AnnotationKeys.REVISION))
+      Comparator.comparingLong(PodControllers::revisionOf)
           .thenComparing(set -> requireNonNullElse(set.getMetadata().getCreationTimestamp(), ""));
 
+  private final Handle handle;
+  private final WatchedDeployments deployments;
   private final Informer<ReplicaSet> replicaSets;
   private final Lister<StatefulSet> statefulSets;
   /** The ReplicaSets of each Deployment by name, by the Deployment's {@code namespace/name}. */
   private final Map<String, Map<String, ReplicaSet>> revisions = new HashMap<>();
   /** By the UID of a ReplicaSet. */
   private final Map<String, Steps> latestSteps = new HashMap<>();
+  private boolean readsDeployments;
 
   /**
    * A series of steps of a rollout: a pod gets a node, or a rollback makes its revision the latest again. Only the first ten minutes of a
@@ -78,22 +91,32 @@ public final class PodControllers {
    * @param service words such as {@code Deployment team/llm}
    * @param position the name of a StatefulSet's pod; or that of a Deployment, whose pods stand in for each other
    */
-  public record Replica(String service, String position) {}
+  public record Replica(String service, String position) {
+    /** Returns whether both belong to one StatefulSet, outside of a LeaderWorkerSet. */
+    public boolean sharesStatefulSetWith(Replica other) {
+      return service.equals(other.service) && service.startsWith("StatefulSet ");
+    }
+  }
 
   private PodControllers(Handle handle) {
+    this.handle = handle;
+    deployments = new WatchedDeployments(handle);
     replicaSets = handle.informer(ResourceKind.REPLICA_SETS);
     statefulSets = handle.lister(ResourceKind.STATEFUL_SETS);
     replicaSets.addHandler(new ResourceEventHandler<>() {
       @Override
       public void onAdd(ReplicaSet set) {
         deploymentOf(set).ifPresent(name -> revisions.computeIfAbsent(name, key -> new TreeMap<>()).put(set.getMetadata().getName(), set));
+        if (readsDeployments && OwnerReferences.hasControllerOfKind(set, "Deployment") && !FitCheckLink.of(handle).isStarted()) {
+          deployments.watch();
+        }
       }
 
       @Override
       public void onUpdate(ReplicaSet before, ReplicaSet after) {
         forget(before);
         onAdd(after);
-        if (numberIn(after, AnnotationKeys.REVISION) > numberIn(before, AnnotationKeys.REVISION)) {
+        if (revisionOf(after) > revisionOf(before)) {
           latestSteps.put(after.getMetadata().getUid(), Steps.at(handle.timers().now()));
         }
       }
@@ -109,6 +132,11 @@ public final class PodControllers {
   /** Returns the instance of the handle's scheduler. The first call opens watches, so make it while plugins are created. */
   public static PodControllers of(Handle handle) {
     return handle.shared(PodControllers.class, () -> new PodControllers(handle));
+  }
+
+  /** Has Deployments watched too, which kube-scheduler's role does not allow. Call it while plugins are created. */
+  public void readDeployments() {
+    readsDeployments = true;
   }
 
   private void forget(ReplicaSet set) {
@@ -128,7 +156,7 @@ public final class PodControllers {
     if (set != null) {
       return deploymentOf(set);
     }
-    String hash = "-" + pod.labels().get("pod-template-hash");
+    String hash = "-" + pod.labels().getOrDefault("rollouts-pod-template-hash", pod.labels().get("pod-template-hash"));
     return Optional.of(pod.namespace() + "/" + owner.getName()).filter(name -> name.endsWith(hash))
         .map(name -> name.substring(0, name.length() - hash.length()));
   }
@@ -156,14 +184,105 @@ public final class PodControllers {
     if ("StatefulSet".equals(owner.getKind())) {
       return isWantedByStatefulSet(pod, owner) ? 1 : 0;
     }
-    return replicaSets.isAvailable() ? desiredReplicasOf(replica.position) : Integer.MAX_VALUE;
+    return replicaSets.isAvailable() ? desiredReplicasOf(replica.position, replicaSetOf(pod)) : Integer.MAX_VALUE;
   }
 
-  /** The note on a ReplicaSet is up to date while that set has replicas. In the gap of {@code Recreate}, the latest set has the last one. */
-  private int desiredReplicasOf(String deployment) {
-    return revisionsOf(deployment).filter(set -> !set.isMarkedForDeletion())
-        .max(Comparator.comparing((ReplicaSet set) -> !isScaledToZero(set)).thenComparing(OLDEST_FIRST))
-        .map(set -> Math.max((int) numberIn(set, AnnotationKeys.DESIRED_REPLICAS), replicasOf(set))).orElse(0);
+  private int desiredReplicasOf(String deployment, @Nullable ReplicaSet own) {
+    WatchedDeployments.Goal goal = goalOf(deployment, own);
+    return goal == null ? notedReplicasOf(deployment, own) : goal.replicas();
+  }
+
+  /** A Rollout may take its template from a Deployment of the same name, which has no replicas. */
+  private WatchedDeployments.@Nullable Goal goalOf(String deployment, @Nullable ReplicaSet own) {
+    return own != null && OwnerReferences.hasControllerOfKind(own, "Deployment") ? deployments.goalOf(deployment) : null;
+  }
+
+  /**
+   * A Deployment notes its size on each ReplicaSet that it scales, so the note is up to date while that set has replicas. In the gap of
+   * {@code Recreate}, none has. The set of the old pods was scaled last then, unless a later one was created without replicas.
+   *
+   * <p>For example, a service has grown from one replica to four, and is rolled back. The revived set has the latest revision at once, but
+   * keeps the note 1 until the old pods have gone.
+   */
+  private int notedReplicasOf(String deployment, @Nullable ReplicaSet own) {
+    ReplicaSet latest = revisionsOf(deployment).filter(set -> !set.isMarkedForDeletion())
+        .max(Comparator.comparing((ReplicaSet set) -> !isScaledToZero(set)).thenComparing(OLDEST_FIRST)).orElse(null);
+    if (latest == null) {
+      return 0;
+    }
+    boolean isInGap = isScaledToZero(latest) && noteOn(latest) > 0;
+    return isInGap && own != null ? noteOn(own) : Math.max(noteOn(latest), replicasOf(latest));
+  }
+
+  /**
+   * Returns whether the controller of this former pod has seen that it lacks pods. A replacement that is still missing then is one that it
+   * cannot create yet. The cause does not matter, and a StatefulSet shows none: a quota, or an earlier ordinal or leader that is not ready.
+   */
+  public boolean reportsMissingPods(Replica replica, PodInfo pod) {
+    OwnerReference owner = requireNonNull(OwnerReferences.controllerOf(pod.pod()));
+    if (!"StatefulSet".equals(owner.getKind())) {
+      return revisionsOf(replica.position).anyMatch(PodControllers::lacksPods);
+    }
+    return Stream.of(owner.getName(), pod.labels().getOrDefault(LEADER_WORKER_SET_LABEL, owner.getName()))
+        .anyMatch(name -> lacksReadyPods(statefulSets.get(pod.namespace(), name)));
+  }
+
+  private static boolean lacksPods(ReplicaSet set) {
+    return set.getStatus() != null && set.getStatus().getReplicas() != null && set.getStatus().getReplicas() < replicasOf(set);
+  }
+
+  private static boolean lacksReadyPods(@Nullable StatefulSet set) {
+    return set != null && set.getSpec() != null && set.getStatus() != null && set.getStatus().getReplicas() != null
+        && requireNonNullElse(set.getStatus().getReadyReplicas(), 0) < requireNonNullElse(set.getSpec().getReplicas(), 1);
+  }
+
+  /** Returns whether a claim of the pod has yet to be created from its template. */
+  public static boolean awaitsClaim(PodInfo pod) {
+    PodStatus status = pod.pod().getStatus();
+    long wanted = pod.pod().getSpec().getResourceClaims().stream().filter(claim -> claim.getResourceClaimTemplateName() != null).count();
+    return wanted > (status == null ? 0 : status.getResourceClaimStatuses().size());
+  }
+
+  /**
+   * Returns the requests and claims that all pods of this pod's service are about to have, or {@code null} if they are unknown or have not
+   * changed. A pod that was only resized differs from its template too, but no rollout follows.
+   */
+  public @Nullable PodSpec nextPodOf(Replica replica, PodInfo pod) {
+    ReplicaSet own = replicaSetOf(pod);
+    if (own == null) {
+      return plainStatefulSetOf(pod).filter(set -> !isUpToDate(pod, set)).map(StatefulSet::getSpec).map(NextPods::of).orElse(null);
+    }
+    WatchedDeployments.Goal goal = goalOf(replica.position, own);
+    PodSpec next = goal == null ? null : goal.nextPod();
+    return own.getSpec() != null && Objects.equals(next, NextPods.of(own.getSpec().getTemplate())) ? null : next;
+  }
+
+  /** The controller deletes the first pod before its status names the new revision. */
+  private static boolean isUpToDate(PodInfo pod, StatefulSet set) {
+    var status = set.getStatus();
+    return status != null && Objects.equals(status.getUpdateRevision(), pod.labels().get("controller-revision-hash"))
+        && (status.getObservedGeneration() == null || status.getObservedGeneration().equals(set.getMetadata().getGeneration()));
+  }
+
+  /** Returns the position of each pod that the service wants. Call it only if the {@linkplain #nextPodOf next pod} is known. */
+  public Stream<Replica> wantedBeside(Replica replica, PodInfo pod) {
+    StatefulSetSpec set = plainStatefulSetOf(pod).map(StatefulSet::getSpec).orElse(null);
+    if (set == null) {
+      return Collections.nCopies(wantedIn(replica, pod), replica).stream();
+    }
+    String prefix = requireNonNull(OwnerReferences.controllerOf(pod.pod())).getName() + "-";
+    return IntStream.range(0, requireNonNullElse(set.getReplicas(), 1))
+        .mapToObj(index -> new Replica(replica.service, prefix + (firstOrdinalOf(set) + index)));
+  }
+
+  private Optional<StatefulSet> plainStatefulSetOf(PodInfo pod) {
+    return Optional.ofNullable(OwnerReferences.controllerOf(pod.pod()))
+        .filter(owner -> "StatefulSet".equals(owner.getKind()) && !pod.labels().containsKey(LEADER_WORKER_SET_LABEL))
+        .map(owner -> statefulSets.get(pod.namespace(), owner.getName())).filter(set -> !set.isMarkedForDeletion());
+  }
+
+  private static int firstOrdinalOf(StatefulSetSpec set) {
+    return set.getOrdinals() == null ? 0 : requireNonNullElse(set.getOrdinals().getStart(), 0);
   }
 
   /** Returns whether the pending pod is one more than its Deployment wants, and the rollout has deleted no old pod for it. */
@@ -177,7 +296,7 @@ public final class PodControllers {
     int ready = own == null || own.getStatus() == null ? 0 : requireNonNullElse(own.getStatus().getReadyReplicas(), 0);
     int old = revisionsOf(deployment).filter(set -> !set.getMetadata().getName().equals(owner.getName()))
         .mapToInt(PodControllers::replicasOf).sum();
-    return old > 0 && old + ready >= desiredReplicasOf(deployment);
+    return old > 0 && old + ready >= notedReplicasOf(deployment, own);
   }
 
   /** Returns one of the leaving pods that has the same service and position as this pod. A rollout may go on once it has gone. */
@@ -196,7 +315,8 @@ public final class PodControllers {
 
   /**
    * Returns those of the terminating pods that will be replaced only after they have gone. Any other controller creates the replacement at
-   * once, so that it is among the waiting pods already. A pod whose controller is unknown does not come back, unless that is a StatefulSet.
+   * once, so that it is among the waiting pods already. A pod whose controller is unknown does not come back, unless that is a StatefulSet
+   * or a DaemonSet.
    */
   List<PodInfo> comingBackAmong(List<PodInfo> terminating, WatchedJobs jobs) {
     return terminating.stream().filter(pod -> {
@@ -204,10 +324,18 @@ public final class PodControllers {
       return owner != null && switch (String.valueOf(owner.getKind())) {
         case "StatefulSet" -> isWantedByStatefulSet(pod, owner);
         case "ReplicaSet" -> isBeingRecreated(pod);
+        case "DaemonSet" -> !hasSuccessorOnNode(pod, owner);
         case "Job" -> isAwaitedByJob(pod, jobs);
         default -> false;
       };
     }).toList();
+  }
+
+  /** With {@code maxSurge}, a DaemonSet deletes a pod only when the next one runs beside it. */
+  private boolean hasSuccessorOnNode(PodInfo pod, OwnerReference owner) {
+    NodeInfo node = handle.snapshot().node(pod.nodeName());
+    return node != null && node.pods().stream().anyMatch(
+        other -> !other.terminating() && !other.uid().equals(pod.uid()) && owner.equals(OwnerReferences.controllerOf(other.pod())));
   }
 
   /** The StatefulSet of a LeaderWorkerSet's workers is deleted with their leader. They come back if that leader does. */
@@ -224,19 +352,16 @@ public final class PodControllers {
       return !statefulSets.isAvailable();
     }
     Matcher name = ORDINAL.matcher(podName);
-    int first = set.getSpec().getOrdinals() == null ? 0 : requireNonNullElse(set.getSpec().getOrdinals().getStart(), 0);
-    int position = name.matches() ? Integer.parseInt(name.group(1)) - first : -1;
+    int position = name.matches() ? Integer.parseInt(name.group(1)) - firstOrdinalOf(set.getSpec()) : -1;
     return !set.isMarkedForDeletion() && position >= 0 && position < requireNonNullElse(set.getSpec().getReplicas(), 1);
   }
 
-  /**
-   * The strategy {@code Recreate} scales all ReplicaSets of a Deployment to zero, and waits for their pods. A scheduler may not read
-   * Deployments, but their controller notes on each ReplicaSet that it scales how many replicas the Deployment wants.
-   */
+  /** The strategy {@code Recreate} scales all ReplicaSets of a Deployment to zero, and waits for their pods. */
   private boolean isBeingRecreated(PodInfo pod) {
     ReplicaSet set = replicaSetOf(pod);
-    return set != null && !set.isMarkedForDeletion() && isScaledToZero(set) && numberIn(set, AnnotationKeys.DESIRED_REPLICAS) > 0
-        && otherRevisionsOf(set).allMatch(PodControllers::isScaledToZero);
+    return set != null && !set.isMarkedForDeletion() && isScaledToZero(set)
+        && otherRevisionsOf(set).allMatch(PodControllers::isScaledToZero)
+        && deploymentOf(set).filter(deployment -> desiredReplicasOf(deployment, set) > 0).isPresent();
   }
 
   /** Returns whether the pod's Deployment still has pods of another revision, which it may be about to delete. */
@@ -265,8 +390,18 @@ public final class PodControllers {
     return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).map(Steps::lastProgress).or(() -> PodAges.creationOf(set));
   }
 
-  private static long numberIn(ReplicaSet set, String annotation) {
-    String text = requireNonNullElse(set.getMetadata().getAnnotations(), Map.<String, String>of()).getOrDefault(annotation, "");
+  private static long revisionOf(ReplicaSet set) {
+    return numberIn(set, AnnotationKeys.ARGO_REVISION, AnnotationKeys.REVISION);
+  }
+
+  private static int noteOn(ReplicaSet set) {
+    return (int) numberIn(set, AnnotationKeys.ARGO_DESIRED_REPLICAS, AnnotationKeys.DESIRED_REPLICAS);
+  }
+
+  /** Argo's key comes first, since a Rollout that was made from a Deployment copies that Deployment's last annotations to its sets. */
+  private static long numberIn(ReplicaSet set, String ofRollout, String ofDeployment) {
+    Map<String, String> annotations = requireNonNullElse(set.getMetadata().getAnnotations(), Map.of());
+    String text = annotations.getOrDefault(ofRollout, annotations.getOrDefault(ofDeployment, ""));
     return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
   }
 

@@ -8,6 +8,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -70,6 +71,11 @@ final class RoomForecast {
   private record Job(Role role, List<PodInfo> pods, @Nullable PodGroupState gang, String firstChoice) {
     PodInfo head() {
       return pods.get(0);
+    }
+
+    /** A DaemonSet's pod comes back to its own node only. */
+    boolean mayUse(String node) {
+      return role != Role.COMING_BACK || node.equals(firstChoice) || !OwnerReferences.hasControllerOfKind(head().pod(), "DaemonSet");
     }
   }
 
@@ -172,7 +178,7 @@ final class RoomForecast {
   }
 
   private boolean seatOn(Trial trial, Job job, String node) {
-    boolean fits = trial.place(job.head(), node).isSuccess();
+    boolean fits = job.mayUse(node) && trial.place(job.head(), node).isSuccess();
     if (fits) {
       seats.put(job, List.of(job.head().withNodeName(node)));
     }

@@ -311,8 +311,16 @@ public final class PodGroupIndex implements PodGroups {
         && (member.group.sharesCycle(pod) || !canBePlacedAlone(pod));
   }
 
-  /** Returns whether the pod's group puts its core first, and has that without the pod. */
+  /**
+   * Returns whether the pod is a spare member, which waits for the minimums of all other jobs. A replica in a group with a minimum of one
+   * is not: KAI's pod-grouper gives each Deployment such a group, and its service needs all replicas alike.
+   */
   public boolean isElastic(PodInfo pod) {
+    return hasCoreWithout(pod) && (of(pod) != null || !LongRunning.isReplicaOfService(pod));
+  }
+
+  /** Returns whether the pod's group puts its core first, and has that without the pod. */
+  public boolean hasCoreWithout(PodInfo pod) {
     Member member = member(pod);
     return member != null
         && (member.group == null ? placedByLooseGroup.containsKey(member.looseGroup) : member.group.hasOnlyElasticPending());

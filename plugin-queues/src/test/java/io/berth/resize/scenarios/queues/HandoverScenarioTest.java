@@ -38,12 +38,14 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -488,6 +490,33 @@ final class HandoverScenarioTest {
     assertThat(running()).isEmpty();
     add(replica.uid("new"));
     assertThat(running()).containsExactly("llm-0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 20", "true, 12"})
+  void restartsNeitherEndNorRenewTheWaitForAController(boolean recoversAfterTenMinutes, int end) {
+    begin(-1);
+    StatefulSet set = cluster.create(new StatefulSetBuilder().withNewMetadata().withNamespace("default").withName("llm").endMetadata()
+        .withNewSpec().withReplicas(1).endSpec().withNewStatus().withReplicas(0).endStatus().build());
+    add(in("owner", "llm-0", 2).ownerReference("apps/v1", "StatefulSet", "llm").terminationGracePeriodSeconds(3600));
+    add(ofJob("guest-0"));
+    cluster.delete(requireNonNull(cluster.pod("llm-0")));
+    time.advance(Duration.ofMinutes(1));
+    Instant gone = time.now();
+    remove("llm-0");
+
+    for (int minute : List.of(5, 10, end - 1)) {
+      time.runUntil(gone.plus(Duration.ofMinutes(minute)));
+      kill();
+      lead();
+      assertThat(running()).isEmpty();
+      if (recoversAfterTenMinutes && minute == 10) {
+        cluster.update(set.edit().editStatus().withReplicas(1).withReadyReplicas(1).endStatus().build());
+      }
+    }
+    time.runUntil(gone.plus(Duration.ofMinutes(end)).plusSeconds(30));
+
+    assertThat(running()).containsExactly("guest-0");
   }
 
   @Test

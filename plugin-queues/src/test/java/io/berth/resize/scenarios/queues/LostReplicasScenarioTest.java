@@ -25,9 +25,12 @@ import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.time.Duration;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Gaps that a simulation does not have, on two nodes of two GPUs. The tests play the controllers and kubelets. */
@@ -226,5 +230,48 @@ final class LostReplicasScenarioTest {
     add(replica("llm-0", "StatefulSet").nodeSelector("kubernetes.io/hostname", "n0").obj());
 
     assertThat(bound()).containsExactlyInAnyOrder("llm-0", "proxy");
+  }
+
+  private static ReplicaSet revision(String hash, String ownerKind, String prefix, int revision, int noted) {
+    return new ReplicaSetBuilder().withNewMetadata().withNamespace("default").withName("llm-" + hash)
+        .addToAnnotations(prefix + "/revision", "" + revision).addToAnnotations(prefix + "/desired-replicas", "" + noted)
+        .addNewOwnerReference().withApiVersion("apps/v1").withKind(ownerKind).withName("llm").withUid("llm").withController(true)
+        .endOwnerReference().endMetadata().withNewSpec().withReplicas(0).endSpec().build();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Deployment, deployment.kubernetes.io, 1, true", "Rollout, rollout.argoproj.io, 1, true",
+    "Deployment, deployment.kubernetes.io, 0, false"})
+  void withoutTheirOwnerTheSetOfTheOldPodsTellsTheSizeUnlessALaterOneWantsNone(String kind, String prefix, int latestNote, boolean isHeld) {
+    begin(revision("v1", kind, prefix, 3, latestNote), revision("v2", kind, prefix, 2, 2), replica("llm-v2-a", "ReplicaSet").on("n0").obj(),
+        replica("llm-v2-b", "ReplicaSet").on("n1").obj());
+
+    end("llm-v2-a", "llm-v2-b");
+
+    assertThat(bound()).isEqualTo(isHeld ? List.of() : List.of("guest"));
+  }
+
+  private List<String> quotaAlarms() {
+    return cluster.events().stream().map(RecordedEvent::toString).filter(event -> event.contains("exceeds quota")).toList();
+  }
+
+  @Test
+  void aReplacementBesideItsPredecessorRaisesNoAlarmButALowerQuotaDoes() {
+    mayReadOwners = false;
+    begin(node("n2").resource(GPU, "16").obj(), wholeQuota("llm-v1-a").on("n2").obj());
+    cluster.delete(requireNonNull(cluster.pod("llm-v1-a")));
+    add(wholeQuota("llm-v1-b").obj());
+    time.advance(Duration.ofSeconds(10));
+    assertThat(bound()).contains("llm-v1-a", "llm-v1-b");
+    assertThat(quotaAlarms()).isEmpty();
+
+    cluster.update(queue("owner", "", 3));
+    time.advance(Duration.ofSeconds(10));
+
+    assertThat(quotaAlarms()).singleElement().asString().contains("4 exceeds quota 3");
+  }
+
+  private static PodFixture wholeQuota(String name) {
+    return small(name).request(GPU, "4").label("kai.scheduler/preemptibility", "non-preemptible");
   }
 }

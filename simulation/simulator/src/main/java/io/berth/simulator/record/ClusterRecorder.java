@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRecorder {
 
   /** Annotations that anonymising keeps, or that only a simulation sets. */
-  private static final Set<String> NOT_THE_USERS =
-      Set.of(AnnotationKeys.INFERRED, AnnotationKeys.DESIRED_REPLICAS, AnnotationKeys.REVISION);
+  private static final Set<String> NOT_THE_USERS = Set.of(AnnotationKeys.INFERRED, AnnotationKeys.DESIRED_REPLICAS,
+      AnnotationKeys.REVISION, AnnotationKeys.ARGO_DESIRED_REPLICAS, AnnotationKeys.ARGO_REVISION);
 
   private final InstantSource clock;
   private final Executor executor;

@@ -35,19 +35,22 @@ final class WorkloadFields {
           object("replicas", amount(), "selector", labels(), "template", TEMPLATE), "status", REPLICA_FAILURE);
   static final Field REPLICA_SET = object(
       "metadata", metadata("replicaset",
-          "annotations", Field.unlessEmpty(object(AnnotationKeys.DESIRED_REPLICAS, NUMBER, AnnotationKeys.REVISION, NUMBER))),
+          "annotations", Field.unlessEmpty(object(AnnotationKeys.DESIRED_REPLICAS, NUMBER, AnnotationKeys.REVISION, NUMBER,
+              AnnotationKeys.ARGO_DESIRED_REPLICAS, NUMBER, AnnotationKeys.ARGO_REVISION, NUMBER))),
       "spec", object("replicas", amount(), "selector", SELECTOR, "template", TEMPLATE),
-      "status", Field.unlessEmpty(object("replicas", amount(), "conditions", FAILURE_CONDITIONS)));
+      "status", Field.unlessEmpty(object("replicas", amount(), "readyReplicas", amount(), "conditions", FAILURE_CONDITIONS)));
   static final Field STATEFUL_SET = object(
       "metadata", metadata("statefulset"),
       "spec", object(
           "replicas", amount(), "selector", SELECTOR, "template", TEMPLATE, "ordinals", object("start", amount()),
           "podManagementPolicy", oneOf("OrderedReady", "Parallel"),
           "updateStrategy", object("type", oneOf("RollingUpdate", "OnDelete"), "rollingUpdate", object("partition", amount()))),
-      "status", Field.unlessEmpty(object("updateRevision", word((names, hash) -> names.labelValue("controller-revision-hash", hash)))));
+      "status", Field.unlessEmpty(object("replicas", amount(), "readyReplicas", amount(),
+          "updateRevision", word((names, hash) -> names.labelValue("controller-revision-hash", hash)))));
 
-  private static final Field DEPLOYMENT =
-      object("metadata", metadata("deployment"), "spec", object("replicas", amount(), "selector", SELECTOR));
+  private static final Field DEPLOYMENT = object(
+      "metadata", metadata("deployment"),
+      "spec", object("replicas", amount(), "paused", amount(), "selector", SELECTOR, "template", TEMPLATE));
   private static final Field FAILURE_RULE = object(
       "action", oneOf("Ignore", "Count", "FailJob", "FailIndex"), "onPodConditions", RecordedFields.conditions("DisruptionTarget"));
   private static final Field JOB = object(

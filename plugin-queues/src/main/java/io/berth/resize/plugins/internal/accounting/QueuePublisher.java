@@ -28,7 +28,7 @@ public final class QueuePublisher {
   private final FindingReporter groupFindings;
   private @Nullable QueueStatusWriter statusWriter;
 
-  QueuePublisher(Handle handle, QueueAccounting accounting, Informer<KaiQueue> queues, OrphanPods orphans) {
+  QueuePublisher(Handle handle, QueueAccounting accounting, Informer<KaiQueue> queues, OrphanPods orphans, Vacancies vacancies) {
     this.handle = handle;
     this.accounting = accounting;
     this.queues = queues;
@@ -37,7 +37,8 @@ public final class QueuePublisher {
     searchesGivenUp = handle.metrics().counter("berth_victim_searches_given_up_total",
         "Searches for the victims of a queue's job that found none, and could not try all choices.", "cause");
     unpublished = new Batch(handle, DELAY, this::queueNames, names -> names.forEach(this::publish));
-    queueFindings = new FindingReporter(handle, this::queueNames, accounting::queueFindings);
+    queueFindings =
+        new FindingReporter(handle, this::queueNames, queue -> accounting.queueFindingsWithout(queue, vacancies.inheritedIn(queue)));
     groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
   }
 

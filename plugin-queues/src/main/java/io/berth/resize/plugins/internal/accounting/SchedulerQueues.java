@@ -100,7 +100,7 @@ public final class SchedulerQueues implements QueueListener {
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
     unusedReservations = new UnusedReservations(handle);
-    publisher = new QueuePublisher(handle, accounting, queues, orphans);
+    publisher = new QueuePublisher(handle, accounting, queues, orphans, vacancies);
     FitCheckLink.of(handle).mayWatchOwners();
     owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
     StoredState.of(handle).enable();
@@ -421,6 +421,7 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.recount();
     jobRoom.queuesEdited();
+    vacancies.forgetSums();
     notify(each -> each.specChanged(queue));
     lost.queuesEdited();
     publisher.specChanged(queue);
@@ -449,6 +450,7 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.podChanged(pod);
     jobRoom.podChanged(pod);
+    vacancies.podChanged(pod);
     podWarnings.podChanged(pod);
     placed.podChanged(pod);
     pending.podChanged(pod);

@@ -3,6 +3,8 @@ package io.berth.resize.plugins.internal.accounting;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,14 +38,19 @@ import org.jspecify.annotations.Nullable;
 public final class Vacancies {
   private final Handle handle;
   private final SchedulerQueues queues;
+  private final ShortcutCheck check;
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
   private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
   private final Map<String, Set<Vacancy>> byQueue = new LinkedHashMap<>();
+  /** The results of {@link #inheritedIn} by queue, and the keys of the pods that they depend on. */
+  private final Map<String, QueueAmounts> inherited = new HashMap<>();
+  private final Set<String> summedPods = new HashSet<>();
   private Function<PodInfo, @Nullable Replica> identity = pod -> null;
 
   Vacancies(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
+    this.check = ShortcutCheck.of(handle);
   }
 
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
@@ -64,9 +72,31 @@ public final class Vacancies {
 
   public void remove(Vacancy vacancy) {
     queues.outdateAnswers();
+    forgetSums();
     byUid.remove(vacancy.pod.uid());
     byQueue.computeIfPresent(vacancy.membership.queue(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
+  }
+
+  public void setHeir(Vacancy vacancy, @Nullable PodInfo heir) {
+    queues.outdateAnswers();
+    forgetSums();
+    vacancy.heir = heir;
+  }
+
+  void podChanged(String key) {
+    if (summedPods.contains(key)) {
+      forgetSums();
+    }
+  }
+
+  void forgetSums() {
+    inherited.clear();
+    summedPods.clear();
+  }
+
+  public boolean isGone(Vacancy vacancy) {
+    return RoomTracker.latest(handle, vacancy.pod) == null;
   }
 
   public boolean isEmpty() {
@@ -94,7 +124,7 @@ public final class Vacancies {
   public Stream<Vacancy> openTo(PodInfo pod) {
     Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
     return replica == null ? Stream.empty() : of(replica.service()).stream()
-        .filter(each -> (each.heir == null || each.hasHeir(pod)) && each.replica.equals(replica))
+        .filter(each -> each.heir == null ? each.replica.equals(replica) : each.hasHeir(pod))
         .filter(each -> each.membership.queue().equals(queues.job(pod).membership().queue()));
   }
 
@@ -110,11 +140,16 @@ public final class Vacancies {
     return !byUid.isEmpty() && openTo(pod).anyMatch(each -> each.claimant != null && each.claimant.uid().equals(pod.uid()));
   }
 
-  /** Returns a test for the places that a replacement may use: those of its service, and those of its PodGroup, which starts as a whole. */
+  /**
+   * Returns a test for the places that a replacement may use: those of its service, and those of its PodGroup, which starts as a whole. Any
+   * pod of a StatefulSet may use that set's places, or a place could wait for the very ordinal that it keeps out.
+   */
   public Predicate<Vacancy> usableBy(PodInfo pod) {
     Vacancy own = openTo(pod).findFirst().orElse(null);
     if (own == null) {
-      return any -> false;
+      Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
+      return other -> replica != null && replica.sharesStatefulSetWith(other.replica)
+          && other.membership.queue().equals(queues.job(pod).membership().queue());
     }
     String group = own.membership.podGroup();
     return other -> other.replica.service().equals(own.replica.service())
@@ -139,16 +174,19 @@ public final class Vacancies {
   }
 
   /**
-   * Returns the part of a non-preemptible quota that terminating pods pass on to a replacement. The pods of other services count if they
-   * have their heirs, or the first service to use this rule would block the second. A replica that is not wanted passes nothing on.
+   * Returns the part of a non-preemptible quota that does not count for a pod: that of the terminating pods which it may replace, and that
+   * which others have {@linkplain #inheritedIn inherited}. A replica that is not wanted passes nothing on.
    */
   QueueUsage passedOnTo(QueuePod counted, String queue) {
-    PodInfo pod = byUid.isEmpty() ? null : handle.pod(counted.key());
-    if (pod == null || !isReplacement(pod)) {
+    if (byUid.isEmpty()) {
       return QueueUsage.ZERO;
     }
-    QueueAmounts sum = in(queue).filter(usableBy(pod).and(Vacancy::isHeld).or(each -> each.heir != null))
-        .filter(this::isOldestOfItsReplica).map(this::quotaStillUsedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    PodInfo pod = handle.pod(counted.key());
+    QueueAmounts sum = inheritedIn(queue);
+    if (pod != null && isReplacement(pod)) {
+      Predicate<Vacancy> isWanted = each -> each.heir == null && each.isHeld() && each.state != Vacancy.State.AWAITS_LARGER;
+      sum = sum.plus(quotaPassedOnBy(in(queue).filter(isWanted.and(usableBy(pod)))));
+    }
     return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
   }
 
@@ -163,9 +201,29 @@ public final class Vacancies {
 
   /** Returns the non-preemptible quota that terminating pods have passed on, or pass on to replacements that need other nodes. */
   public QueueUsage passedOnElsewhere(String queue) {
-    QueueAmounts sum = in(queue).filter(each -> awaitsOtherNode(each) || each.heir != null).filter(this::isOldestOfItsReplica)
-        .map(this::quotaStillUsedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    QueueAmounts sum = quotaPassedOnBy(in(queue).filter(each -> awaitsOtherNode(each) || each.heir != null));
     return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
+  }
+
+  /** Returns the non-preemptible usage that a queue counts twice: that of the terminating pods whose heirs are charged too. */
+  QueueAmounts inheritedIn(String queue) {
+    if (byUid.isEmpty()) {
+      return QueueAmounts.ZERO;
+    }
+    Supplier<QueueAmounts> fromScratch = () -> quotaPassedOnBy(in(queue).filter(each -> each.heir != null));
+    QueueAmounts sum = inherited.get(queue);
+    if (sum == null) {
+      sum = fromScratch.get();
+      inherited.put(queue, sum);
+      in(queue).forEach(each -> summedPods.add(each.pod.key()));
+    } else if (check.isOn()) {
+      check.expectSame("the quota that replacements have inherited", sum, fromScratch);
+    }
+    return sum;
+  }
+
+  private QueueAmounts quotaPassedOnBy(Stream<Vacancy> places) {
+    return places.filter(this::isOldestOfItsReplica).map(this::quotaStillUsedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. */
@@ -193,7 +251,7 @@ public final class Vacancies {
   public QueueUsage requestedIn(String queue) {
     return byUid.isEmpty() ? QueueUsage.ZERO
         : new QueueUsage(QueueAmounts.ZERO, QueueAmounts.ZERO,
-            sumIn(queue, each -> each.state == Vacancy.State.AWAITS_CREATION).requested());
+            sumIn(queue, each -> each.isHeld() && each.state != Vacancy.State.AWAITS_START).requested());
   }
 
   /** Gives up the held replicas that are above the quota of their queue, oldest first. */

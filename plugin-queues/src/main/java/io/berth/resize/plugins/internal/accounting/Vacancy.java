@@ -21,7 +21,9 @@ public final class Vacancy {
   public List<AllocationResult> devices;
   /** When the replacement is due: at the end of the grace period, or as soon as all old pods of the service have gone. */
   public Instant due;
-  /** The replacement, with the node that it has or has won. */
+  /** When the controller could create the replacement. While it cannot, this is the latest time for which the place waits. */
+  public Instant creatable;
+  /** The replacement, with the node that it has or has won. Set it with {@link Vacancies#setHeir}. */
   public @Nullable PodInfo heir;
   /** The pending replacement that waits for the old pod to make room, and needs no other remedy. */
   public @Nullable PodInfo claimant;
@@ -37,6 +39,8 @@ public final class Vacancy {
     AWAITS_CREATION,
     /** It is held for a pending pod. */
     AWAITS_START,
+    /** The service wants fewer replicas, but larger ones, which need this room too. */
+    AWAITS_LARGER,
     /** It has an heir, or the service does not want the replica. Both can change. */
     NEEDLESS,
     /** It is above the quota, or the new pod is in another queue. */
@@ -52,10 +56,11 @@ public final class Vacancy {
     this.charge = charge;
     this.devices = devices;
     this.due = due;
+    this.creatable = due;
   }
 
   public boolean isHeld() {
-    return state == State.AWAITS_CREATION || state == State.AWAITS_START;
+    return state == State.AWAITS_CREATION || state == State.AWAITS_START || state == State.AWAITS_LARGER;
   }
 
   public boolean holdsNode() {

@@ -50,7 +50,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -64,7 +63,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A replica that begins to terminate leaves a {@link Vacancy}, unless the scheduler has evicted it.
  *   <li>The next pod in its position that gets or wins a node fills it.
  *   <li>Of the other vacancies, as many are held as the service lacks pods. A pending pod for each of them waits, and evicts no pod.
- *   <li>A review ends those that are above the quota or whose time is up. One whose node is of no use keeps only its quota.
+ *       {@link LargerReplicas} may need more.
+ *   <li>A review ends those that are above the quota or whose {@linkplain ReplicaDeadlines time} is up. One whose node is of no use keeps
+ *       only its quota.
  * </ol>
  *
  * <p>For example, a Deployment with {@code Recreate} goes from four replicas to three of a new version. All four pods terminate, and the
@@ -79,11 +80,12 @@ final class LostReplicas {
 
   private final Handle handle;
   private final SchedulerQueues queues;
-  private final Duration period;
   private final LostMembers lostMembers;
   private final Vacancies vacancies;
   private final PodControllers controllers;
   private final ReplicaRoom room;
+  private final ReplicaDeadlines deadlines;
+  private final LargerReplicas larger;
   /** The pods of services that are not terminating. */
   private final Usage<Replica> pods;
   private final Batch retried;
@@ -91,16 +93,18 @@ final class LostReplicas {
 
   LostReplicas(Handle handle, Duration period, LostMembers lostMembers) {
     this.handle = handle;
-    this.period = period;
     this.lostMembers = lostMembers;
     queues = OptionalQueues.of(handle).requiredBy("replicaHold");
     vacancies = queues.vacancies();
     controllers = PodControllers.of(handle);
+    controllers.readDeployments();
     vacancies.identifyWith(controllers::replicaOf);
     room = new ReplicaRoom(handle, queues, lostMembers);
     retried = new Batch(handle, Duration.ZERO, this::retry);
     alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
+    deadlines = new ReplicaDeadlines(handle, vacancies, period);
+    larger = new LargerReplicas(handle, queues, pods);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
@@ -222,30 +226,43 @@ final class LostReplicas {
     return !winner.standIn() && winner.pod().nodeName().isEmpty();
   }
 
-  /** Makes the pod the heir of the place that it takes. Failing that, of one whose old pod has gone, since it takes that pod's quota. */
+  /** A winner is filled in again when it gets its node, and keeps the number of its places. */
   private void fill(PodInfo heir) {
-    reopen(heir);
-    boolean isPlaced = RoomTracker.of(handle).isPlaced(heir);
-    Predicate<Vacancy> isTaken = each -> each.pod.nodeName().equals(heir.nodeName()) && (!isPlaced || isGone(each));
-    Vacancy own = vacancies.openTo(heir)
-        .max(Comparator.comparing(isTaken::test).thenComparing(this::isGone).thenComparing(each -> !each.holdsNode())).orElse(null);
+    List<Vacancy> former = vacancies.openTo(heir).filter(each -> each.hasHeir(heir)).toList();
+    former.forEach(each -> vacancies.setHeir(each, null));
+    Vacancy own = fillOneOf(vacancies.openTo(heir), heir);
     if (own == null) {
       return;
     }
-    own.heir = heir;
-    if (isGone(own) && !isTaken.test(own)) { // a leader may start on its worker's node, and the worker then needs the leader's
-      vacancies.of(own.replica.service()).stream()
-          .filter(other -> other.holdsNode() && isGone(other) && isTaken.test(other) && other.charge.equals(own.charge)).findFirst()
-          .ifPresent(own::swapWith);
+    long further = former.isEmpty() ? larger.furtherPlacesOf(heir, own) : former.size() - 1;
+    for (int i = 0; i < further; i++) {
+      fillOneOf(Stream.of(former.stream(), larger.heldFor(own.replica.service()), vacancies.openTo(heir)).flatMap(places -> places), heir);
     }
   }
 
+  /** Makes the pod the heir of the place that it takes. Failing that, of one whose old pod has gone, since it takes that pod's quota. */
+  private @Nullable Vacancy fillOneOf(Stream<Vacancy> places, PodInfo heir) {
+    boolean isPlaced = RoomTracker.of(handle).isPlaced(heir);
+    Predicate<Vacancy> isTaken = each -> each.pod.nodeName().equals(heir.nodeName()) && (!isPlaced || isGone(each));
+    Vacancy own = places.filter(each -> each.heir == null)
+        .max(Comparator.comparing(isTaken::test).thenComparing(this::isGone).thenComparing(each -> !each.holdsNode())).orElse(null);
+    if (own == null) {
+      return null;
+    }
+    vacancies.setHeir(own, heir);
+    if (isGone(own) && !isTaken.test(own)) { // a leader may start on its worker's node, and the worker then needs the leader's
+      vacancies.of(own.replica.service()).stream().filter(other -> other.heir == null && other.holdsNode() && isGone(other))
+          .filter(other -> isTaken.test(other) && other.charge.equals(own.charge)).findFirst().ifPresent(own::swapWith);
+    }
+    return own;
+  }
+
   private void reopen(PodInfo formerHeir) {
-    vacancies.openTo(formerHeir).forEach(each -> each.heir = null);
+    vacancies.openTo(formerHeir).filter(each -> each.hasHeir(formerHeir)).forEach(each -> vacancies.setHeir(each, null));
   }
 
   private boolean isGone(Vacancy vacancy) {
-    return RoomTracker.latest(handle, vacancy.pod) == null;
+    return vacancies.isGone(vacancy);
   }
 
   private void changed(String service) {
@@ -258,6 +275,7 @@ final class LostReplicas {
   private void holdAsManyAsNeeded(String service) {
     Set<String> before = claimantsOf(service);
     byPosition(service).forEach(this::holdAsManyAsNeeded);
+    larger.holdWhatIsLacking(vacancies.of(service));
     Set<String> after = claimantsOf(service);
     Stream.concat(before.stream(), after.stream()).filter(key -> before.contains(key) != after.contains(key)).forEach(retried::add);
     room.update(service);
@@ -265,8 +283,8 @@ final class LostReplicas {
 
   private void holdAsManyAsNeeded(Replica replica, List<Vacancy> places) {
     Iterator<PodInfo> waiting = waitingIn(replica).iterator();
-    int uncreated = controllers.wantedIn(replica, places.get(0).pod) - pods.charges(replica).size();
-    List<Vacancy> unheld = places.stream().filter(place -> !place.isHeld()).toList();
+    int uncreated = controllers.wantedIn(replica, places.get(places.size() - 1).pod) - pods.charges(replica).size();
+    List<Vacancy> unheld = places.stream().filter(place -> !place.isHeld() || place.state == Vacancy.State.AWAITS_LARGER).toList();
     for (Vacancy place : places.stream().sorted(Comparator.comparing(each -> each.isNodeGivenUp)).toList()) {
       place.claimant = null;
       if (place.state == Vacancy.State.GIVEN_UP) {
@@ -323,7 +341,7 @@ final class LostReplicas {
     }
     Instant now = handle.timers().now();
     List<String> services = vacancies.services();
-    services.forEach(service -> removeExpired(service, now));
+    services.forEach(this::removeExpired);
     vacancies.giveUpAboveQuota();
     giveUpUseless();
     for (String service : services) {
@@ -336,31 +354,17 @@ final class LostReplicas {
     }
   }
 
-  private void removeExpired(String service, Instant now) {
-    updateDueTimes(vacancies.of(service), now);
-    List<Vacancy> expired = vacancies.of(service).stream().filter(each -> !now.isBefore(each.due.plus(period))).toList();
+  private void removeExpired(String service) {
+    Map<Replica, Boolean> lacksClaim = new HashMap<>();
+    List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state) {
+      case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod);
+      case AWAITS_START -> lacksClaim.computeIfAbsent(place.replica, key -> waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
+      case AWAITS_LARGER -> true; // the rollout has yet to reach the pod that needs it
+      case NEEDLESS, GIVEN_UP -> false;
+    });
     expired.forEach(vacancies::remove);
     expired.stream().map(each -> each.replica).distinct().flatMap(replica -> waitingIn(replica).stream())
         .forEach(pod -> retried.add(pod.key()));
-  }
-
-  /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */
-  private void updateDueTimes(List<Vacancy> places, Instant now) {
-    Map<String, Instant> latestByGroup = new HashMap<>();
-    boolean areAllGone = places.stream().allMatch(this::isGone);
-    for (Vacancy each : places) {
-      each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
-      String group = PodControllers.groupIndexOf(each.pod);
-      if (group != null) {
-        latestByGroup.merge(group, each.due, BinaryOperator.maxBy(Comparator.naturalOrder()));
-      }
-    }
-    for (Vacancy each : places) {
-      String group = PodControllers.groupIndexOf(each.pod);
-      if (group != null && each.isHeld()) {
-        each.due = requireNonNull(latestByGroup.get(group));
-      }
-    }
   }
 
   /** An heir that is not bound yet may still lose its node. */
@@ -374,10 +378,10 @@ final class LostReplicas {
    */
   private void giveUpUseless() {
     Map<Replica, List<PodInfo>> samples = new HashMap<>();
-    Function<Vacancy, List<PodInfo>> samplesFor = place -> samples.computeIfAbsent(place.replica, this::samplesIn);
+    Function<Vacancy, List<PodInfo>> samplesFor = place -> samples.computeIfAbsent(place.replica, key -> samplesIn(usersOf(place)));
     List<Vacancy> doubtful = vacancies.all().filter(place -> place.holdsNode() && !samplesFor.apply(place).isEmpty()).toList();
     while (!doubtful.isEmpty() && EnginePlanning.canBeginTrial(handle)) {
-      List<Vacancy> useless = doubtful.stream().filter(room.uselessAmong(doubtful, samplesFor)::contains).toList();
+      List<Vacancy> useless = toGiveUp(doubtful, room.uselessAmong(doubtful, samplesFor));
       Map<String, String> latestByNode = new LinkedHashMap<>();
       useless.forEach(place -> latestByNode.put(place.pod.nodeName(), place.replica.service()));
       useless.stream().filter(place -> place.replica.service().equals(latestByNode.get(place.pod.nodeName())))
@@ -385,6 +389,19 @@ final class LostReplicas {
       latestByNode.values().stream().distinct().forEach(room::update);
       doubtful = useless.stream().filter(Vacancy::holdsNode).toList();
     }
+  }
+
+  /** Returns the position whose pending pods would use the place. A StatefulSet's larger pods use the places of other ordinals. */
+  private Replica usersOf(Vacancy place) {
+    return place.state != Vacancy.State.AWAITS_LARGER ? place.replica : vacancies.of(place.replica.service()).stream()
+        .filter(each -> each.state == Vacancy.State.AWAITS_START).findFirst().orElse(place).replica;
+  }
+
+  /** A place that is too small for a larger pod grows when its neighbours are replaced. It is kept while the rollout goes on elsewhere. */
+  private List<Vacancy> toGiveUp(List<Vacancy> judged, Set<Vacancy> useless) {
+    Set<String> goingOn = judged.stream().filter(place -> !useless.contains(place)).map(place -> place.replica.service()).distinct()
+        .filter(service -> larger.heldFor(service).findAny().isPresent()).collect(Collectors.toSet());
+    return judged.stream().filter(place -> useless.contains(place) && !goingOn.contains(place.replica.service())).toList();
   }
 
   private void giveUpNode(Vacancy place, List<PodInfo> waiting) {

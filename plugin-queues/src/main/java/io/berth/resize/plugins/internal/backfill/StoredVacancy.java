@@ -15,7 +15,7 @@ import java.util.Map;
 /**
  * A {@link Vacancy} in the stored state.
  *
- * @param loss the service, the old pod, its devices, and when the replacement is due
+ * @param loss the service, the old pod, its devices, when the replacement could be created, and when it is due
  */
 record StoredVacancy(StoredLoss loss, String position, String node, String queue, String podGroup, boolean preemptible, int priority,
     long milliCpus, long bytes, BigDecimal gpus) {
@@ -24,7 +24,7 @@ record StoredVacancy(StoredLoss loss, String position, String node, String queue
     Membership member = vacancy.membership;
     QueueAmounts charge = vacancy.charge;
     StoredLoss loss =
-        StoredLoss.of(vacancy.replica.service(), List.of(vacancy.pod), Map.of(node, vacancy.devices), vacancy.due, vacancy.due);
+        StoredLoss.of(vacancy.replica.service(), List.of(vacancy.pod), Map.of(node, vacancy.devices), vacancy.creatable, vacancy.due);
     return new StoredVacancy(loss, vacancy.replica.position(), node, member.queue(), member.podGroup(), member.preemptible(),
         vacancy.priority, charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(),
         charge.get(QueueResource.GPU));
@@ -35,7 +35,10 @@ record StoredVacancy(StoredLoss loss, String position, String node, String queue
     if (OwnerReferences.controllerOf(pod.pod()) == null) {
       throw new IllegalArgumentException("a replica needs a controller");
     }
-    return new Vacancy(new PodControllers.Replica(loss.gang(), position), pod, new Membership(podGroup, false, queue, preemptible, null),
-        priority, QueueAmounts.of(milliCpus, bytes).plusGpus(gpus), loss.devices().getOrDefault(node, List.of()), loss.lastGone());
+    var vacancy = new Vacancy(new PodControllers.Replica(loss.gang(), position), pod,
+        new Membership(podGroup, false, queue, preemptible, null), priority, QueueAmounts.of(milliCpus, bytes).plusGpus(gpus),
+        loss.devices().getOrDefault(node, List.of()), loss.lastGone());
+    vacancy.creatable = loss.firstGone();
+    return vacancy;
   }
 }

@@ -38,7 +38,7 @@ public final class GroupEvents {
   void podWaits(PodInfo pod, String message) {
     IndexedGroup group = index.of(pod);
     boolean isFolded = refusals.foldsReports(pod) && index.isAloneInGroup(pod);
-    ObjectRef<?> object = isFolded || index.isElastic(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
+    ObjectRef<?> object = isFolded || index.hasCoreWithout(pod) || (group != null && group.hasMinimum()) ? null : index.objectOf(pod);
     Sent last = object == null ? null : sent.get(object);
     Instant now = timers.now();
     if (object == null || (last != null && last.message.equals(message) && now.isBefore(last.time.plus(PublishedMessage.EVENT_RENEWAL)))) {

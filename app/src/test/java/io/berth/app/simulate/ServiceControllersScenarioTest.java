@@ -1,0 +1,194 @@
+package io.berth.app.simulate;
+
+import static io.berth.app.simulate.GpuStory.deployment;
+import static io.berth.app.simulate.GpuStory.job;
+import static io.berth.app.simulate.GpuStory.notebook;
+import static io.berth.app.simulate.GpuStory.statefulSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.simulate.GpuStory.Work;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Services whose controllers create a replacement late, or another one than the old pod. Each changes at minute 10. */
+@ExtendWith(CheckedShortcuts.class)
+class ServiceControllersScenarioTest {
+  private static final String NEW_VERSION = "subdomain: v2";
+
+  @TempDir private Path folder;
+
+  enum Style { STATEFUL, RECREATE, NO_SURGE, DEFAULT }
+
+  private static Work llm(Style style, int pods, int gpus, int graceSeconds) {
+    Work work = switch (style) {
+      case STATEFUL -> statefulSet("llm", "serving", gpus);
+      case RECREATE -> deployment("llm", "serving", gpus).strategy("type: Recreate");
+      case NO_SURGE -> deployment("llm", "serving", gpus).strategy("rollingUpdate: {maxSurge: 0, maxUnavailable: 1}");
+      case DEFAULT -> deployment("llm", "serving", gpus);
+    };
+    return work.pods(pods).priority("inference").spec("terminationGracePeriodSeconds: " + graceSeconds);
+  }
+
+  /** The service fills two nodes of four GPUs and its quota. A notebook of its queue and a borrower wait. */
+  private static GpuStory full(boolean claims, Work service) {
+    GpuStory story = claims ? GpuStory.withClaims().template("gpu-2", "deviceClassName: gpu, count: 2") : new GpuStory();
+    return story.node(4, "").node(4, "").queue("serving", 8).queue("students", 0).at("0s", service)
+        .at("9m", notebook("book", "serving", 1), job("guest", "students", 1));
+  }
+
+  private static String quotaOfService(int gpus) {
+    return """
+        {apiVersion: v1, kind: ResourceQuota, metadata: {name: gpus}, spec: {hard: {requests.nvidia.com/gpu: %d},
+          scopeSelector: {matchExpressions: [{scopeName: PriorityClass, operator: In, values: [inference]}]}}}""".formatted(gpus);
+  }
+
+  private GpuOutcome play(GpuStory story) throws IOException {
+    return GpuOutcome.of(story, "60m", folder);
+  }
+
+  private List<Integer> undisturbedStarts(GpuStory story) throws IOException {
+    GpuOutcome outcome = play(story);
+    assertThat(outcome.starts("book")).isEmpty();
+    assertThat(outcome.starts("guest")).isEmpty();
+    return outcome.starts("llm").stream().filter(minute -> minute >= 10).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NO_SURGE, 180, 15", "DEFAULT, 30, 10"})
+  void theRoomIsHeldWhileAResourceQuotaDelaysThePod(Style style, int grace, int firstStart) throws IOException {
+    GpuStory story =
+        full(false, llm(style, 4, 2, grace)).add(quotaOfService(8)).apply("10m", llm(style, 4, 2, grace).spec(NEW_VERSION));
+
+    assertThat(undisturbedStarts(story)).hasSize(4).startsWith(firstStart);
+  }
+
+  private static GpuStory withRefusedClaim() {
+    return full(true, llm(Style.DEFAULT, 2, 4, 180)).step("10m", "delete: pod/llm-*, graceful: true").add("""
+        {apiVersion: v1, kind: ResourceQuota, metadata: {name: gpus}, spec: {hard: {gpu.deviceclass.resource.k8s.io/devices: 10}}}""");
+  }
+
+  @Test
+  void theRoomIsHeldWhileAResourceQuotaDelaysTheClaim() throws IOException {
+    assertThat(undisturbedStarts(withRefusedClaim())).containsExactly(15, 15);
+  }
+
+  @Test
+  void aRunWithoutAnEndAwaitsTheNextAttemptAtAClaim() throws IOException {
+    String report = withRefusedClaim().withConfig("replicaHold: 2m", "replicaHold: 0s").step("601s", "cordon: n*")
+        .step("14m", "uncordon: n*").step("14m", "finish: pod/guest-*").step("14m", "delete: statefulset/book")
+        .simulate(folder, "--timeline");
+
+    assertThat(report).containsPattern("15m.*llm.* bound to");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theRoomIsHeldUntilAnEarlierOrdinalIsAvailable(boolean claims) throws IOException {
+    GpuStory story = full(claims, llm(Style.STATEFUL, 2, 4, 60).availableAfter(300)).step("10m", "delete: pod/llm-*, graceful: true");
+
+    assertThat(undisturbedStarts(story)).containsExactly(11, 16);
+  }
+
+  @Test
+  void anEarlierOrdinalThatHasNoPlaceMayUseThatOfALaterOne() throws IOException {
+    GpuOutcome outcome = play(new GpuStory().node(8, "").queue("serving", 4).at("0s", llm(Style.STATEFUL, 2, 2, 60))
+        .step("10m", "drain: n0").at("14m", notebook("book", "serving", 2).priority("inference").spec("tolerations: [{operator: Exists}]"))
+        .step("16m", "uncordon: n0"));
+
+    assertThat(outcome.starts("book")).containsExactly(14);
+    assertThat(outcome.starts("llm")).containsExactly(0, 0, 16);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STATEFUL", "NO_SURGE"})
+  void aPermanentRefusalEndsTheHoldTwentyMinutesAfterTheOldPodHasGone(Style style) throws IOException {
+    GpuStory story = full(false, llm(style, 2, 4, 60)).step("9m", "create: " + quotaOfService(4))
+        .apply("10m", llm(style, 2, 4, 60).spec(NEW_VERSION)).step("59m", "cordon: n0");
+
+    assertThat(story.simulate(folder)).as("a run without an end").contains("exceeded quota");
+    assertThat(story.simulate(folder, "--until", "60m")).as("a run that ends between two attempts").contains("exceeded quota");
+    assertThat(play(story).starts("book")).containsExactly(31);
+  }
+
+  @Test
+  void aRollbackKeepsTheRoomOfAServiceThatHasGrownSince() throws IOException {
+    String uneven = "berth.io/simulated-stop-time: '2s,2s,2s,70s'";
+    GpuStory story = full(false, llm(Style.RECREATE, 1, 2, 300).podAnnotated(uneven))
+        .apply("1m", llm(Style.RECREATE, 1, 2, 300).podAnnotated(uneven).spec(NEW_VERSION)).step("5m", "scale: deployment/llm, replicas: 4")
+        .apply("10m", llm(Style.RECREATE, 4, 2, 300).podAnnotated(uneven));
+
+    assertThat(undisturbedStarts(story)).containsExactly(11, 11, 11, 11);
+    assertThat(play(story).minutes("gone", "llm")).containsExactly(1, 10, 10, 10, 11);
+  }
+
+  @Test
+  void aScaleToZeroInTheGapOfRecreateFreesTheRoom() throws IOException {
+    GpuOutcome outcome = play(full(false, llm(Style.RECREATE, 2, 4, 60)).apply("10m", llm(Style.RECREATE, 2, 4, 60).spec(NEW_VERSION))
+        .step("610s", "scale: deployment/llm, replicas: 0"));
+
+    assertThat(outcome.starts("guest")).containsExactly(11);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RECREATE, false, 2", "RECREATE, true, 2", "RECREATE, false, 1", "NO_SURGE, false, 2", "NO_SURGE, true, 2",
+    "NO_SURGE, false, 1", "STATEFUL, false, 2", "STATEFUL, true, 2", "STATEFUL, false, 1"})
+  void fewerAndLargerReplicasKeepTheWholeRoom(Style style, boolean claims, int oldSize) throws IOException {
+    GpuStory story = full(claims, llm(style, 8 / oldSize, oldSize, 60)).apply("10m", llm(style, 2, 4, 60).availableAfter(200));
+
+    assertThat(undisturbedStarts(story)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargerReplicaKeepsNoMoreThanItNeeds(boolean claims) throws IOException {
+    GpuOutcome outcome = play(full(claims, llm(Style.RECREATE, 4, 2, 60)).apply("10m", llm(Style.RECREATE, 1, 4, 60)));
+
+    assertThat(outcome.starts("llm")).endsWith(0, 11);
+    assertThat(outcome.starts("book")).containsExactly(11);
+    assertThat(outcome.starts("guest")).containsExactly(11);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STATEFUL", "NO_SURGE"})
+  void aScaleDownOfPodsThatHaveShrunkInPlaceKeepsNothing(Style style) throws IOException {
+    GpuOutcome outcome = play(GpuStory.nodes(1).queue("serving", 0).queue("students", 0).at("0s", llm(style, 2, 0, 60).cpus(32))
+        .step("1m", "resize: pod/llm-*, requests: {cpu: 16}").at("9m", job("guest", "students", 0).cpus(48))
+        .apply("10m", llm(style, 1, 0, 60).cpus(32)));
+
+    assertThat(outcome.starts("guest")).containsExactly(11);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 10", "false, 12"})
+  void onlyAServicesFurtherMemberOfAPodGroupGoesBeforeABorrower(boolean isService, int start) throws IOException {
+    Work members = isService ? deployment("llm", "serving", 4) : job("llm", "serving", 4);
+    GpuOutcome outcome = play(new GpuStory().node(4, "").node(4, "").queue("serving", 8).queue("research", 4).queue("students", 0)
+        .add("{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: llm}, spec: {queue: serving, minMember: 1}}")
+        .at("0s", job("first", "research", 4).priority("build").runs("10m")).at("8m", members.pods(2).inPodGroup("llm"))
+        .at("9m", job("guest", "students", 4)));
+
+    assertThat(outcome.starts("llm")).containsExactly(8, start);
+    assertThat(outcome.starts("guest")).hasSize(isService ? 0 : 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 8, -1, 11", "true, 8, -1, 11", "false, 8, 8, 15", "false, 7, -1,"})
+  void aReplicaCountsOnceAgainstTheQuotaOfAnotherServiceAndTwiceAgainstALimit(boolean claims, int quota, int limit, Integer start)
+      throws IOException {
+    GpuOutcome outcome = play((claims ? GpuStory.withClaims() : new GpuStory()).node(16, "").queue("serving", quota, limit, "")
+        .at("0s", llm(Style.NO_SURGE, 1, 4, 300)).apply("10m", llm(Style.NO_SURGE, 1, 4, 300).spec(NEW_VERSION))
+        .at("11m", deployment("web", "serving", 4).priority("inference")));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 10);
+    assertThat(outcome.starts("web")).isEqualTo(Stream.ofNullable(start).toList());
+  }
+}

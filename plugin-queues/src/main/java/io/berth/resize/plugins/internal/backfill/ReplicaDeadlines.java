@@ -1,0 +1,83 @@
+package io.berth.resize.plugins.internal.backfill;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.PodControllers;
+import io.berth.framework.internal.state.StoredState;
+import io.berth.resize.plugins.internal.accounting.Vacancies;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+
+/**
+ * The rule for how long a replica's room is held: {@code replicaHold} counts from when its controller may create the replacement. That is
+ * when the old pod has gone, unless the controller is held up. The extension ends 20 minutes after the old pod has gone, which covers the
+ * longest delay of a controller after a refusal, 1,000 seconds. Both times are stored, so a restart renews neither.
+ *
+ * <p>For example, both pods of an ordered StatefulSet are drained, and each needs five minutes to become available. {@code llm-1} is
+ * created after five minutes, so with a {@code replicaHold} of two its quota is held for up to seven.
+ */
+final class ReplicaDeadlines {
+  private static final Duration LONGEST_EXTENSION = Duration.ofMinutes(20);
+
+  private final Handle handle;
+  private final Vacancies vacancies;
+  private final Duration period;
+
+  ReplicaDeadlines(Handle handle, Vacancies vacancies, Duration period) {
+    this.handle = handle;
+    this.vacancies = vacancies;
+    this.period = period;
+  }
+
+  /** Brings the times of one service's places up to date, and returns those whose time is up. */
+  List<Vacancy> expiredAmong(List<Vacancy> places, Predicate<Vacancy> isControllerHeldUp) {
+    Instant now = handle.timers().now();
+    List<Instant> before = endsOfHeld(places);
+    updateDueTimes(places, now);
+    for (Vacancy each : places) {
+      boolean isExtended = vacancies.isGone(each) && isControllerHeldUp.test(each);
+      each.creatable = isExtended ? each.due.plus(LONGEST_EXTENSION) : Collections.min(List.of(each.creatable, now));
+    }
+    if (!endsOfHeld(places).equals(before)) {
+      StoredState.of(handle).changed();
+    }
+    return places.stream().filter(each -> !now.isBefore(endOf(each))).toList();
+  }
+
+  private List<Instant> endsOfHeld(List<Vacancy> places) {
+    return places.stream().filter(Vacancy::isHeld).map(this::endOf).toList();
+  }
+
+  private Instant endOf(Vacancy place) {
+    Instant extended = Collections.min(List.of(place.creatable.plus(period), place.due.plus(LONGEST_EXTENSION)));
+    return Collections.max(List.of(place.due.plus(period), extended));
+  }
+
+  /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */
+  private void updateDueTimes(List<Vacancy> places, Instant now) {
+    Map<String, Instant> latestByGroup = new HashMap<>();
+    boolean areAllGone = places.stream().allMatch(vacancies::isGone);
+    for (Vacancy each : places) {
+      each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
+      String group = PodControllers.groupIndexOf(each.pod);
+      if (group != null) {
+        latestByGroup.merge(group, each.due, BinaryOperator.maxBy(Comparator.naturalOrder()));
+      }
+    }
+    for (Vacancy each : places) {
+      String group = PodControllers.groupIndexOf(each.pod);
+      if (group != null && each.isHeld()) {
+        each.due = requireNonNull(latestByGroup.get(group));
+      }
+    }
+  }
+}
