@@ -64,6 +64,21 @@ jobs:
       - run: .ci/scheduled e2e
       - if: ${{ !cancelled() }}
         run: .ci/scheduled kubelet
+  controllers:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: conformance/upstream/go.mod
+          cache: false
+      - run: .ci/scheduled controllers
   site:
     runs-on: ubuntu-latest
     timeout-minutes: 60

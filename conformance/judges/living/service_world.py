@@ -21,6 +21,9 @@ class Service:
     grace: int
     settle: int  # minReadySeconds
     changes: list = field(default_factory=list)  # (seconds, 'start' or 'roll' or 'scale', pods)
+    stops: str = ''           # the seconds that its pods take to stop, in turn; their grace period if empty
+    rolls_back: bool = False  # whether every second rollout is a rollback
+    capped: bool = False      # whether it fills a ResourceQuota
 
     @property
     def quota(self):
@@ -31,6 +34,7 @@ class Service:
 class World:
     claims: bool
     nodes: list
+    rough: random.Random  # None in a smooth world
     services: dict = field(default_factory=dict)
     gpus: dict = field(default_factory=dict)    # of a pod, by workload
     drains: list = field(default_factory=list)  # (seconds, node)
@@ -56,7 +60,9 @@ def as_gang(workload, pods):
 def manifest(world, service):
     """The service after its latest change."""
     pods, revision, labels = service.changes[-1][2], sum(what == 'roll' for _, what, _ in service.changes), {QUEUE: service.queue}
-    body = template(world, service.name, 'inference', f'app:{revision}', terminationGracePeriodSeconds=service.grace)
+    image = f'app:{revision % 2 if service.rolls_back else revision}'
+    notes = {'berth.io/simulated-stop-time': service.stops} if service.stops else {}
+    body = template(world, service.name, service.name if service.capped else 'inference', image, notes, terminationGracePeriodSeconds=service.grace)
     spec = {'replicas': pods, 'selector': {'matchLabels': {'app': service.name}}, 'minReadySeconds': service.settle, 'template': body}
     spec.update({'serviceName': service.name} if service.style == 'stateful' else {'strategy': STRATEGIES[service.style]})
     made = thing('apps/v1', 'StatefulSet' if service.style == 'stateful' else 'Deployment', service.name, labels=labels, spec=spec)
@@ -81,6 +87,17 @@ def add_nodes(world):
         world.objects += [thing('resource.k8s.io/v1', 'ResourceClaimTemplate', f'gpus-{n}', spec={'spec': request(n)}) for n in (1, 2, 4)]
 
 
+def roughen(world, service):
+    """A priority class of its own lets a ResourceQuota count the service alone."""
+    rng = world.rough
+    service.stops = ','.join(f'{rng.choice([1, rng.randint(1, service.grace), service.grace])}s' for _ in range(5))
+    service.rolls_back, service.capped = rng.random() < .5, rng.random() < .4
+    if service.capped:
+        scope = {'matchExpressions': [{'scopeName': 'PriorityClass', 'operator': 'In', 'values': [service.name]}]}
+        world.objects += [thing('scheduling.k8s.io/v1', 'PriorityClass', service.name, value=125),
+                          thing('v1', 'ResourceQuota', service.name, spec={'hard': {'pods': str(service.quota // service.gpus)}, 'scopeSelector': scope})]
+
+
 def add_services(world, rng):
     """The quotas of two teams are just enough for their services, and take up to 60 % of the cluster."""
     total = GPUS_OF_A_NODE * len(world.nodes)
@@ -91,6 +108,8 @@ def add_services(world, rng):
         if sum(each.quota for each in world.services.values()) + service.quota <= .6 * total:
             service.changes.append((0, 'start', service.most))
             world.services[service.name], world.gpus[service.name] = service, service.gpus
+            if world.rough:
+                roughen(world, service)
             world.objects.append(manifest(world, service))
     serving, product = (sum(each.quota for each in world.services.values() if each.queue == team) for team in ('serving', 'product'))
     world.objects += [queue('serving', serving, rng.choice([-1, serving])), queue('product', product),
@@ -126,10 +145,10 @@ def add_changes(world, rng):
             world.steps.append((at, {'apply': manifest(world, service)}))
 
 
-def make(seed):
+def make(seed, rough):
     """Every third world has claims. A change here gives all seeds a new meaning."""
     rng = random.Random(f'services {seed}')
-    world = World(seed % 3 == 0, [f'n{i}' for i in range(rng.randint(3, 4))])
+    world = World(seed % 3 == 0, [f'n{i}' for i in range(rng.randint(3, 4))], random.Random(f'rough {seed}') if rough else None)
     add_nodes(world)
     for add in (add_services, add_training, add_changes):
         add(world, rng)
