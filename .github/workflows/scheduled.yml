@@ -65,6 +65,10 @@ jobs:
       - if: ${{ !cancelled() }}
         run: .ci/scheduled kubelet
   controllers:
+    strategy:
+      fail-fast: false
+      matrix:
+        stories: ["'quota-*'", "'[!q]*' 'queues-*'"] # the first ones wait for 20 minutes
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
@@ -78,7 +82,7 @@ jobs:
         with:
           go-version-file: conformance/upstream/go.mod
           cache: false
-      - run: .ci/scheduled controllers
+      - run: .ci/scheduled controllers ${{ matrix.stories }}
   site:
     runs-on: ubuntu-latest
     timeout-minutes: 60
