@@ -155,6 +155,17 @@ class UnderWayTest {
   }
 
   @Test
+  void aPlanEmptiesAWholeZoneOfASpreadThatHonoursTaints() {
+    String spread = """
+        topologySpreadConstraints: [{maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: DoNotSchedule,
+          labelSelector: {matchLabels: {app: web}}, nodeTaintsPolicy: Honor}]""";
+    cluster.node("n3", "c").node("n4", "a").node("n5", "b").node("n6", "c").workload("ReplicaSet", "web", "replicas: 15", 1, spread);
+    IntStream.range(0, 15).forEach(i -> cluster.owned("ReplicaSet", "web-" + i, 1, "n" + (i % 6 + 1) + ", " + spread));
+
+    assertThat(plan("--fewest-nodes")).startsWith("2 of 6");
+  }
+
+  @Test
   void anAppliedPodThatNamesALeavingNodeIsAnErrorOfThePlan() {
     node("n3", "", LEAVING);
     var applied = io.berth.whatif.WhatIf.ofText(cluster.toString()).applyText(new Sample().pod("p", 1, "", "nodeName: n3").toString());

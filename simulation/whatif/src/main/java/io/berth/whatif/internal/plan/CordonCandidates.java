@@ -25,21 +25,28 @@ final class CordonCandidates {
 
   private CordonCandidates() {}
 
-  /** Returns the nodes that the plan leaves in use, and that a taint might let it empty. Those with the fewest pods come first. */
-  static List<String> besides(Set<String> emptied, Goal goal, PlanSnapshot snapshot) {
-    List<SnapshotNode> candidates = snapshot.nodes().stream()
-        .filter(node -> goal.wantsEmpty(node) && !emptied.contains(node.name()) && occupants(node).allMatch(pod -> pod.pin() == null))
-        .toList();
-    List<String> keys = candidates.stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints)
-        .distinct().sorted().toList();
-    if (keys.isEmpty()) {
-      return List.of();
-    }
-    // A zone leaves a spread only when all its nodes are tainted, so they follow each other.
-    Map<String, List<SnapshotNode>> byDomain = candidates.stream()
-        .collect(Collectors.groupingBy(node -> node.info().labels().getOrDefault(keys.get(0), ""), TreeMap::new, Collectors.toList()));
-    return byDomain.values().stream().sorted(Comparator.comparingLong(nodes -> nodes.stream().flatMap(CordonCandidates::occupants).count()))
-        .flatMap(List::stream).map(SnapshotNode::name).toList();
+  /** Returns the topology keys of such constraints. The key with the fewest domains comes first. */
+  static List<String> keys(PlanSnapshot snapshot) {
+    return snapshot.nodes().stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints).distinct().sorted()
+        .sorted(Comparator.comparingLong(key -> snapshot.nodes().stream().map(node -> domainOf(node, key)).distinct().count())).toList();
+  }
+
+  /**
+   * Returns the nodes that the plan leaves in use, and that a taint might let it empty, by domain: a zone leaves a spread only when all
+   * its nodes are tainted. The domains with the fewest pods come first.
+   */
+  static List<List<String>> besides(Set<String> emptied, String key, Goal goal, PlanSnapshot snapshot) {
+    Map<String, List<SnapshotNode>> byDomain = snapshot.nodes().stream().filter(node -> !emptied.contains(node.name()))
+        .filter(node -> goal.wantsEmpty(node) && occupants(node).allMatch(pod -> pod.pin() == null))
+        .collect(Collectors.groupingBy(node -> domainOf(node, key), TreeMap::new, Collectors.toList()));
+    return byDomain.values().stream()
+        .filter(nodes -> nodes.stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints).anyMatch(key::equals))
+        .sorted(Comparator.comparingLong(nodes -> nodes.stream().flatMap(CordonCandidates::occupants).count()))
+        .map(nodes -> nodes.stream().map(SnapshotNode::name).toList()).toList();
+  }
+
+  private static String domainOf(SnapshotNode node, String key) {
+    return node.info().labels().getOrDefault(key, "");
   }
 
   private static Stream<SnapshotPod> occupants(SnapshotNode node) {

@@ -175,28 +175,33 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     bound.join();
   }
 
-  /**
-   * Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. That number is found by
-   * bisection, which begins with all of them.
-   */
+  /** Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. */
   private static Optional<Found> findWithCordons(FrozenCluster cluster, Supplier<Optional<Found>> search) {
     return search.get().map(first -> {
-      List<String> candidates = CordonCandidates.besides(first.emptiedNodes(), first.goal, first.snapshot);
       Found best = first;
-      int possible = 0;
-      int impossible = candidates.size() + 1;
-      for (int count = candidates.size(); count > possible; count = (possible + impossible) / 2) {
-        List<String> nodes = Stream.concat(first.emptiedNodes().stream(), candidates.stream().limit(count)).toList();
-        Found next = cluster.whileTainted(nodes, search).orElse(first);
-        if (next.emptiedNodes().containsAll(nodes) && next.pending.size() <= first.pending.size()) {
-          best = next;
-          possible = count;
-        } else {
-          impossible = count;
-        }
+      for (String key : CordonCandidates.keys(first.snapshot)) {
+        best = emptyMore(best, CordonCandidates.besides(best.emptiedNodes(), key, first.goal, first.snapshot), cluster, search);
       }
       return best;
     });
+  }
+
+  /** Finds the number of domains that can be emptied too by bisection, which begins with all of them. */
+  private static Found emptyMore(Found before, List<List<String>> domains, FrozenCluster cluster, Supplier<Optional<Found>> search) {
+    Found best = before;
+    int possible = 0;
+    int impossible = domains.size() + 1;
+    for (int count = domains.size(); count > possible; count = (possible + impossible) / 2) {
+      List<String> nodes = Stream.concat(before.emptiedNodes().stream(), domains.stream().limit(count).flatMap(List::stream)).toList();
+      Found next = cluster.whileTainted(nodes, search).orElse(before);
+      if (next.emptiedNodes().containsAll(nodes) && next.pending.size() <= before.pending.size()) {
+        best = next;
+        possible = count;
+      } else {
+        impossible = count;
+      }
+    }
+    return best;
   }
 
   private Optional<Found> find(VirtualTime time, Probe probe, Forecast forecast, Map<String, String> keptNodes, Problems problems) {
