@@ -10,6 +10,7 @@ import io.berth.scheduler.Explanation.NodeExplanation;
 import io.berth.scheduler.Scheduler;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
  */
 final class NodeEmptier {
   private static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final int MAX_FAILURES = 6;
 
   private final Scheduler scheduler;
   private final Timers timers;
@@ -32,6 +34,7 @@ final class NodeEmptier {
   private final Cancellation stop;
   /** The reason for each pod that cannot move, by {@code namespace/name}. */
   private final Map<String, String> staying = new TreeMap<>();
+  private final Map<String, Integer> failures = new HashMap<>();
 
   NodeEmptier(Scheduler scheduler, Timers timers, String node, Cancellation stop) {
     this.scheduler = scheduler;
@@ -64,15 +67,25 @@ final class NodeEmptier {
   private CompletionStage<Void> move(String pod) {
     String target = bestOtherNode(pod).orElse(null);
     if (target == null) {
-      staying.put(pod, "this scheduler has no other node for it");
+      countFailure(pod, "this scheduler has no other node for it");
       return CompletableFuture.completedStage(null);
     }
     Opsche plugin = scheduler.plugin(Opsche.class);
     return plugin.submit(Map.of(pod, target), stop).thenAccept(result -> {
-      if (result.event().state() != PlanState.DONE && !result.retryable()) {
+      PlanState state = result.event().state();
+      if (state == PlanState.FAILED || state == PlanState.TIMED_OUT) {
+        countFailure(pod, result.event().reason());
+      } else if (state != PlanState.DONE && !result.retryable()) {
         staying.put(pod, result.event().reason());
       }
     });
+  }
+
+  /** A failure may pass, like a lost target, or last, like a missing right to evict. */
+  private void countFailure(String pod, String reason) {
+    if (failures.merge(pod, 1, Integer::sum) >= MAX_FAILURES) {
+      staying.put(pod, reason);
+    }
   }
 
   /** This is the place for an optimiser of your own. An explanation ties a pod with allocated claims to its node, unlike a plan. */

@@ -85,6 +85,15 @@ class NodeEmptierScenarioTest {
   }
 
   @Test
+  void aPodWithoutAnotherNodeIsTriedAgainAndThenReported() {
+    fullNode().when("the other nodes go", stage -> List.of("n2", "n3").forEach(name -> stage.cluster().delete(stage.cluster().node(name))))
+        .when("n1 is emptied", this::empty).after(Duration.ofSeconds(30)).then(stage -> assertThat(staying).isNotDone())
+        .after(Duration.ofMinutes(2))
+        .then(stage -> assertThat(staying.getNow(Map.of()).values()).hasSize(10).containsOnly("this scheduler has no other node for it"))
+        .run();
+  }
+
+  @Test
   void noFurtherPodLeavesAfterTheSignal() {
     fullNode().when("n1 is emptied", this::empty).when("that is called off", stage -> stop.fire("no maintenance"))
         .after(Duration.ofMinutes(20)).then(stage -> {

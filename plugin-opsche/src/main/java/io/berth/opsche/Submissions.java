@@ -21,11 +21,15 @@ import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.SnapshotReader;
 import io.berth.opsche.trigger.Trigger;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -36,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 final class Submissions implements PlanObserver {
   /** How often a plan that waits for the scheduler's start, or for the rate of evictions, checks whether it can begin. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+  /** Reclaims count against the rate too, and may use it up for ever. */
+  private static final Duration LONGEST_RATE_WAIT = Duration.ofMinutes(3);
   private static final String CLOSED = "the scheduler is closed";
 
   private final Handle handle;
@@ -47,9 +53,12 @@ final class Submissions implements PlanObserver {
   private final RateWait rateWait;
   private final TemporaryRefusals refusals;
   private final Alarm poll;
-  /** The only state that other threads touch, beside {@link #closed}. */
+  /** The only state that other threads touch, beside {@link #watched} and {@link #closed}. */
   private final Queue<Submission> waiting = new ConcurrentLinkedQueue<>();
+  /** A signal may serve many plans, and never drops a callback. So each gets only one. */
+  private final Set<Cancellation> watched = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   private volatile boolean closed;
+  private Instant rateWaitEnd = Instant.MAX;
   private @Nullable Submission running;
   private @Nullable PlanEvent latest;
 
@@ -79,7 +88,9 @@ final class Submissions implements PlanObserver {
     whyNotLeading().ifPresentOrElse(submission::cancel, () -> {
       waiting.add(submission);
       reviewSoon();
-      withdrawal.onCancel(this::reviewSoon);
+      if (watched.add(withdrawal)) {
+        withdrawal.onCancel(this::reviewSoon);
+      }
     });
     return submission.end.minimalCompletionStage();
   }
@@ -121,8 +132,14 @@ final class Submissions implements PlanObserver {
     if (isRunning && !handle.planning().isSynced()) {
       cancelWaiting("the scheduler has not read the cluster yet, since it cannot list a kind that it requires");
     }
+    if (rateWait.isActive() && handle.timers().now().isAfter(rateWaitEnd)) {
+      cancelWaiting("other evictions have used up maxEvictionsPerMinute for three minutes");
+    }
     Submission next = waiting.peek();
     boolean pausedOwnPlans = rateWait.isActive();
+    if (!pausedOwnPlans) {
+      rateWaitEnd = handle.timers().now().plus(LONGEST_RATE_WAIT);
+    }
     rateWait.setActive(next != null && isRunning && mustWaitForRate(next));
     if (next == null) {
       if (pausedOwnPlans) {

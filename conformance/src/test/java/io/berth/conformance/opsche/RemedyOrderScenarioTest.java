@@ -27,6 +27,7 @@ import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -138,6 +139,19 @@ class RemedyOrderScenarioTest {
         .when("the gang arrives", replicas(2, in("team", "owner", 4).annotation("pod-group-name", "gang")))
         .arrives(in("guests", "borrower", 4).priority(75)).after(ofMinutes(2))
         .then(bound("owner", 2)).then(bound("borrower", 0))
+        .run();
+  }
+
+  @Test
+  void aPlanCountsATeamsSecondJobAsABorrowerIfItsQuotaCoversOnlyOne() {
+    cluster(OpscheArgs.builder().mode(Mode.PERIODIC).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4), gpuNode("n3", 4))
+        .with(queue("a", 4), queue("team", 4), queue("eager", 4))
+        .running(in("a", "filler-1", 3).on("n1"), in("a", "filler-2", 3).on("n2"), in("a", "filler-3", 3).on("n3"))
+        .when("a small pod starts on each node", replicas(3, in("a", "small", 1))).after(PAST_MINIMUM_RUN_TIME)
+        .when("the fillers end", stage -> stage.delete("filler-1").delete("filler-2").delete("filler-3")).after(ofMinutes(1))
+        .when("two urgent jobs arrive", replicas(2, in("eager", "urgent", 4).priority(75)))
+        .when("another team's job arrives", replicas(1, in("team", "owner", 4))).after(ofMinutes(3))
+        .then(bound("owner", 1)).then(bound("urgent", 1))
         .run();
   }
 

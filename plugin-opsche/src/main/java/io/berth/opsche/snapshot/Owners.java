@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
+import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -39,15 +40,19 @@ final class Owners {
   /** The replacement of one version of a pod under one version of its owner, and the reasons against planning it. */
   record Prediction(PodInfo pod, @Nullable HasMetadata owner, PodInfo replacement, List<Pin> pins) {}
 
+  private record Known(Prediction prediction, @Nullable RuntimeClass runtimeClass) {}
+
   private final EffectiveRequests formula;
   private final PodFacts.Cache facts;
   private final Map<String, Lister<? extends HasMetadata>> listers = new HashMap<>();
-  private final Map<String, Prediction> predictions = new HashMap<>();
+  private final Lister<RuntimeClass> runtimeClasses;
+  private final Map<String, Known> predictions = new HashMap<>();
 
   /** Opens the watches. Jobs are watched only if their pods may move, since kube-scheduler's role does not include them. */
   Owners(Handle handle, PodFacts.Cache facts, boolean movesJobs) {
     this.facts = facts;
     formula = handle.effectiveRequests();
+    runtimeClasses = handle.lister(ReplacementNeeds.RUNTIME_CLASSES);
     KINDS.stream().filter(kind -> movesJobs || !kind.equals(JOBS)).forEach(kind -> listers.put(kind.kind(), handle.lister(kind)));
   }
 
@@ -81,12 +86,14 @@ final class Owners {
   @SuppressWarnings("ReferenceEquality") // a lister returns the same object until it changes
   Prediction predict(PodInfo pod) {
     HasMetadata owner = of(pod);
-    Prediction known = predictions.get(pod.uid());
-    if (known == null || known.pod() != pod || known.owner() != owner) {
-      known = compute(pod, owner);
+    RuntimeClass runtimeClass = Optional.ofNullable(pod.pod().getSpec().getRuntimeClassName()).map(name -> runtimeClasses.get("", name))
+        .filter(found -> !isInferred(found.getMetadata())).orElse(null);
+    Known known = predictions.get(pod.uid());
+    if (known == null || known.prediction.pod() != pod || known.prediction.owner() != owner || known.runtimeClass != runtimeClass) {
+      known = new Known(compute(pod, owner, runtimeClass), runtimeClass);
       predictions.put(pod.uid(), known);
     }
-    return known;
+    return known.prediction;
   }
 
   /** Forgets the predictions for all other pods. */
@@ -94,7 +101,7 @@ final class Owners {
     predictions.keySet().retainAll(uids);
   }
 
-  private Prediction compute(PodInfo pod, @Nullable HasMetadata owner) {
+  private Prediction compute(PodInfo pod, @Nullable HasMetadata owner, @Nullable RuntimeClass runtimeClass) {
     if (owner != null && !replaces(owner, pod)) {
       return new Prediction(pod, owner, pod.withNodeName(""), List.of(Pin.NOT_REPLACED));
     }
@@ -109,7 +116,7 @@ final class Owners {
       return new Prediction(pod, owner, pod.withNodeName(""), List.copyOf(pins));
     }
     var template = new Template(pod, given, isUnchanged(owner, pod));
-    PodInfo replacement = template.replacement(formula);
+    PodInfo replacement = template.replacement(formula, runtimeClass);
     Optional.ofNullable(template.pin()).ifPresent(pins::add);
     Pods.volumePins(replacement).stream().filter(Pin.VOLUME_CLAIM::equals).forEach(pins::add);
     return new Prediction(pod, owner, replacement, List.copyOf(pins));

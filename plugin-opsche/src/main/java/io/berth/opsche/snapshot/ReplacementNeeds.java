@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReplacementNeeds {
   private static final ResourceKind<PriorityClass> PRIORITY_CLASSES = ResourceKind.of(PriorityClass.class);
-  private static final ResourceKind<RuntimeClass> RUNTIME_CLASSES = ResourceKind.of(RuntimeClass.class);
+  static final ResourceKind<RuntimeClass> RUNTIME_CLASSES = ResourceKind.of(RuntimeClass.class);
   static final List<ResourceKind<?>> KINDS = List.of(PRIORITY_CLASSES, RUNTIME_CLASSES, ResourceKind.RESOURCE_CLAIM_TEMPLATES,
       ResourceKind.RESOURCE_CLAIMS, ResourceKind.DEVICE_CLASSES);
 

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraint;
+import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,12 +89,12 @@ final class Template {
   }
 
   /** Returns the pending pod that stands for the replacement. It shares the running pod's object if nothing differs. Call it once. */
-  PodInfo replacement(EffectiveRequests formula) {
+  PodInfo replacement(EffectiveRequests formula, @Nullable RuntimeClass runtimeClass) {
     edit(PodSpec::getContainers, PodSpec::setContainers, containers(running.getContainers(), wanted.getContainers()));
     edit(PodSpec::getInitContainers, PodSpec::setInitContainers, containers(running.getInitContainers(), wanted.getInitContainers()));
     edit(PodSpec::getResources, PodSpec::setResources, resources(running.getResources(), wanted.getResources()));
     edit(PodSpec::getNodeSelector, PodSpec::setNodeSelector, merge(running.getNodeSelector(), wanted.getNodeSelector()));
-    edit(PodSpec::getTolerations, PodSpec::setTolerations, tolerations());
+    edit(PodSpec::getTolerations, PodSpec::setTolerations, tolerations(runtimeClass));
     if (!unchanged) {
       edit(PodSpec::getAffinity, PodSpec::setAffinity, affinity(running.getAffinity(), wanted.getAffinity()));
       edit(PodSpec::getTopologySpreadConstraints, PodSpec::setTopologySpreadConstraints, spread());
@@ -158,12 +159,17 @@ final class Template {
     return resources == null ? Map.of() : merge(resources.getLimits(), resources.getRequests());
   }
 
-  /** Leaves out tolerations that may be from an old template or were added to the running pod, except those of built-in admission. */
-  private List<Toleration> tolerations() {
-    boolean allAdmitted = (unchanged && !Pods.wasEdited(pod)) || isSet(running.getRuntimeClassName());
+  /**
+   * Leaves out tolerations that may be from an old template or runtime class, or were added to the running pod, except those of built-in
+   * admission. A runtime class that cannot be read may have added any of them.
+   */
+  private List<Toleration> tolerations(@Nullable RuntimeClass runtimeClass) {
+    boolean allAdmitted = isSet(running.getRuntimeClassName()) ? runtimeClass == null : unchanged && !Pods.wasEdited(pod);
+    List<Toleration> ofClass =
+        runtimeClass == null || runtimeClass.getScheduling() == null ? List.of() : runtimeClass.getScheduling().getTolerations();
     List<Toleration> kept = running.getTolerations().stream().filter(toleration -> {
       String key = Objects.requireNonNullElse(toleration.getKey(), "");
-      return allAdmitted || wanted.getTolerations().contains(toleration) || DEFAULT_TOLERATIONS.contains(key)
+      return allAdmitted || wanted.getTolerations().contains(toleration) || ofClass.contains(toleration) || DEFAULT_TOLERATIONS.contains(key)
           || pod.resources().incoming().names().stream().anyMatch(name -> name.name().equals(key));
     }).toList();
     return union(kept, wanted.getTolerations(), toleration -> toleration);

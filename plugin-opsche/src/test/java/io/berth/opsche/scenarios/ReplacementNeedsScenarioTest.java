@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClassBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
@@ -155,6 +156,20 @@ class ReplacementNeedsScenarioTest {
 
       assertThat(w.after(1).states()).endsWith(expected);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"sandbox, EVICTING", "other, DISCARDED"})
+  void aReplacementHasOnlyTheTolerationsThatItsRuntimeClassGivesNow(String key, PlanState expected) {
+    InMemoryCluster cluster = start();
+    w.workload(pod("web").runtimeClassName("vm"), "n1");
+    cluster.update(cluster.pod("web-0").edit().editSpec().addNewToleration(null, "sandbox", "Exists", null, null).endSpec().build());
+    cluster.delete(runtime().build());
+    cluster.create(runtime().withNewScheduling().addToTolerations(new Toleration(null, key, "Exists", null, null)).endScheduling().build());
+    cluster.create(node("n2").cpu("4").obj().edit().editOrNewSpec().addNewTaint("NoSchedule", "sandbox", null, null).endSpec().build());
+    w.after(5).plugin.submit(Map.of("default/web-0", "n2"));
+
+    assertThat(w.after(1).states()).endsWith(expected);
   }
 
   @Test

@@ -149,6 +149,18 @@ class SubmittedPlansScenarioTest {
     assertThat(result.retryable()).as(result.event().reason()).isEqualTo(retryable);
   }
 
+  @ParameterizedTest
+  @CsvSource({"node.kubernetes.io/not-ready, true", "node.cilium.io/agent-not-ready, true", "dedicated, false"})
+  void aRefusalIsRetryableWhileTheTargetStarts(String taint, boolean retryable) {
+    var cluster = twoPodsAndTwoEmptyNodes().world.cluster();
+    cluster.update(cluster.node("n2").edit().editOrNewSpec().addNewTaint("NoSchedule", taint, null, null).endSpec().build());
+    world.after(1);
+    SubmissionResult result = resultOf(Map.of("default/a-0", "n2"));
+
+    assertThat(result.event().reason()).startsWith("V4");
+    assertThat(result.retryable()).isEqualTo(retryable);
+  }
+
   @Test
   void aBudgetOfOneRefusesOneMoveForNowAndTwoMovesForGood() {
     twoPodsAndTwoEmptyNodes().workload(pod("web"), "n1", "n1", "n1").after(5);

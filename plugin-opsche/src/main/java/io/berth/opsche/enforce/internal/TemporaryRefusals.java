@@ -8,9 +8,11 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.Budget;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.internal.AwayNodes;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.nodes.NodeRemoval;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -30,6 +32,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,9 +74,11 @@ public final class TemporaryRefusals {
       return false;
     }
     return switch (rejected.check()) {
+      case "V4" -> plan.steps().stream().flatMap(step -> Stream.of(step.from(), step.to())).anyMatch(node -> mayBecomeReady(node, snapshot));
       case "V5" -> plan.arrivals().stream().allMatch(step -> fitsEmptyNode(step, snapshot));
       case "V6" -> victims.stream().anyMatch(pod -> pod.pin() != null); // otherwise it moves two members of an ordered set
       case "V8" -> budgetsCanAllow(victims, snapshot);
+      case Validator.VICTIM_RULES -> plan.evictions().stream().anyMatch(step -> isProtectedForNow(step.pod(), plan, snapshot));
       case "Order" -> true;
       case "Filter" -> plan.arrivals().stream().allMatch(step -> needsOnlyDepartures(step, rejected));
       default -> false;
@@ -90,6 +95,17 @@ public final class TemporaryRefusals {
     }
     NodeInfo node = requireNonNull(snapshot.node(pod.node())).info();
     return !pin.isVictimRule() || !ProtectionEnds.of(handle).areReportedBy(() -> handle.room().refusalsToMove(pod.info(), node));
+  }
+
+  private boolean isProtectedForNow(SnapshotPod victim, Plan plan, PlanSnapshot snapshot) {
+    NodeInfo node = requireNonNull(snapshot.node(victim.node())).info();
+    return ProtectionEnds.of(handle).areReportedBy(() -> plan.placements()
+        .forEach(winner -> handle.room().victimRules(EvictionCause.PLAN_EVICTION, winner.pod().info()).mayEvict(victim.info(), node)));
+  }
+
+  private static boolean mayBecomeReady(String name, PlanSnapshot snapshot) {
+    return Optional.ofNullable(snapshot.node(name)).map(node -> node.info().node())
+        .filter(node -> !NodeStates.isLeaving(node) && (NodeStates.hasFailed(node) || NodeStates.hasNotStarted(node))).isPresent();
   }
 
   private static boolean fitsEmptyNode(Step step, PlanSnapshot snapshot) {
