@@ -144,7 +144,8 @@ class RemedyOrderScenarioTest {
 
   @Test
   void aPlanCountsATeamsSecondJobAsABorrowerIfItsQuotaCoversOnlyOne() {
-    cluster(OpscheArgs.builder().mode(Mode.PERIODIC).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4), gpuNode("n3", 4))
+    cluster(OpscheArgs.builder().mode(Mode.PERIODIC).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4),
+        gpuNode("n3", 4))
         .with(queue("a", 4), queue("team", 4), queue("eager", 4))
         .running(in("a", "filler-1", 3).on("n1"), in("a", "filler-2", 3).on("n2"), in("a", "filler-3", 3).on("n3"))
         .when("a small pod starts on each node", replicas(3, in("a", "small", 1))).after(PAST_MINIMUM_RUN_TIME)

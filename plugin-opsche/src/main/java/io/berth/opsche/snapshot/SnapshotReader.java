@@ -215,10 +215,11 @@ public final class SnapshotReader {
   /** Leaves out a gang for which room is being made already. */
   private List<List<SnapshotPod>> gangs(List<PodInfo> waiting, Set<String> holders) {
     Map<PodGroupState, List<SnapshotPod>> members = new LinkedHashMap<>();
-    waiting.stream().filter(pod -> !handle.podGroups().canBePlacedAlone(pod)).sorted(byInheritedAge().thenComparing(OLDEST_FIRST)).forEach(pod -> {
-      PodGroupState group = Objects.requireNonNull(handle.podGroups().of(pod));
-      members.computeIfAbsent(group, key -> new ArrayList<>()).add(SnapshotPod.member(pod, devices.devices(pod), group.root()));
-    });
+    waiting.stream().filter(pod -> !handle.podGroups().canBePlacedAlone(pod)).sorted(byInheritedAge().thenComparing(OLDEST_FIRST))
+        .forEach(pod -> {
+          PodGroupState group = Objects.requireNonNull(handle.podGroups().of(pod));
+          members.computeIfAbsent(group, key -> new ArrayList<>()).add(SnapshotPod.member(pod, devices.devices(pod), group.root()));
+        });
     members.keySet().removeIf(group -> group.pending().stream().anyMatch(pod -> holders.contains(pod.uid())));
     return members.values().stream().map(List::copyOf).toList();
   }

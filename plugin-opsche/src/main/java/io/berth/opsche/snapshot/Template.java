@@ -169,7 +169,8 @@ final class Template {
         runtimeClass == null || runtimeClass.getScheduling() == null ? List.of() : runtimeClass.getScheduling().getTolerations();
     List<Toleration> kept = running.getTolerations().stream().filter(toleration -> {
       String key = Objects.requireNonNullElse(toleration.getKey(), "");
-      return allAdmitted || wanted.getTolerations().contains(toleration) || ofClass.contains(toleration) || DEFAULT_TOLERATIONS.contains(key)
+      return allAdmitted || wanted.getTolerations().contains(toleration) || ofClass.contains(toleration)
+          || DEFAULT_TOLERATIONS.contains(key)
           || pod.resources().incoming().names().stream().anyMatch(name -> name.name().equals(key));
     }).toList();
     return union(kept, wanted.getTolerations(), toleration -> toleration);

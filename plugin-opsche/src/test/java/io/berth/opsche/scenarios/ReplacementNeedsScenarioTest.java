@@ -162,14 +162,14 @@ class ReplacementNeedsScenarioTest {
   @CsvSource({"sandbox, EVICTING", "other, DISCARDED"})
   void aReplacementHasOnlyTheTolerationsThatItsRuntimeClassGivesNow(String key, PlanState expected) {
     InMemoryCluster cluster = start();
-    w.workload(pod("web").runtimeClassName("vm"), "n1");
+    w.workload(pod("web").cpu("2").runtimeClassName("vm"), "n1");
     cluster.update(cluster.pod("web-0").edit().editSpec().addNewToleration(null, "sandbox", "Exists", null, null).endSpec().build());
     cluster.delete(runtime().build());
     cluster.create(runtime().withNewScheduling().addToTolerations(new Toleration(null, key, "Exists", null, null)).endScheduling().build());
     cluster.create(node("n2").cpu("4").obj().edit().editOrNewSpec().addNewTaint("NoSchedule", "sandbox", null, null).endSpec().build());
     w.after(5).plugin.submit(Map.of("default/web-0", "n2"));
 
-    assertThat(w.after(1).states()).endsWith(expected);
+    assertThat(w.after(1).states()).as(w::firstEnd).endsWith(expected);
   }
 
   @Test

@@ -74,7 +74,8 @@ public final class TemporaryRefusals {
       return false;
     }
     return switch (rejected.check()) {
-      case "V4" -> plan.steps().stream().flatMap(step -> Stream.of(step.from(), step.to())).anyMatch(node -> mayBecomeReady(node, snapshot));
+      case "V4" ->
+          plan.steps().stream().flatMap(step -> Stream.of(step.from(), step.to())).anyMatch(node -> mayBecomeReady(node, snapshot));
       case "V5" -> plan.arrivals().stream().allMatch(step -> fitsEmptyNode(step, snapshot));
       case "V6" -> victims.stream().anyMatch(pod -> pod.pin() != null); // otherwise it moves two members of an ordered set
       case "V8" -> budgetsCanAllow(victims, snapshot);

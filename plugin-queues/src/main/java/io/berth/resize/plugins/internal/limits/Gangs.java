@@ -123,6 +123,22 @@ public final class Gangs {
     return known.standing;
   }
 
+  /** Returns the standing of each job, by its pod's UID, once the earlier ones of its queue that fit into the quota have started. */
+  public Map<String, QuotaStanding> standingsInTurn(List<PodInfo> jobs) {
+    Map<String, QueueAmounts> started = new HashMap<>();
+    Map<String, QuotaStanding> result = new HashMap<>();
+    for (PodInfo pod : jobs) {
+      String queue = queues.job(pod).membership().queue();
+      QueueAmounts sum = started.getOrDefault(queue, QueueAmounts.ZERO).plus(unchargedPartOf(pod, handle.podGroups().of(pod)));
+      QuotaStanding standing = standingWith(pod, sum);
+      result.put(pod.uid(), standing);
+      if (standing.isWithinOwnQuota()) {
+        started.put(queue, sum);
+      }
+    }
+    return result;
+  }
+
   /** Returns the standing with the pods that a hold keeps room for. */
   public QuotaStanding standingOf(JobRoom hold) {
     PodInfo first = hold.arriving().get(0).pod();

@@ -18,6 +18,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusal;
@@ -43,6 +44,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -406,10 +408,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
   }
 
+  /** If a quota covers either of two jobs but not both, the second comes after other teams' owners, and still before borrowers. */
   @Override
   public List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
     Gangs gangs = Limits.of(handle).gangs();
-    return QuotaStanding.ownersFirst(jobs, pod -> queues.counted(pod) == null ? QuotaStanding.WITHOUT_QUEUE : gangs.standingOf(pod));
+    Comparator<PodInfo> order =
+        Comparator.<PodInfo>comparingInt(queues::priority).reversed().thenComparing(PodAges.of(handle)::sinceIfInherited);
+    Map<String, QuotaStanding> inTurn =
+        gangs.standingsInTurn(jobs.stream().filter(pod -> queues.counted(pod) != null).sorted(order).toList());
+    return QuotaStanding.ownersFirst(jobs, pod -> queues.counted(pod) == null ? QuotaStanding.WITHOUT_QUEUE : gangs.standingOf(pod))
+        .stream()
+        .flatMap(rank -> QuotaStanding.ownersFirst(rank, pod -> inTurn.getOrDefault(pod.uid(), QuotaStanding.WITHOUT_QUEUE)).stream())
+        .toList();
   }
 
   /** A pod in the active queue is about to try a preemption. */

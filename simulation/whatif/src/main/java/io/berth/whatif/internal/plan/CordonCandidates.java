@@ -27,7 +27,8 @@ final class CordonCandidates {
 
   /** Returns the topology keys of such constraints. The key with the fewest domains comes first. */
   static List<String> keys(PlanSnapshot snapshot) {
-    return snapshot.nodes().stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints).distinct().sorted()
+    return snapshot.nodes().stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints).distinct()
+        .sorted()
         .sorted(Comparator.comparingLong(key -> snapshot.nodes().stream().map(node -> domainOf(node, key)).distinct().count())).toList();
   }
 
@@ -40,7 +41,8 @@ final class CordonCandidates {
         .filter(node -> goal.wantsEmpty(node) && occupants(node).allMatch(pod -> pod.pin() == null))
         .collect(Collectors.groupingBy(node -> domainOf(node, key), TreeMap::new, Collectors.toList()));
     return byDomain.values().stream()
-        .filter(nodes -> nodes.stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints).anyMatch(key::equals))
+        .filter(nodes -> nodes.stream().flatMap(CordonCandidates::occupants).flatMap(CordonCandidates::keysThatHonourTaints)
+            .anyMatch(key::equals))
         .sorted(Comparator.comparingLong(nodes -> nodes.stream().flatMap(CordonCandidates::occupants).count()))
         .map(nodes -> nodes.stream().map(SnapshotNode::name).toList()).toList();
   }
