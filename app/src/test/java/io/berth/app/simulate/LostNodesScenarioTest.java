@@ -68,8 +68,10 @@ class LostNodesScenarioTest {
   @Test
   void aPlanServesTheOlderOfTwoEqualJobs() throws IOException {
     GpuOutcome outcome = play(nodes(false, 3).queue("research", 32).withPlans().step("0s", "cordon: n2")
-        .at("0s", job("old", "research", 8).preferring("n0")).at("1m", deployment("web", "research", 4)).at("2m", job("later", "research", 8))
-        .step("10m", "drain: n0").step("12m", "patch: node/n2, with: {spec: {unschedulable: null}, status: {allocatable: {nvidia.com/gpu: 4}}}"));
+        .at("0s", job("old", "research", 8).preferring("n0")).at("1m", deployment("web", "research", 4))
+        .at("2m", job("later", "research", 8))
+        .step("10m", "drain: n0")
+        .step("12m", "patch: node/n2, with: {spec: {unschedulable: null}, status: {allocatable: {nvidia.com/gpu: 4}}}"));
 
     assertThat(outcome.starts("old")).hasSize(2);
     assertThat(outcome.starts("later")).isEmpty();

@@ -120,6 +120,17 @@ class ServiceControllersScenarioTest {
   }
 
   @Test
+  void aReportDropsTheRefusalOfAPodWhoseNodeHasGone() throws IOException {
+    GpuStory story = GpuStory.nodes(2).queue("serving", 8).step("10m", "delete: node/n1")
+        .add("{apiVersion: v1, kind: ResourceQuota, metadata: {name: pods}, spec: {hard: {pods: 1}}}").add("""
+            {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: agent}, spec: {selector: {matchLabels: {app: agent}},
+              template: {metadata: {labels: {app: agent, kai.scheduler/queue: serving}}, spec: {containers: [{name: c, image: i}]}}}}""");
+
+    assertThat(story.simulate(folder, "--until", "5m")).contains("cannot create pods");
+    assertThat(story.simulate(folder, "--until", "15m")).doesNotContain("cannot create pods");
+  }
+
+  @Test
   void aRollbackKeepsTheRoomOfAServiceThatHasGrownSince() throws IOException {
     String uneven = "berth.io/simulated-stop-time: '2s,2s,2s,70s'";
     GpuStory story = full(false, llm(Style.RECREATE, 1, 2, 300).podAnnotated(uneven))

@@ -52,8 +52,7 @@ public final class PodControllers {
   private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
   /** A rollback gives an old ReplicaSet the highest revision. One that is written by hand has none. */
   private static final Comparator<ReplicaSet> OLDEST_FIRST =
-      Comparator.comparingLong(PodControllers::revisionOf)
-          .thenComparing(set -> requireNonNullElse(set.getMetadata().getCreationTimestamp(), ""));
+      Comparator.comparingLong(PodControllers::revisionOf).thenComparing(PodControllers::creationOf);
 
   private final Handle handle;
   private final WatchedDeployments deployments;
@@ -210,7 +209,8 @@ public final class PodControllers {
     if (latest == null) {
       return 0;
     }
-    boolean isInGap = isScaledToZero(latest) && noteOn(latest) > 0;
+    boolean isRevived = own != null && creationOf(latest).compareTo(creationOf(own)) < 0;
+    boolean isInGap = isScaledToZero(latest) && (noteOn(latest) > 0 || isRevived);
     return isInGap && own != null ? noteOn(own) : Math.max(noteOn(latest), replicasOf(latest));
   }
 
@@ -388,6 +388,10 @@ public final class PodControllers {
   /** Returns when the rollout to this ReplicaSet has begun, or has last made progress. */
   Optional<Instant> latestStepOf(ReplicaSet set) {
     return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).map(Steps::lastProgress).or(() -> PodAges.creationOf(set));
+  }
+
+  private static String creationOf(ReplicaSet set) {
+    return requireNonNullElse(set.getMetadata().getCreationTimestamp(), "");
   }
 
   private static long revisionOf(ReplicaSet set) {

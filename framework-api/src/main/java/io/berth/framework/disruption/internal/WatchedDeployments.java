@@ -20,6 +20,7 @@ final class WatchedDeployments implements EventSink<Deployment> {
   private final Handle handle;
   private final Map<String, Goal> byKey = new HashMap<>();
   private boolean watching;
+  private boolean isStale;
 
   /** {@code nextPod} is as in {@link NextPods}, and {@code null} while the rollout is paused. */
   record Goal(int replicas, @Nullable PodSpec nextPod) {}
@@ -38,7 +39,7 @@ final class WatchedDeployments implements EventSink<Deployment> {
 
   /** Returns the goal of the Deployment with this {@code namespace/name}, or {@code null} if it is unknown. */
   @Nullable Goal goalOf(String key) {
-    return byKey.get(key);
+    return isStale ? null : byKey.get(key);
   }
 
   @Override
@@ -67,9 +68,12 @@ final class WatchedDeployments implements EventSink<Deployment> {
   /** The goals would go stale. Queues watch the labels of Deployments, and warn of the missing right. */
   @Override
   public void interrupted(WatchFailure failure) {
-    if (failure.isKindUnavailable()) {
-      byKey.clear();
-    }
+    isStale |= failure.isKindUnavailable();
+  }
+
+  @Override
+  public void resumed() {
+    isStale = false;
   }
 
   @Override

@@ -251,6 +251,18 @@ final class LostReplicasScenarioTest {
     assertThat(bound()).isEqualTo(isHeld ? List.of() : List.of("guest"));
   }
 
+  @Test
+  void aRollbackToARevisionThatHadNoReplicasKeepsTheRoom() {
+    cluster.create(revision("v1", "Deployment", "deployment.kubernetes.io", 3, 0));
+    time.advance(Duration.ofMinutes(1));
+    begin(revision("v2", "Deployment", "deployment.kubernetes.io", 2, 2), replica("llm-v2-a", "ReplicaSet").on("n0").obj(),
+        replica("llm-v2-b", "ReplicaSet").on("n1").obj());
+
+    end("llm-v2-a", "llm-v2-b");
+
+    assertThat(bound()).isEmpty();
+  }
+
   private List<String> quotaAlarms() {
     return cluster.events().stream().map(RecordedEvent::toString).filter(event -> event.contains("exceeds quota")).toList();
   }

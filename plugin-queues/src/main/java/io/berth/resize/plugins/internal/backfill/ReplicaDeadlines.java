@@ -75,7 +75,7 @@ final class ReplicaDeadlines {
     }
     for (Vacancy each : places) {
       String group = PodControllers.groupIndexOf(each.pod);
-      if (group != null && each.isHeld()) {
+      if (group != null && each.isHeld() && now.isBefore(each.due.plus(period))) { // a leader that keeps crashing renews no extension
         each.due = requireNonNull(latestByGroup.get(group));
       }
     }

@@ -54,7 +54,7 @@ public record Shortfall(String workload, String reason) {
     int wanted = Workloads.replicas(workload);
     int existing = Fields.number(workload, "status.replicas", 0);
     int updated = Fields.number(workload, "status.updatedReplicas", 0);
-    if (refusal != null && existing < wanted) {
+    if (refusal != null && lacksPods(workload)) {
       return REFUSED + refusal;
     } else if (workload instanceof Deployment deployment && (updated < wanted || existing > updated)) {
       boolean paused = Objects.requireNonNullElse(deployment.getSpec().getPaused(), false);
@@ -65,6 +65,18 @@ public record Shortfall(String workload, String reason) {
       return ofStatefulSet(set, cluster, wanted, existing, updated);
     }
     return workload instanceof DaemonSet set ? ofDaemonSet(set) : null;
+  }
+
+  /** A refusal is kept until the next pod is created, although the workload may no longer want one. */
+  private static boolean lacksPods(HasMetadata workload) {
+    if (workload instanceof DaemonSet) {
+      return Fields.number(workload, "status.updatedNumberScheduled", 0) < Fields.number(workload, "status.desiredNumberScheduled", 1);
+    }
+    if (workload instanceof Job) {
+      int open = Fields.number(workload, "spec.completions", Integer.MAX_VALUE) - Fields.number(workload, "status.succeeded", 0);
+      return Fields.number(workload, "status.active", 0) < Math.min(open, Fields.number(workload, "spec.parallelism", 1));
+    }
+    return Fields.number(workload, "status.replicas", 0) < Workloads.replicas(workload);
   }
 
   private static @Nullable String ofStatefulSet(StatefulSet set, InMemoryCluster cluster, int wanted, int existing, int updated) {
