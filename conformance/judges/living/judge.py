@@ -44,9 +44,12 @@ class Request:
 class Run:
     def __init__(self, world, report):
         self.world, self.pods, self.requests, self.joined = world, [], [], {}
+        self.scaled = {}  # the position in the timeline of a script's scaling, by workload and time
         alive, hashes, asked = {}, {}, iter(report.get('requests', []))
         for index, event in enumerate(report['timeline']):
             what, at, name = event['what'], event['seconds'], event.get('pod')
+            if what == 'step' and event['text'].startswith('scale '):
+                self.scaled[event['text'].split()[1].split('/')[-1], at] = index
             if what == 'nodeJoined':
                 self.joined[event['node']] = index, at
             if what in ('running', 'arrived'):
@@ -91,9 +94,12 @@ class Run:
         return sum(pod.bound <= at < pod.leaves for pod in self.of(load))
 
     def terminating(self, pod, request):
-        """Within one instant, a deletion counts as earlier only if no pod of its workload arrives or starts after the request."""
+        """Within one instant, a deletion counts as earlier only if its workload is not scaled after the request, and none of its pods
+        arrives or starts then."""
         if pod.evicted:
             return pod.evicted.index < request.index
+        if pod.leaves == request.at and self.scaled.get((pod.load.name, request.at), -1) > request.index:
+            return False
         return pod.leaves < request.at or pod.leaves == request.at and pod.gone > pod.leaves and not any(
             other.bound == request.at and other.placed > request.index or other.arrived == request.at and other.born > request.index
             for other in self.of(pod.load))
