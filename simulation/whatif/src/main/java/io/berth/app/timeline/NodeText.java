@@ -1,6 +1,7 @@
 package io.berth.app.timeline;
 
 import io.berth.framework.resource.ResourceName;
+import io.berth.framework.selector.NodeTaint;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +32,19 @@ final class NodeText {
     if (before == null ? now.cordoned() : before.cordoned() != now.cordoned()) {
       words.add(now.cordoned() ? "cordoned" : "uncordoned");
     }
-    if (before == null ? !now.taints().isEmpty() : !before.taints().equals(now.taints())) {
-      words.add(now.taints().isEmpty() ? "no taints" : "taints " + String.join(", ", now.taints()));
+    boolean withCordon = before != null && before.cordoned() != now.cordoned();
+    List<String> taints = taintsOf(now, withCordon);
+    if (before == null ? !taints.isEmpty() : !taintsOf(before, withCordon).equals(taints)) {
+      words.add(taints.isEmpty() ? "no taints" : "taints " + String.join(", ", taints));
     }
     if (before != null && !before.labels().equals(now.labels())) {
       words.add("labels changed");
     }
     return String.join(", ", words);
+  }
+
+  /** The taint that comes or goes with a cordon needs no words of its own. */
+  private static List<String> taintsOf(NodeState state, boolean withCordon) {
+    return state.taints().stream().filter(taint -> !withCordon || !taint.startsWith(NodeTaint.UNSCHEDULABLE.key() + ":")).toList();
   }
 }
