@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -58,6 +59,7 @@ final class Submissions implements PlanObserver {
   /** A signal may serve many plans, and never drops a callback. So each gets only one. */
   private final Set<Cancellation> watched = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
   private volatile boolean closed;
+  private @Nullable Submission awaitingRate;
   private Instant rateWaitEnd = Instant.MAX;
   private @Nullable Submission running;
   private @Nullable PlanEvent latest;
@@ -132,15 +134,16 @@ final class Submissions implements PlanObserver {
     if (isRunning && !handle.planning().isSynced()) {
       cancelWaiting("the scheduler has not read the cluster yet, since it cannot list a kind that it requires");
     }
-    if (rateWait.isActive() && handle.timers().now().isAfter(rateWaitEnd)) {
-      cancelWaiting("other evictions have used up maxEvictionsPerMinute for three minutes");
+    if (awaitingRate != null && handle.timers().now().isAfter(rateWaitEnd) && waiting.remove(awaitingRate)) {
+      awaitingRate.cancel("other evictions have used up maxEvictionsPerMinute for three minutes");
     }
     Submission next = waiting.peek();
     boolean pausedOwnPlans = rateWait.isActive();
-    if (!pausedOwnPlans) {
+    if (!Objects.equals(next, awaitingRate)) {
       rateWaitEnd = handle.timers().now().plus(LONGEST_RATE_WAIT);
     }
     rateWait.setActive(next != null && isRunning && mustWaitForRate(next));
+    awaitingRate = rateWait.isActive() ? next : null;
     if (next == null) {
       if (pausedOwnPlans) {
         trigger.submittedRunEnded();

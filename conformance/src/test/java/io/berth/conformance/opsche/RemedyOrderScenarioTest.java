@@ -19,6 +19,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.PlanState;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
@@ -26,6 +27,9 @@ import io.berth.simulator.controllers.ReplicaSetController;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +158,21 @@ class RemedyOrderScenarioTest {
         .when("another team's job arrives", replicas(1, in("team", "owner", 4))).after(ofMinutes(3))
         .then(bound("owner", 1)).then(bound("urgent", 1))
         .run();
+  }
+
+  @Test
+  void aSubmittedPlanGivesUpAloneWhileReclaimsUseUpTheRate() {
+    List<PlanState> ends = new ArrayList<>();
+    Scenario scenario = cluster(OpscheArgs.read(Map.of("maxEvictionsPerMinute", 1)), gpuNode("n1", 8), gpuNode("n2", 0)).inThisOrderOnly()
+        .with(queue("a", 8), queue("b", 0)).running(in("a", "web", 0).on("n1"))
+        .when("b takes all GPUs", replicas(8, in("b", "borrower", 1))).after(PAST_MINIMUM_RUN_TIME)
+        .arrives(in("a", "first", 1)).after(ofSeconds(20))
+        .when("a move and an empty plan are submitted", stage -> List.of("n2", "n1")
+            .forEach(node -> stage.plugin(Opsche.class).submit(Map.of("default/web", node)).thenAccept(end -> ends.add(end.state()))));
+    for (int i = 0; i < 5; i++) {
+      scenario = scenario.then(stage -> assertThat(ends).isEmpty()).arrives(in("a", "owner-" + i, 1)).after(ofSeconds(40));
+    }
+    scenario.then(stage -> assertThat(ends).containsExactly(PlanState.CANCELLED, PlanState.NO_PLAN)).run();
   }
 
   /** If room were held for the urgent pod, the planned one could start only after both the victim and the slow pod. */

@@ -164,9 +164,10 @@ final class Template {
    * admission. A runtime class that cannot be read may have added any of them.
    */
   private List<Toleration> tolerations(@Nullable RuntimeClass runtimeClass) {
-    boolean allAdmitted = isSet(running.getRuntimeClassName()) ? runtimeClass == null : unchanged && !Pods.wasEdited(pod);
-    List<Toleration> ofClass =
-        runtimeClass == null || runtimeClass.getScheduling() == null ? List.of() : runtimeClass.getScheduling().getTolerations();
+    var scheduling = runtimeClass == null ? null : runtimeClass.getScheduling();
+    boolean hasUnknownClass = runtimeClass == null && isSet(running.getRuntimeClassName());
+    boolean allAdmitted = hasUnknownClass || (scheduling == null && unchanged && !Pods.wasEdited(pod));
+    List<Toleration> ofClass = scheduling == null ? List.of() : scheduling.getTolerations();
     List<Toleration> kept = running.getTolerations().stream().filter(toleration -> {
       String key = Objects.requireNonNullElse(toleration.getKey(), "");
       return allAdmitted || wanted.getTolerations().contains(toleration) || ofClass.contains(toleration)

@@ -25,6 +25,7 @@ import io.berth.opsche.plan.Validator;
 import io.berth.opsche.plan.Verdict;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -74,8 +75,7 @@ public final class TemporaryRefusals {
       return false;
     }
     return switch (rejected.check()) {
-      case "V4" ->
-          plan.steps().stream().flatMap(step -> Stream.of(step.from(), step.to())).anyMatch(node -> mayBecomeReady(node, snapshot));
+      case "V4" -> lacksOnlyReadyTargets(plan, snapshot);
       case "V5" -> plan.arrivals().stream().allMatch(step -> fitsEmptyNode(step, snapshot));
       case "V6" -> victims.stream().anyMatch(pod -> pod.pin() != null); // otherwise it moves two members of an ordered set
       case "V8" -> budgetsCanAllow(victims, snapshot);
@@ -104,9 +104,18 @@ public final class TemporaryRefusals {
         .forEach(winner -> handle.room().victimRules(EvictionCause.PLAN_EVICTION, winner.pod().info()).mayEvict(victim.info(), node)));
   }
 
+  private static boolean lacksOnlyReadyTargets(Plan plan, PlanSnapshot snapshot) {
+    List<Step> refused = plan.arrivals().stream().filter(step -> {
+      SnapshotNode node = snapshot.node(step.to());
+      return node == null || node.unusable() != null || snapshot.untoleratedTaint(step.pod(), node) != null;
+    }).toList();
+    return !refused.isEmpty() && refused.stream().allMatch(step -> mayBecomeReady(step.to(), snapshot));
+  }
+
   private static boolean mayBecomeReady(String name, PlanSnapshot snapshot) {
     return Optional.ofNullable(snapshot.node(name)).map(node -> node.info().node())
-        .filter(node -> !NodeStates.isLeaving(node) && (NodeStates.hasFailed(node) || NodeStates.hasNotStarted(node))).isPresent();
+        .filter(node -> !NodeStates.isLeaving(node) && !NodeStates.isCordoned(node))
+        .filter(node -> NodeStates.hasFailed(node) || NodeStates.hasNotStarted(node)).isPresent();
   }
 
   private static boolean fitsEmptyNode(Step step, PlanSnapshot snapshot) {
