@@ -96,7 +96,7 @@ public final class LostPods {
   void nodeChanged(Node node, boolean exists) {
     String name = node.getMetadata().getName();
     boolean isLost = exists && NodeStates.isUnreachable(node);
-    if (exists && !isLost ? reachable.add(name) : reachable.remove(name)) {
+    if ((exists && !isLost) ? reachable.add(name) : reachable.remove(name)) {
       queues.placed().keysOn(name).forEach(queues.planned()::podChanged);
     }
     if (isLost ? unreachable.add(name) : unreachable.remove(name)) {
