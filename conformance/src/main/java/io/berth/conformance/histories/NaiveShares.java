@@ -34,6 +34,8 @@ final class NaiveShares {
   private final Map<String, Long> shares = new HashMap<>();
   private final Map<String, Long> requested = new HashMap<>();
   private final Map<String, Long> allocated = new HashMap<>();
+  /** With {@code leastLostWork}, the pods of unreachable and deleted nodes count against bounds, but not in shares. */
+  private final Map<String, Long> dead = new HashMap<>();
 
   /**
    * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If it passes, but that also
@@ -51,7 +53,8 @@ final class NaiveShares {
     Predicate<Pod> isJudged = pod -> reader.savesWork && nodeOf(seen, pod) == null;
     Predicate<Pod> isDoubtful = isJudged.and(pod -> ThemeRun.gangOf(themes, pod) != null || hasDevicesOrVolumes(seen, pod));
     Predicate<Pod> isHopeless = pod -> !couldRun(seen, pod) || themes.stream().anyMatch(theme -> theme.lacksGroup(pod));
-    List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).negate()).toList();
+    Predicate<Pod> isDead = pod -> reader.savesWork && hasLostItsNode(seen, pod);
+    List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).or(isDead).negate()).toList();
     Map<String, Long> totals = RESOURCES.stream().collect(Collectors.toMap(resource -> resource, resource -> total(seen, resource)));
     for (Map<String, Long> requests : possibleRequests(counted, counted.stream().filter(isDoubtful).toList())) {
       requested.putAll(requests);
@@ -63,10 +66,17 @@ final class NaiveShares {
     }
     for (String resource : RESOURCES) {
       for (String queue : queues.keySet()) {
-        allocated.put(queue + resource, sum(running, queue, resource));
+        allocated.put(queue + resource, sum(running.stream().filter(isDead.negate()).toList(), queue, resource));
+        dead.put(queue + resource, sum(running.stream().filter(isDead).toList(), queue, resource));
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
       }
     }
+  }
+
+  private static boolean hasLostItsNode(Seen seen, Pod pod) {
+    String name = nodeOf(seen, pod);
+    return name != null && seen.all(ResourceKind.NODES).stream().filter(node -> node.getMetadata().getName().equals(name))
+        .allMatch(node -> node.getSpec().getTaints().stream().anyMatch(taint -> taint.getKey().equals(QuotasTheme.UNREACHABLE)));
   }
 
   private static boolean hasDevicesOrVolumes(Seen seen, Pod pod) {
@@ -218,7 +228,8 @@ final class NaiveShares {
 
   boolean isWithinLimits(Pod asker, List<Pod> taken) {
     return path(asker).stream()
-        .allMatch(queue -> all(r -> takes(asker, r) == 0 || used(queue, r, taken) + takes(asker, r) <= limit(queue, r)));
+        .allMatch(queue -> all(r -> takes(asker, r) == 0
+            || used(queue, r, taken) + dead.getOrDefault(queue + r, 0L) + takes(asker, r) <= limit(queue, r)));
   }
 
   boolean isWithinQuota(Pod asker) {
