@@ -421,7 +421,6 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.recount();
     jobRoom.queuesEdited();
-    vacancies.forgetSums();
     notify(each -> each.specChanged(queue));
     lost.queuesEdited();
     publisher.specChanged(queue);
@@ -450,7 +449,6 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.podChanged(pod);
     jobRoom.podChanged(pod);
-    vacancies.podChanged(pod);
     podWarnings.podChanged(pod);
     placed.podChanged(pod);
     pending.podChanged(pod);

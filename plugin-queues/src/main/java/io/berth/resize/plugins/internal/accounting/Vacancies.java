@@ -4,7 +4,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,19 +36,14 @@ import org.jspecify.annotations.Nullable;
 public final class Vacancies {
   private final Handle handle;
   private final SchedulerQueues queues;
-  private final ShortcutCheck check;
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
   private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
   private final Map<String, Set<Vacancy>> byQueue = new LinkedHashMap<>();
-  /** The results of {@link #inheritedIn} by queue, and the keys of the pods that they depend on. */
-  private final Map<String, QueueAmounts> inherited = new HashMap<>();
-  private final Set<String> summedPods = new HashSet<>();
   private Function<PodInfo, @Nullable Replica> identity = pod -> null;
 
   Vacancies(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    this.check = ShortcutCheck.of(handle);
   }
 
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
@@ -72,7 +65,6 @@ public final class Vacancies {
 
   public void remove(Vacancy vacancy) {
     queues.outdateAnswers();
-    forgetSums();
     byUid.remove(vacancy.pod.uid());
     byQueue.computeIfPresent(vacancy.membership.queue(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
@@ -80,19 +72,7 @@ public final class Vacancies {
 
   public void setHeir(Vacancy vacancy, @Nullable PodInfo heir) {
     queues.outdateAnswers();
-    forgetSums();
     vacancy.heir = heir;
-  }
-
-  void podChanged(String key) {
-    if (summedPods.contains(key)) {
-      forgetSums();
-    }
-  }
-
-  void forgetSums() {
-    inherited.clear();
-    summedPods.clear();
   }
 
   public boolean isGone(Vacancy vacancy) {
@@ -210,16 +190,7 @@ public final class Vacancies {
     if (byUid.isEmpty()) {
       return QueueAmounts.ZERO;
     }
-    Supplier<QueueAmounts> fromScratch = () -> quotaPassedOnBy(in(queue).filter(each -> each.heir != null));
-    QueueAmounts sum = inherited.get(queue);
-    if (sum == null) {
-      sum = fromScratch.get();
-      inherited.put(queue, sum);
-      in(queue).forEach(each -> summedPods.add(each.pod.key()));
-    } else if (check.isOn()) {
-      check.expectSame("the quota that replacements have inherited", sum, fromScratch);
-    }
-    return sum;
+    return quotaPassedOnBy(in(queue).filter(each -> each.heir != null));
   }
 
   private QueueAmounts quotaPassedOnBy(Stream<Vacancy> places) {

@@ -3,7 +3,6 @@ package io.berth.resize.plugins.internal.limits;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.internal.refusals.Refusal;
@@ -39,18 +38,11 @@ final class LeavingMembers {
   private final Remedies remedies;
   private final Lister<Node> nodes;
 
-  // All members of a gang ask in a row, and each answer would visit all nodes.
-  private @Nullable Question lastQuestion;
-  private @Nullable Refusal lastAnswer;
-
-  private record Question(IndexedGroup gang, List<PodInfo> core, List<PodInfo> leaving, long snapshot, long second) {}
-
   LeavingMembers(Handle handle, SchedulerQueues queues, Remedies remedies) {
     this.handle = handle;
     this.queues = queues;
     this.remedies = remedies;
     this.nodes = handle.lister(ResourceKind.NODES);
-    queues.nodes().onChange(node -> lastQuestion = null);
   }
 
   /** Returns why the pending member may not evict now, or {@code null}. */
@@ -63,15 +55,7 @@ final class LeavingMembers {
     if (leaving.isEmpty() || gang.hasQuorumWithout(leaving)) {
       return null;
     }
-    var question = new Question(gang, gang.missingCore(), leaving, handle.snapshot().version(), handle.timers().now().getEpochSecond());
-    if (!question.equals(lastQuestion)) {
-      lastQuestion = question;
-      lastAnswer = judge(gang, leaving);
-    } else {
-      ShortcutCheck.of(handle).expectSame("the wait of a gang for its leaving members", Optional.ofNullable(lastAnswer),
-          () -> Optional.ofNullable(judge(gang, leaving)));
-    }
-    return lastAnswer;
+    return judge(gang, leaving);
   }
 
   private @Nullable Refusal judge(IndexedGroup gang, List<PodInfo> leaving) {
