@@ -66,6 +66,7 @@ public final class QueueAccounting {
   private final PodIndex byClaim = new PodIndex();
   private final PodIndex byGpuNode = new PodIndex();
   private final PodIndex nominatedByQueue = new PodIndex();
+  private final PodIndex terminatingByQueue = new PodIndex();
   private final ClaimPayers payers = new ClaimPayers();
   private int placedFractions;
   private boolean gangsWhole;
@@ -74,6 +75,10 @@ public final class QueueAccounting {
   private record Charge(QueuePod pod, PodJob job, QueueUsage usage, Inputs inputs) {
     String queue() {
       return job.membership().queue();
+    }
+
+    static List<String> queueIfTerminating(@Nullable Charge charge) {
+      return charge != null && charge.pod.isTerminating() ? List.of(charge.queue()) : List.of();
     }
 
     static List<String> queueIfNominated(@Nullable Charge charge) {
@@ -370,7 +375,7 @@ public final class QueueAccounting {
 
   /** Returns the problems of one queue, comparing only the usage of these resources with its bounds. */
   public List<Finding> queueFindings(String name, Set<QueueResource> counted) {
-    return findingsAt(name, tree.usage(name), counted);
+    return findingsAt(name, QueueAmounts.ZERO, counted);
   }
 
   /**
@@ -380,11 +385,25 @@ public final class QueueAccounting {
    */
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public List<Finding> queueFindingsWithout(String name, QueueAmounts passedOn) {
-    QueueUsage usage = tree.usage(name).minus(new QueueUsage(QueueAmounts.ZERO, passedOn, QueueAmounts.ZERO));
-    return findingsAt(name, usage, EnumSet.allOf(QueueResource.class));
+    return findingsAt(name, passedOn, EnumSet.allOf(QueueResource.class));
   }
 
-  private List<Finding> findingsAt(String name, QueueUsage usage, Set<QueueResource> counted) {
+  /**
+   * Returns the problems of one queue for a caller that cannot tell which pods are being replaced. Terminating pods count only against limits.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag")
+  public List<Finding> lastingQueueFindings(String name, Set<QueueResource> counted) {
+    QueueAmounts terminating = terminatingByQueue.keys().stream()
+        .filter(leaf -> tree.path(leaf).stream().anyMatch(level -> level.name().equals(name)))
+        .flatMap(leaf -> pods(terminatingByQueue.get(leaf)).stream()).filter(pod -> pod.placed() && !membership(pod).preemptible())
+        .map(QueuePod::requests).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    return findingsAt(name, terminating, counted);
+  }
+
+  private List<Finding> findingsAt(String name, QueueAmounts passedOn, Set<QueueResource> counted) {
+    QueueUsage usage = tree.usage(name).minus(new QueueUsage(QueueAmounts.ZERO, passedOn, QueueAmounts.ZERO));
     QueueInfo queue = tree.queue(name);
     return queue == null ? QueueFindings.ofMissing(name, tree)
         : QueueFindings.of(queue, usage, tree, counted, models.names(), gpus.supply(), pools);
@@ -629,6 +648,7 @@ public final class QueueAccounting {
     byClaim.move(key, old.claims, now.claims);
     byGpuNode.move(key, old.node, now.node);
     nominatedByQueue.move(key, Charge.queueIfNominated(before), Charge.queueIfNominated(after));
+    terminatingByQueue.move(key, Charge.queueIfTerminating(before), Charge.queueIfTerminating(after));
     // Within one queue only the difference is applied, so that growth is never reported as a release.
     boolean sameQueue = before != null && after != null && before.queue().equals(after.queue());
     if (before != null && !sameQueue) {

@@ -32,6 +32,7 @@ public final class QueuePod {
   private final String node;
   private final boolean ended;
   private final boolean nominated;
+  private final boolean terminating;
   private final QueueAmounts requests;
   private final List<ResourceName> extendedResources;
   private final @Nullable Resources infeasibleTarget;
@@ -57,6 +58,7 @@ public final class QueuePod {
     this.node = node;
     this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
     this.nominated = nominated;
+    this.terminating = pod.isMarkedForDeletion();
     this.requests = QueueAmounts.of(resources.onNode());
     this.extendedResources = resources.onNode().names().stream().filter(ResourceName::isDraExtended).toList();
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
@@ -74,6 +76,7 @@ public final class QueuePod {
     this.node = node;
     this.ended = pod.ended;
     this.nominated = pod.nominated;
+    this.terminating = pod.terminating;
     this.requests = requests;
     this.extendedResources = requests.isZero() ? List.of() : pod.extendedResources;
     this.infeasibleTarget = pod.infeasibleTarget;
@@ -182,6 +185,11 @@ public final class QueuePod {
   /** Returns whether the pod waits for a node that its status names. A scheduler has its own record of that, and does not read it here. */
   boolean isNominated() {
     return nominated && node.isEmpty();
+  }
+
+  /** Returns whether the pod is being deleted. Like a nomination, that changes no charge, and is no part of equality. */
+  boolean isTerminating() {
+    return terminating;
   }
 
   boolean ended() {

@@ -39,7 +39,7 @@ final class QueueProblems {
     Set<Labels> current = new HashSet<>();
     for (QueueInfo queue : admission.read(accounting -> accounting.tree().queues())) {
       LockSupport.parkNanos(PAUSE_NANOS);
-      for (Finding finding : admission.read(accounting -> accounting.queueFindings(queue.name(), COUNTED))) {
+      for (Finding finding : admission.read(accounting -> accounting.lastingQueueFindings(queue.name(), COUNTED))) {
         if (finding.reason().equals(NEEDS_NODES)) {
           continue;
         }

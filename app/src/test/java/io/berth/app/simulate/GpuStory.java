@@ -260,6 +260,11 @@ final class GpuStory {
       return this;
     }
 
+    Work updateStrategy(String fields) {
+      strategy = ", updateStrategy: {" + fields + "}";
+      return this;
+    }
+
     Work availableAfter(int seconds) {
       strategy += ", minReadySeconds: " + seconds;
       return this;

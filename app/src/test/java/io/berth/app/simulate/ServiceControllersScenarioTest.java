@@ -26,11 +26,12 @@ class ServiceControllersScenarioTest {
 
   @TempDir private Path folder;
 
-  enum Style { STATEFUL, RECREATE, NO_SURGE, DEFAULT }
+  enum Style { STATEFUL, RECREATED_SET, RECREATE, NO_SURGE, DEFAULT }
 
   private static Work llm(Style style, int pods, int gpus, int graceSeconds) {
     Work work = switch (style) {
       case STATEFUL -> statefulSet("llm", "serving", gpus);
+      case RECREATED_SET -> statefulSet("llm", "serving", gpus).updateStrategy("type: Recreate");
       case RECREATE -> deployment("llm", "serving", gpus).strategy("type: Recreate");
       case NO_SURGE -> deployment("llm", "serving", gpus).strategy("rollingUpdate: {maxSurge: 0, maxUnavailable: 1}");
       case DEFAULT -> deployment("llm", "serving", gpus);
@@ -156,6 +157,36 @@ class ServiceControllersScenarioTest {
     GpuStory story = full(claims, llm(style, 8 / oldSize, oldSize, 60)).apply("10m", llm(style, 2, 4, 60).availableAfter(200));
 
     assertThat(undisturbedStarts(story)).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NO_SURGE, false, 2, 3", "NO_SURGE, true, 2, 3", "STATEFUL, false, 2, 3", "RECREATE, true, 2, 3", "RECREATE, true, 3, 2",
+    "RECREATED_SET, false, 2, 3", "RECREATED_SET, false, 3, 2", "RECREATED_SET, true, 3, 2", "RECREATED_SET, false, 6, 1"})
+  void replicasOfAnySizeThatComeOneByOneKeepTheirRoomAndNoMore(Style style, boolean claims, int oldSize, int newSize) throws IOException {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).template("gpu-2", "deviceClassName: gpu, count: 2")
+        .template("gpu-3", "deviceClassName: gpu, count: 3").node(7, "").queue("serving", 7).queue("students", 0)
+        .at("0s", llm(style, 6 / oldSize, oldSize, 60)).at("9m", notebook("book", "serving", 2), job("guest", "students", 2))
+        .apply("10m", llm(style, 6 / newSize, newSize, 60).availableAfter(200)).at("13m", notebook("small", "serving", 1));
+
+    assertThat(undisturbedStarts(story)).hasSize(6 / newSize);
+    assertThat(play(story).starts("small")).containsExactly(13);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void moreAndSmallerReplicasKeepTheRoomOnAllTheirNodes(boolean claims) throws IOException {
+    GpuStory story = full(claims, llm(Style.RECREATED_SET, 2, 4, 60)).apply("10m", llm(Style.RECREATED_SET, 4, 2, 60).availableAfter(180));
+
+    assertThat(undisturbedStarts(story)).containsExactly(11, 14, 17, 20);
+  }
+
+  @Test
+  void aSmallerReplicaFreesTheRestOfTheQuotaWhenTheOldPodHasGone() throws IOException {
+    GpuOutcome outcome = play(new GpuStory().node(16, "").queue("serving", 4).at("0s", llm(Style.NO_SURGE, 1, 4, 300))
+        .apply("10m", llm(Style.NO_SURGE, 1, 1, 300)).at("11m", notebook("book", "serving", 3)));
+
+    assertThat(outcome.starts("llm")).containsExactly(0, 10);
+    assertThat(outcome.starts("book")).containsExactly(15);
   }
 
   @ParameterizedTest

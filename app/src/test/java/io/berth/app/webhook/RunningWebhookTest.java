@@ -3,7 +3,9 @@ package io.berth.app.webhook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.resize.admission.LiveResizeAdmission;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -69,6 +72,25 @@ final class RunningWebhookTest {
       assertThat(get(http, metrics)).doesNotContain("reason=\"OverLimit\"");
       assertThat(log).isEmpty();
     }
+  }
+
+  @Test
+  void aTerminatingPodCountsForTheAlarmAboutALimitButNotAboutAQuota() {
+    var admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
+    var problems = new QueueProblems(admission, SchedulerMetrics.NONE, log::add);
+    Function<String, Pod> replica = name -> Fixtures.pod(name).annotation(KaiPodGroup.ANNOTATION, "g").cpu("4").on("n1").obj();
+    admission.put(KaiQueue.of("q", "").withQuota("cpu", 4000).withLimit("cpu", 7000));
+    admission.put(KaiPodGroup.of("default", "g", "q").withPreemptibility("non-preemptible"));
+    admission.put(replica.apply("old"));
+    admission.put(replica.apply("old").edit().editMetadata().withDeletionTimestamp("2026-01-01T00:00:00Z").endMetadata().build());
+    admission.put(replica.apply("new"));
+    problems.report();
+    assertThat(log).singleElement().asString().contains("8000m exceeds limit 7000m");
+
+    admission.put(replica.apply("further"));
+    problems.report();
+
+    assertThat(log).last().asString().contains("8000m exceeds quota 4000m");
   }
 
   private static WebhookSettings settings(WebServer scheduler) {

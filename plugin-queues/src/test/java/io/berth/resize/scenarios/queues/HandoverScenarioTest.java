@@ -38,6 +38,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.io.ByteArrayInputStream;
@@ -517,6 +518,34 @@ final class HandoverScenarioTest {
     time.runUntil(gone.plus(Duration.ofMinutes(end)).plusSeconds(30));
 
     assertThat(running()).containsExactly("guest-0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "1, false", "2, true", "2, false"})
+  void aRestartKeepsTheRoomOfADeploymentsPodThatComesAfterItsSibling(int oldSize, boolean isSiblingStored) {
+    begin(-1);
+    cluster.create(new ReplicaSetBuilder().withNewMetadata().withNamespace("default").withName("llm-v1")
+        .addNewOwnerReference().withApiVersion("apps/v1").withKind("Deployment").withName("llm").withUid("llm").withController(true)
+        .endOwnerReference().endMetadata().withNewSpec().withReplicas(2).endSpec().build());
+    List<String> old = List.of("old-0", "old-1").subList(0, 2 / oldSize);
+    old.forEach(name -> add(ofDeployment(name, oldSize)));
+    add(in("guest", "guest", 1));
+    old.forEach(name -> cluster.delete(requireNonNull(cluster.pod(name))));
+    old.forEach(this::remove);
+    time.advance(Duration.ofSeconds(20));
+    dropsWrites = !isSiblingStored;
+    add(ofDeployment("new-0", 1));
+    time.advance(Duration.ofSeconds(20));
+
+    kill();
+    lead();
+    add(ofDeployment("new-1", 1));
+
+    assertThat(running()).containsExactly("new-0", "new-1");
+  }
+
+  private static PodFixture ofDeployment(String name, int gpus) {
+    return in("owner", name, gpus).ownerReference("apps/v1", "ReplicaSet", "llm-v1");
   }
 
   @Test

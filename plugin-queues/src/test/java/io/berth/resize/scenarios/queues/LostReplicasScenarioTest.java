@@ -34,6 +34,7 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -67,7 +68,8 @@ final class LostReplicasScenarioTest {
     add(node("n0").hostname().resource(GPU, "2").obj(), node("n1").hostname().resource(GPU, "2").obj(), queue("owner", "", 4),
         queue("guest", "", 0));
     add(service);
-    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
+    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME)
+        .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true)))
         .enable(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
         .enable(KaiPodGroups.NAME, KaiPodGroups.factory()).enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
     Scheduler.builder().cluster(new Rights()).profile(profile).strict().singleThreaded(time, time.executor()).build().start();
@@ -121,6 +123,26 @@ final class LostReplicasScenarioTest {
     add(member("llm-0-1", "v2").obj());
 
     assertThat(bound()).containsExactly("llm-0", "llm-0-1");
+  }
+
+  /** The set that reports an unready leader extends the hold. */
+  @ParameterizedTest
+  @CsvSource({"1, 1, 2", "0, 1, 20", "0, 5, 20"})
+  void aLeaderThatKeepsCrashingDoesNotRenewTheHoldOfItsWorker(int readyLeaders, int minutesBetweenCrashes, int end) {
+    begin(set(1).edit().withNewStatus().withReplicas(1).withReadyReplicas(readyLeaders).endStatus().build(),
+        KaiPodGroup.of("default", "v1", "owner"), member("llm-0", "v1").on("n0").obj(), member("llm-0-1", "v1").on("n1").obj());
+    end("llm-0", "llm-0-1");
+    Instant gone = time.now();
+
+    for (int minute = 0; minute < end; minute += minutesBetweenCrashes) {
+      add(member("llm-0", "v1").obj());
+      time.runUntil(gone.plus(Duration.ofMinutes(minute + minutesBetweenCrashes)).minusSeconds(30));
+      assertThat(bound()).containsExactly("llm-0");
+      end("llm-0");
+    }
+    time.runUntil(gone.plus(Duration.ofMinutes(end)).plusSeconds(15));
+
+    assertThat(bound()).containsExactly("guest");
   }
 
   @Test
@@ -281,6 +303,28 @@ final class LostReplicasScenarioTest {
     time.advance(Duration.ofSeconds(10));
 
     assertThat(quotaAlarms()).singleElement().asString().contains("4 exceeds quota 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"preemptible", "non-preemptible"})
+  void theConditionOfAQueueCountsAReplicaOnceAgainstTheQuotaAndTwiceAgainstTheLimit(String preemptibility) {
+    mayReadOwners = false;
+    begin(node("n2").resource(GPU, "16").obj(),
+        wholeQuota("llm-v1-a").label("kai.scheduler/preemptibility", preemptibility).on("n2").obj());
+    cluster.delete(requireNonNull(cluster.pod("llm-v1-a")));
+    add(wholeQuota("llm-v1-b").label("kai.scheduler/preemptibility", preemptibility).obj());
+    assertThat(bound()).contains("llm-v1-a", "llm-v1-b");
+    assertThat(settledReasonsOfOwner()).contains("WithinQuota");
+
+    cluster.update(queue("owner", "", 4).withLimit("gpu", 7));
+
+    assertThat(settledReasonsOfOwner()).contains("OverLimit");
+  }
+
+  private List<String> settledReasonsOfOwner() {
+    time.advance(Duration.ofSeconds(30));
+    return cluster.list(KaiQueue.KIND).stream().filter(queue -> queue.getMetadata().getName().equals("owner"))
+        .flatMap(queue -> queue.getStatus().conditions().stream()).map(KaiQueue.Condition::reason).toList();
   }
 
   private static PodFixture wholeQuota(String name) {

@@ -65,7 +65,7 @@ public final class JobRoomInQueues {
     for (RoomRequest.Placement member : isBesideOwnTurn(hold) ? List.<RoomRequest.Placement>of() : hold.arriving()) {
       Vacancy vacancy = vacancies.leftBy(member.pod());
       if (vacancy != null) {
-        add(demand, vacancy.membership, vacancy.charge);
+        add(demand, vacancy.membership, vacancy.room());
       } else if (accounting.rules().reads(member.pod().pod()) && !hasQuotaOfReplica(member)) {
         QueuePod pod = QueuePod.of(member.pod());
         add(demand, accounting.membership(pod), accounting.demand(pod, member.node()).plus(toCome));

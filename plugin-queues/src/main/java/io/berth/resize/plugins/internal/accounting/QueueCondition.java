@@ -15,20 +15,22 @@ record QueueCondition(String type, boolean active, String reason, String message
   static final String ORPHAN = "Orphan";
   static final List<String> TYPES = List.of(OVER_QUOTA, ORPHAN);
 
-  static List<QueueCondition> of(QueueInfo queue, QueueTree tree) {
+  /** The usage of replicas that is {@code countedTwice} during their replacement counts only against limits. */
+  static List<QueueCondition> of(QueueInfo queue, QueueTree tree, QueueUsage countedTwice) {
     String defect = tree.defect(queue.name());
     return List.of(
-        overQuota(queue, tree.usage(queue.name())),
+        overQuota(queue, tree.usage(queue.name()), countedTwice),
         new QueueCondition(ORPHAN, defect != null, defect == null ? "HasRoot" : "NoPathToRoot", requireNonNullElse(defect, "")));
   }
 
-  private static QueueCondition overQuota(QueueInfo queue, QueueUsage usage) {
-    List<Breach> violations = Breach.existing(queue, usage);
+  private static QueueCondition overQuota(QueueInfo queue, QueueUsage usage, QueueUsage countedTwice) {
+    QueueUsage once = usage.minus(countedTwice);
+    List<Breach> violations = Breach.existing(queue, new QueueUsage(usage.allocated(), once.allocatedNonPreemptible(), usage.requested()));
     if (!violations.isEmpty()) {
       Breach first = violations.get(0);
       return over(first.bound().reason(), first.bound().usageName(), first);
     }
-    List<Breach> borrowed = Breach.existing(queue, QueueUsage.placed(usage.allocated(), false));
+    List<Breach> borrowed = Breach.existing(queue, QueueUsage.placed(once.allocated(), false));
     return borrowed.isEmpty()
         ? new QueueCondition(OVER_QUOTA, false, "WithinQuota", "")
         : over("PreemptibleOverQuota", Bound.LIMIT.usageName(), borrowed.get(0));

@@ -56,14 +56,15 @@ final class QueueMetrics {
   }
 
   /** Sets the gauges of a queue, or removes them if the queue has been deleted. */
-  void update(String name, QueueTree tree) {
+  void update(String name, QueueTree tree, QueueUsage countedTwice) {
     QueueInfo queue = tree.queue(name);
     if (queue == null) {
       series.forEach(one -> one.gauge().remove(name));
       QueueCondition.TYPES.forEach(type -> conditions.remove(name, type));
     } else {
       series.forEach(one -> one.gauge().set(one.value(queue, tree.usage(name)), name));
-      QueueCondition.of(queue, tree).forEach(condition -> conditions.set(condition.active() ? 1 : 0, name, condition.type()));
+      QueueCondition.of(queue, tree, countedTwice)
+          .forEach(condition -> conditions.set(condition.active() ? 1 : 0, name, condition.type()));
     }
   }
 }

@@ -21,6 +21,7 @@ public final class QueuePublisher {
   private final QueueAccounting accounting;
   private final Informer<KaiQueue> queues;
   private final OrphanPods orphans;
+  private final Vacancies vacancies;
   private final QueueMetrics metrics;
   private final Counter searchesGivenUp;
   private final Batch unpublished;
@@ -33,19 +34,20 @@ public final class QueuePublisher {
     this.accounting = accounting;
     this.queues = queues;
     this.orphans = orphans;
+    this.vacancies = vacancies;
     metrics = new QueueMetrics(handle.metrics(), handle.effectiveRequests());
     searchesGivenUp = handle.metrics().counter("berth_victim_searches_given_up_total",
         "Searches for the victims of a queue's job that found none, and could not try all choices.", "cause");
     unpublished = new Batch(handle, DELAY, this::queueNames, names -> names.forEach(this::publish));
-    queueFindings =
-        new FindingReporter(handle, this::queueNames, queue -> accounting.queueFindingsWithout(queue, vacancies.inheritedIn(queue)));
+    queueFindings = new FindingReporter(handle, this::queueNames,
+        queue -> accounting.queueFindingsWithout(queue, vacancies.countedTwiceIn(queue).allocatedNonPreemptible()));
     groupFindings = new FindingReporter(handle, accounting::podGroups, accounting::groupFindings);
   }
 
   /** Turns the writing of statuses on. The interval of the first profile that does so counts. */
   public void writeStatus(Duration interval) {
     if (statusWriter == null) {
-      statusWriter = new QueueStatusWriter(handle, queues, accounting.tree(), interval);
+      statusWriter = new QueueStatusWriter(handle, queues, accounting.tree(), vacancies, interval);
     }
   }
 
@@ -91,7 +93,7 @@ public final class QueuePublisher {
   }
 
   private void publish(String queue) {
-    metrics.update(queue, accounting.tree());
+    metrics.update(queue, accounting.tree(), vacancies.countedTwiceIn(queue));
     queueFindings.changed(queue);
     orphans.update(queue);
     if (statusWriter != null) {

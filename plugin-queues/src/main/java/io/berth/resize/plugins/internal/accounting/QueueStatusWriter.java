@@ -50,6 +50,7 @@ final class QueueStatusWriter {
   private final Handle handle;
   private final Lister<KaiQueue> queues;
   private final QueueTree tree;
+  private final Vacancies vacancies;
   private final Duration interval;
   private final Batch retries;
   private final Set<String> inFlight = new HashSet<>();
@@ -65,10 +66,11 @@ final class QueueStatusWriter {
   private boolean failing;
   private boolean stopped;
 
-  QueueStatusWriter(Handle handle, Lister<KaiQueue> queues, QueueTree tree, Duration interval) {
+  QueueStatusWriter(Handle handle, Lister<KaiQueue> queues, QueueTree tree, Vacancies vacancies, Duration interval) {
     this.handle = handle;
     this.queues = queues;
     this.tree = tree;
+    this.vacancies = vacancies;
     this.interval = interval;
     this.otherWriters = new OtherWriters(interval);
     this.retries = new Batch(handle, RETRY_DELAY, names -> names.forEach(this::update));
@@ -197,7 +199,7 @@ final class QueueStatusWriter {
 
   private KaiQueue.Status status(QueueInfo queue, List<KaiQueue.Condition> old) {
     List<KaiQueue.Condition> conditions = new ArrayList<>(old);
-    for (QueueCondition condition : QueueCondition.of(queue, tree)) {
+    for (QueueCondition condition : QueueCondition.of(queue, tree, vacancies.countedTwiceIn(queue.name()))) {
       conditions.removeIf(other -> condition.type().equals(other.type()));
       conditions.add(withTransitionTime(condition, old));
     }

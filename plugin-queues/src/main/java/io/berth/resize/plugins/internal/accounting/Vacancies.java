@@ -70,9 +70,23 @@ public final class Vacancies {
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
   }
 
-  public void setHeir(Vacancy vacancy, @Nullable PodInfo heir) {
+  /** Lets a new pod take over the room, up to these amounts. If it needs nothing of the place's measure, no later pod will either. */
+  public void fill(Vacancy vacancy, PodInfo heir, QueueAmounts needed) {
+    QueueAmounts part = PartialRoom.min(vacancy.room(), needed);
+    vacancy.parts.put(heir.uid(), part);
+    boolean leavesRest = part.get(vacancy.measure()).signum() > 0 && vacancy.room().get(vacancy.measure()).signum() > 0;
+    setHeir(vacancy, leavesRest ? null : heir);
+  }
+
+  public void reopen(Vacancy vacancy, PodInfo formerHeir) {
+    vacancy.parts.remove(formerHeir.uid());
+    setHeir(vacancy, null);
+  }
+
+  private void setHeir(Vacancy vacancy, @Nullable PodInfo heir) {
     queues.outdateAnswers();
     vacancy.heir = heir;
+    vacancy.rest = vacancy.isPartlyFilled() ? PartialRoom.standInFor(vacancy, handle.effectiveRequests()) : null;
   }
 
   public boolean isGone(Vacancy vacancy) {
@@ -104,7 +118,7 @@ public final class Vacancies {
   public Stream<Vacancy> openTo(PodInfo pod) {
     Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
     return replica == null ? Stream.empty() : of(replica.service()).stream()
-        .filter(each -> each.heir == null ? each.replica.equals(replica) : each.hasHeir(pod))
+        .filter(each -> each.hasHeir(pod) || (each.heir == null && each.replica.equals(replica)))
         .filter(each -> each.membership.queue().equals(queues.job(pod).membership().queue()));
   }
 
@@ -155,19 +169,15 @@ public final class Vacancies {
 
   /**
    * Returns the part of a non-preemptible quota that does not count for a pod: that of the terminating pods which it may replace, and that
-   * which others have {@linkplain #inheritedIn inherited}. A replica that is not wanted passes nothing on.
+   * which others have inherited. A replica that is not wanted passes nothing on.
    */
   QueueUsage passedOnTo(QueuePod counted, String queue) {
     if (byUid.isEmpty()) {
       return QueueUsage.ZERO;
     }
     PodInfo pod = handle.pod(counted.key());
-    QueueAmounts sum = inheritedIn(queue);
-    if (pod != null && isReplacement(pod)) {
-      Predicate<Vacancy> isWanted = each -> each.heir == null && each.isHeld() && each.state != Vacancy.State.AWAITS_LARGER;
-      sum = sum.plus(quotaPassedOnBy(in(queue).filter(isWanted.and(usableBy(pod)))));
-    }
-    return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
+    Predicate<Vacancy> isWanted = each -> each.heir == null && each.isHeld() && each.state != Vacancy.State.AWAITS_OTHER_SIZE;
+    return passedOnIn(queue, pod != null && isReplacement(pod) ? isWanted.and(usableBy(pod)) : each -> false);
   }
 
   /** Returns whether the pod replaces a replica whose quota is held for it, and whose node it cannot use. */
@@ -181,20 +191,23 @@ public final class Vacancies {
 
   /** Returns the non-preemptible quota that terminating pods have passed on, or pass on to replacements that need other nodes. */
   public QueueUsage passedOnElsewhere(String queue) {
-    QueueAmounts sum = quotaPassedOnBy(in(queue).filter(each -> awaitsOtherNode(each) || each.heir != null));
+    return passedOnIn(queue, Vacancies::awaitsOtherNode);
+  }
+
+  /** Returns the usage that a queue counts twice: the part of terminating pods that their heirs are charged for too. */
+  QueueUsage countedTwiceIn(String queue) {
+    QueueAmounts nonPreemptible = passedOnIn(queue, each -> false).allocatedNonPreemptible();
+    QueueAmounts all = in(queue).filter(each -> each.membership.preemptible() && !isGone(each)).map(Vacancy::filled)
+        .reduce(nonPreemptible, QueueAmounts::plus);
+    return new QueueUsage(all, nonPreemptible, QueueAmounts.ZERO);
+  }
+
+  /** The other old pods pass on only as much as their heirs have, so a replica counts with the larger of its two pods. */
+  private QueueUsage passedOnIn(String queue, Predicate<Vacancy> passesOnAll) {
+    QueueAmounts sum = in(queue).filter(each -> !each.parts.isEmpty() || passesOnAll.test(each)).filter(this::isOldestOfItsReplica)
+        .map(each -> passesOnAll.test(each) ? quotaStillUsedBy(each) : PartialRoom.min(quotaStillUsedBy(each), each.filled()))
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
     return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
-  }
-
-  /** Returns the non-preemptible usage that a queue counts twice: that of the terminating pods whose heirs are charged too. */
-  QueueAmounts inheritedIn(String queue) {
-    if (byUid.isEmpty()) {
-      return QueueAmounts.ZERO;
-    }
-    return quotaPassedOnBy(in(queue).filter(each -> each.heir != null));
-  }
-
-  private QueueAmounts quotaPassedOnBy(Stream<Vacancy> places) {
-    return places.filter(this::isOldestOfItsReplica).map(this::quotaStillUsedBy).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. */
@@ -239,7 +252,7 @@ public final class Vacancies {
       QueueAmounts used = each.membership.preemptible()
           ? usage.allocated().minus(below.computeIfAbsent(each.priority, priority -> queues.placed().chargesBelow(name, priority)))
           : usage.allocatedNonPreemptible();
-      if (queue == null || QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(each.charge)) != null) {
+      if (queue == null || QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(each.room())) != null) {
         each.state = Vacancy.State.GIVEN_UP;
         usage = usage.minus(each.usage());
       }

@@ -1,13 +1,20 @@
 package io.berth.resize.plugins.internal.accounting;
 
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The place of a replica that is terminating or has just gone. It keeps the pod's charge, since its claims and PodGroup may not last. */
@@ -23,7 +30,7 @@ public final class Vacancy {
   public Instant due;
   /** When the controller could create the replacement. While it cannot, this is the latest time for which the place waits. */
   public Instant creatable;
-  /** The replacement, with the node that it has or has won. Set it with {@link Vacancies#setHeir}. */
+  /** The replacement that has filled the place up, with the node that it has or has won. Set it with {@link Vacancies#fill}. */
   public @Nullable PodInfo heir;
   /** The pending replacement that waits for the old pod to make room, and needs no other remedy. */
   public @Nullable PodInfo claimant;
@@ -33,14 +40,22 @@ public final class Vacancy {
   /** The UIDs of the earlier pods of this replica that still had vacancies when this one began. */
   List<String> predecessors = List.of();
 
+  /** The part of the charge that each new pod has taken over, by its UID. A place has several if they are smaller than the old pod. */
+  final Map<String, QueueAmounts> parts = new LinkedHashMap<>();
+
+  /** The pod that stands for the rest of a place that is partly filled. */
+  @Nullable PodInfo rest;
+
+  private final Instant firstDue;
+
   /** Whether the place is held. */
   public enum State {
     /** It is held for a replacement that does not exist yet. */
     AWAITS_CREATION,
     /** It is held for a pending pod. */
     AWAITS_START,
-    /** The service wants fewer replicas, but larger ones, which need this room too. */
-    AWAITS_LARGER,
+    /** The service wants replicas of another size, which need this room too. */
+    AWAITS_OTHER_SIZE,
     /** It has an heir, or the service does not want the replica. Both can change. */
     NEEDLESS,
     /** It is above the quota, or the new pod is in another queue. */
@@ -57,10 +72,11 @@ public final class Vacancy {
     this.devices = devices;
     this.due = due;
     this.creatable = due;
+    this.firstDue = due;
   }
 
   public boolean isHeld() {
-    return state == State.AWAITS_CREATION || state == State.AWAITS_START || state == State.AWAITS_LARGER;
+    return state == State.AWAITS_CREATION || state == State.AWAITS_START || state == State.AWAITS_OTHER_SIZE;
   }
 
   public boolean holdsNode() {
@@ -68,20 +84,62 @@ public final class Vacancy {
   }
 
   public boolean hasHeir(PodInfo candidate) {
-    return heir != null && heir.uid().equals(candidate.uid());
+    return parts.containsKey(candidate.uid());
+  }
+
+  public Stream<String> uidsOfHeirs() {
+    return parts.keySet().stream();
+  }
+
+  public QueueAmounts partOf(PodInfo newPod) {
+    return parts.getOrDefault(newPod.uid(), QueueAmounts.ZERO);
+  }
+
+  QueueAmounts filled() {
+    return parts.values().stream().reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+  }
+
+  public boolean isPartlyFilled() {
+    return heir == null && !parts.isEmpty();
+  }
+
+  /** Returns the amounts that a hold of this place keeps. */
+  public QueueAmounts room() {
+    return isPartlyFilled() ? charge.minus(filled()) : charge;
+  }
+
+  /** Returns the pod that stands for the {@link #room} in a hold. */
+  public PodInfo standIn() {
+    return rest == null ? pod : rest;
+  }
+
+  /** Returns the resource by which the sizes of replicas are compared. */
+  public QueueResource measure() {
+    return charge.get(QueueResource.GPU).signum() > 0 ? QueueResource.GPU : QueueResource.CPU;
+  }
+
+  /** Returns whether the other pod was created after the old one had begun to terminate, or in that second. */
+  public boolean precedes(PodInfo other) {
+    Instant created = PodAges.creationOf(other.pod()).orElse(Instant.MIN);
+    Long grace = pod.pod().getMetadata().getDeletionGracePeriodSeconds();
+    return LeavingPods.endOfGrace(pod).orElse(firstDue).getEpochSecond() - created.getEpochSecond() <= (grace == null ? 0 : grace);
   }
 
   /** Exchanges the nodes and devices of two places. */
   public void swapWith(Vacancy other) {
     String node = pod.nodeName();
     List<AllocationResult> own = devices;
-    pod = pod.withNodeName(other.pod.nodeName());
-    devices = other.devices;
-    other.pod = other.pod.withNodeName(node);
-    other.devices = own;
+    moveTo(other.pod.nodeName(), other.devices);
+    other.moveTo(node, own);
+  }
+
+  private void moveTo(String node, List<AllocationResult> devicesThere) {
+    pod = pod.withNodeName(node);
+    rest = rest == null ? null : rest.withNodeName(node);
+    devices = devicesThere;
   }
 
   QueueUsage usage() {
-    return QueueUsage.placed(charge, membership.preemptible());
+    return QueueUsage.placed(room(), membership.preemptible());
   }
 }

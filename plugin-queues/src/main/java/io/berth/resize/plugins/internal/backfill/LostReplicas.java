@@ -1,7 +1,6 @@
 package io.berth.resize.plugins.internal.backfill;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
@@ -51,7 +50,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,9 +59,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A replica that begins to terminate leaves a {@link Vacancy}, unless the scheduler has evicted it.
- *   <li>The next pod in its position that gets or wins a node fills it.
+ *   <li>The next pod in its position that gets or wins a node {@linkplain ReplicaHeirs fills} it.
  *   <li>Of the other vacancies, as many are held as the service lacks pods. A pending pod for each of them waits, and evicts no pod.
- *       {@link LargerReplicas} may need more.
+ *       Pods of {@linkplain ReplicaSizes another size} may need more.
  *   <li>A review ends those that are above the quota or whose {@linkplain ReplicaDeadlines time} is up. One whose node is of no use keeps
  *       only its quota.
  * </ol>
@@ -78,6 +76,9 @@ final class LostReplicas {
   /** No event of a pod shows that a service has shrunk after its old pods have gone. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
 
+  private static final Comparator<Vacancy> MOST_USEFUL_FIRST =
+      Comparator.comparing(Vacancy::isPartlyFilled).thenComparing(each -> each.isNodeGivenUp);
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final LostMembers lostMembers;
@@ -85,7 +86,8 @@ final class LostReplicas {
   private final PodControllers controllers;
   private final ReplicaRoom room;
   private final ReplicaDeadlines deadlines;
-  private final LargerReplicas larger;
+  private final ReplicaSizes sizes;
+  private final ReplicaHeirs heirs;
   /** The pods of services that are not terminating. */
   private final Usage<Replica> pods;
   private final Batch retried;
@@ -104,7 +106,8 @@ final class LostReplicas {
     alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
     deadlines = new ReplicaDeadlines(handle, vacancies, period);
-    larger = new LargerReplicas(handle, queues, pods);
+    sizes = new ReplicaSizes(handle, queues, pods);
+    heirs = new ReplicaHeirs(handle, vacancies, sizes);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
@@ -114,26 +117,38 @@ final class LostReplicas {
 
   /** Adds the replicas that have begun to terminate before this scheduler could see it, and their heirs. Call it before the first cycle. */
   void takeOver() {
+    Set<Vacancy> stored = vacancies.all().collect(Collectors.toSet());
     for (PodInfo old : queues.planned().leaving()) {
       Replica replica = controllers.replicaOf(old);
       if (replica != null && old.terminating() && !Evictor.isMarked(old) && lostMembers.serves(old)) {
         lost(replica, old);
       }
     }
-    for (Replica replica : vacancies.all().map(each -> each.replica).distinct().toList()) {
-      pods.charges(replica).stream().filter(Charge::allocated).map(Charge::pod).filter(this::wasCreatedAfterLoss).forEach(this::fill);
-    }
-    handle.room().reservations().stream().flatMap(request -> request.placements().stream()).filter(LostReplicas::isPending)
-        .forEach(won -> fill(won.pod().withNodeName(won.node())));
+    List<PodInfo> candidates = possibleHeirs();
+    candidates.forEach(pod -> heirs.fill(pod, place -> !stored.contains(place)));
     vacancies.services().forEach(this::changed);
+    candidates.forEach(this::fillIfStateIsOutdated);
   }
 
-  private boolean wasCreatedAfterLoss(PodInfo pod) {
-    Instant created = PodAges.creationOf(pod.pod()).orElse(Instant.MIN);
-    return vacancies.all().noneMatch(each -> each.hasHeir(pod)) && vacancies.openTo(pod).anyMatch(each -> {
-      long grace = requireNonNullElse(each.pod.pod().getMetadata().getDeletionGracePeriodSeconds(), 0L);
-      return Duration.between(created, LeavingPods.endOfGrace(each.pod).orElse(each.due)).toSeconds() <= grace;
-    });
+  /** Returns the placed pods that were created after a loss in their position, youngest first, and the winners. */
+  private List<PodInfo> possibleHeirs() {
+    Stream<PodInfo> placed = vacancies.all().map(each -> each.replica).distinct().flatMap(replica -> pods.charges(replica).stream())
+        .filter(Charge::allocated).map(Charge::pod).filter(pod -> vacancies.openTo(pod).anyMatch(each -> each.precedes(pod)))
+        .sorted(Comparator.comparing((PodInfo pod) -> PodAges.creationOf(pod.pod()).orElse(Instant.MIN)).reversed());
+    Stream<PodInfo> winners = handle.room().reservations().stream().flatMap(request -> request.placements().stream())
+        .filter(LostReplicas::isPending).map(won -> won.pod().withNodeName(won.node()));
+    return Stream.concat(placed, winners).toList();
+  }
+
+  /**
+   * Filled places are not stored, so their heirs must not fill the stored ones too. But if the service has more room than it needs, a pod
+   * has got its room after the last write.
+   */
+  private void fillIfStateIsOutdated(PodInfo pod) {
+    if (heirs.filledBy(pod).isEmpty() && sizes.hasRoomToSpareFor(pod)) {
+      heirs.fill(pod);
+      changed(requireNonNull(controllers.replicaOf(pod)).service());
+    }
   }
 
   private void charged(@Nullable Charge<Replica> before, @Nullable Charge<Replica> after) {
@@ -146,10 +161,10 @@ final class LostReplicas {
     boolean isWinner = handle.room().reservationOf(pod) != null;
     if (after == null && hadNode) {
       left(charge.key(), pod);
-    } else if (charge.allocated() && !hadNode && (!isWinner || vacancies.openTo(pod).anyMatch(each -> each.hasHeir(pod)))) {
-      fill(pod); // any other winner had its room before the vacancy began
+    } else if (charge.allocated() && !hadNode && (!isWinner || !heirs.filledBy(pod).isEmpty())) {
+      heirs.fill(pod); // any other winner had its room before the vacancy began
     } else if (!charge.allocated() && !isWinner) {
-      reopen(pod);
+      heirs.reopen(pod);
     }
     changed(charge.key().service());
   }
@@ -213,9 +228,9 @@ final class LostReplicas {
     } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !RoomTracker.of(handle).isPlaced(first.pod())) {
       vacancies.openTo(first.pod()).findFirst().ifPresent(vacancy -> {
         if (inForce) {
-          fill(first.pod().withNodeName(first.node()));
+          heirs.fill(first.pod().withNodeName(first.node()));
         } else {
-          reopen(first.pod());
+          heirs.reopen(first.pod());
         }
         changed(vacancy.replica.service());
       });
@@ -224,41 +239,6 @@ final class LostReplicas {
 
   private static boolean isPending(RoomRequest.Placement winner) {
     return !winner.standIn() && winner.pod().nodeName().isEmpty();
-  }
-
-  /** A winner is filled in again when it gets its node, and keeps the number of its places. */
-  private void fill(PodInfo heir) {
-    List<Vacancy> former = vacancies.openTo(heir).filter(each -> each.hasHeir(heir)).toList();
-    former.forEach(each -> vacancies.setHeir(each, null));
-    Vacancy own = fillOneOf(vacancies.openTo(heir), heir);
-    if (own == null) {
-      return;
-    }
-    long further = former.isEmpty() ? larger.furtherPlacesOf(heir, own) : former.size() - 1;
-    for (int i = 0; i < further; i++) {
-      fillOneOf(Stream.of(former.stream(), larger.heldFor(own.replica.service()), vacancies.openTo(heir)).flatMap(places -> places), heir);
-    }
-  }
-
-  /** Makes the pod the heir of the place that it takes. Failing that, of one whose old pod has gone, since it takes that pod's quota. */
-  private @Nullable Vacancy fillOneOf(Stream<Vacancy> places, PodInfo heir) {
-    boolean isPlaced = RoomTracker.of(handle).isPlaced(heir);
-    Predicate<Vacancy> isTaken = each -> each.pod.nodeName().equals(heir.nodeName()) && (!isPlaced || isGone(each));
-    Vacancy own = places.filter(each -> each.heir == null)
-        .max(Comparator.comparing(isTaken::test).thenComparing(this::isGone).thenComparing(each -> !each.holdsNode())).orElse(null);
-    if (own == null) {
-      return null;
-    }
-    vacancies.setHeir(own, heir);
-    if (isGone(own) && !isTaken.test(own)) { // a leader may start on its worker's node, and the worker then needs the leader's
-      vacancies.of(own.replica.service()).stream().filter(other -> other.heir == null && other.holdsNode() && isGone(other))
-          .filter(other -> isTaken.test(other) && other.charge.equals(own.charge)).findFirst().ifPresent(own::swapWith);
-    }
-    return own;
-  }
-
-  private void reopen(PodInfo formerHeir) {
-    vacancies.openTo(formerHeir).filter(each -> each.hasHeir(formerHeir)).forEach(each -> vacancies.setHeir(each, null));
   }
 
   private boolean isGone(Vacancy vacancy) {
@@ -275,7 +255,7 @@ final class LostReplicas {
   private void holdAsManyAsNeeded(String service) {
     Set<String> before = claimantsOf(service);
     byPosition(service).forEach(this::holdAsManyAsNeeded);
-    larger.holdWhatIsLacking(vacancies.of(service));
+    sizes.holdWhatIsLacking(vacancies.of(service));
     Set<String> after = claimantsOf(service);
     Stream.concat(before.stream(), after.stream()).filter(key -> before.contains(key) != after.contains(key)).forEach(retried::add);
     room.update(service);
@@ -284,8 +264,8 @@ final class LostReplicas {
   private void holdAsManyAsNeeded(Replica replica, List<Vacancy> places) {
     Iterator<PodInfo> waiting = waitingIn(replica).iterator();
     int uncreated = controllers.wantedIn(replica, places.get(places.size() - 1).pod) - pods.charges(replica).size();
-    List<Vacancy> unheld = places.stream().filter(place -> !place.isHeld() || place.state == Vacancy.State.AWAITS_LARGER).toList();
-    for (Vacancy place : places.stream().sorted(Comparator.comparing(each -> each.isNodeGivenUp)).toList()) {
+    List<Vacancy> unheld = places.stream().filter(place -> !place.isHeld() || place.state == Vacancy.State.AWAITS_OTHER_SIZE).toList();
+    for (Vacancy place : places.stream().sorted(MOST_USEFUL_FIRST).toList()) {
       place.claimant = null;
       if (place.state == Vacancy.State.GIVEN_UP) {
         continue;
@@ -314,7 +294,7 @@ final class LostReplicas {
   /** A larger pod may need several places. It makes a request for them, so that its siblings do not wait for the same ones. */
   private boolean hasGpusFor(Vacancy place, PodInfo replacement) {
     QueueAmounts demand = queues.demandOf(List.of(replacement));
-    return demand.get(QueueResource.GPU).compareTo(place.charge.get(QueueResource.GPU)) <= 0;
+    return demand.get(QueueResource.GPU).compareTo(place.room().get(QueueResource.GPU)) <= 0;
   }
 
   private boolean isComingFree(Vacancy place) {
@@ -359,7 +339,7 @@ final class LostReplicas {
     List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state) {
       case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod);
       case AWAITS_START -> lacksClaim.computeIfAbsent(place.replica, key -> waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
-      case AWAITS_LARGER -> true; // the rollout has yet to reach the pod that needs it
+      case AWAITS_OTHER_SIZE -> true; // the rollout has yet to reach the pod that needs it
       case NEEDLESS, GIVEN_UP -> false;
     });
     expired.forEach(vacancies::remove);
@@ -369,7 +349,7 @@ final class LostReplicas {
 
   /** An heir that is not bound yet may still lose its node. */
   private boolean isSettled(Vacancy vacancy) {
-    return isGone(vacancy) && !vacancy.isHeld() && (vacancy.heir == null || handle.podWait(vacancy.heir.uid()) == null);
+    return isGone(vacancy) && !vacancy.isHeld() && vacancy.uidsOfHeirs().allMatch(uid -> handle.podWait(uid) == null);
   }
 
   /**
@@ -393,14 +373,14 @@ final class LostReplicas {
 
   /** Returns the position whose pending pods would use the place. A StatefulSet's larger pods use the places of other ordinals. */
   private Replica usersOf(Vacancy place) {
-    return place.state != Vacancy.State.AWAITS_LARGER ? place.replica : vacancies.of(place.replica.service()).stream()
+    return place.state != Vacancy.State.AWAITS_OTHER_SIZE ? place.replica : vacancies.of(place.replica.service()).stream()
         .filter(each -> each.state == Vacancy.State.AWAITS_START).findFirst().orElse(place).replica;
   }
 
   /** A place that is too small for a larger pod grows when its neighbours are replaced. It is kept while the rollout goes on elsewhere. */
   private List<Vacancy> toGiveUp(List<Vacancy> judged, Set<Vacancy> useless) {
     Set<String> goingOn = judged.stream().filter(place -> !useless.contains(place)).map(place -> place.replica.service()).distinct()
-        .filter(service -> larger.heldFor(service).findAny().isPresent()).collect(Collectors.toSet());
+        .filter(service -> sizes.heldFor(service).findAny().isPresent()).collect(Collectors.toSet());
     return judged.stream().filter(place -> useless.contains(place) && !goingOn.contains(place.replica.service())).toList();
   }
 

@@ -1,7 +1,5 @@
 package io.berth.resize.plugins.internal.backfill;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.state.StoredState;
@@ -9,12 +7,11 @@ import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
 /**
@@ -64,19 +61,25 @@ final class ReplicaDeadlines {
 
   /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */
   private void updateDueTimes(List<Vacancy> places, Instant now) {
-    Map<String, Instant> latestByGroup = new HashMap<>();
+    Map<String, List<Vacancy>> byGroup = new HashMap<>();
     boolean areAllGone = places.stream().allMatch(vacancies::isGone);
     for (Vacancy each : places) {
       each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
       String group = PodControllers.groupIndexOf(each.pod);
       if (group != null) {
-        latestByGroup.merge(group, each.due, BinaryOperator.maxBy(Comparator.naturalOrder()));
+        byGroup.computeIfAbsent(group, unused -> new ArrayList<>()).add(each);
       }
     }
-    for (Vacancy each : places) {
-      String group = PodControllers.groupIndexOf(each.pod);
-      if (group != null && each.isHeld() && now.isBefore(each.due.plus(period))) { // a leader that keeps crashing renews no extension
-        each.due = requireNonNull(latestByGroup.get(group));
+    for (List<Vacancy> group : byGroup.values()) {
+      group.stream().filter(each -> each.isHeld() && now.isBefore(each.due.plus(period))).forEach(each -> awaitLastOf(group, each));
+    }
+  }
+
+  /** The pods that were created after the loss do not count, or a leader that keeps crashing would renew its workers' hold for ever. */
+  private static void awaitLastOf(List<Vacancy> group, Vacancy place) {
+    for (Vacancy other : group) {
+      if (other.due.isAfter(place.due) && !place.precedes(other.pod)) {
+        place.due = other.due;
       }
     }
   }

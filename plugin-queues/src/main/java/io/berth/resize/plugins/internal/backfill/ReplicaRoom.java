@@ -61,7 +61,7 @@ final class ReplicaRoom {
   }
 
   private void holdQuota(QuotaKey key, List<Vacancy> held) {
-    List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
+    List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
     JobRoom earlier = quotaByService.get(key);
     if (pods.equals(earlier == null ? List.of() : earlier.view().awaited())) {
       return;
@@ -86,7 +86,7 @@ final class ReplicaRoom {
   }
 
   private void holdNodes(String service, List<Vacancy> held) {
-    List<PodInfo> pods = held.stream().map(each -> each.pod).toList();
+    List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
     JobRoom earlier = byService.get(service);
     if (earlier != null && held.isEmpty()) {
       byService.remove(service);

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@link Vacancy} in the stored state.
+ * A {@link Vacancy} in the stored state. Of a place that is partly filled, only the rest is stored.
  *
  * @param loss the service, the old pod, its devices, when the replacement could be created, and when it is due
  */
@@ -22,9 +22,9 @@ record StoredVacancy(StoredLoss loss, String position, String node, String queue
   static StoredVacancy of(Vacancy vacancy) {
     String node = vacancy.pod.nodeName();
     Membership member = vacancy.membership;
-    QueueAmounts charge = vacancy.charge;
-    StoredLoss loss =
-        StoredLoss.of(vacancy.replica.service(), List.of(vacancy.pod), Map.of(node, vacancy.devices), vacancy.creatable, vacancy.due);
+    QueueAmounts charge = vacancy.room();
+    StoredLoss loss = StoredLoss.of(vacancy.replica.service(), List.of(vacancy.standIn()), Map.of(node, vacancy.devices),
+        vacancy.creatable, vacancy.due);
     return new StoredVacancy(loss, vacancy.replica.position(), node, member.queue(), member.podGroup(), member.preemptible(),
         vacancy.priority, charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(),
         charge.get(QueueResource.GPU));

@@ -14,25 +14,24 @@ import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.math.BigDecimal;
-import java.math.RoundingMode;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The further places of a service that changes to fewer and larger replicas. It keeps what it will need, up to what its old pods had. Sizes
+ * The further places of a service that changes the size of its replicas. It keeps what it will need, up to what its old pods had. Sizes
  * are GPUs, or CPUs for a service without GPUs.
  *
  * <p>For example, four replicas of two GPUs become two of four. One place for each new pod would keep only four of the eight GPUs, so the
  * other two are held as well. Each new pod then fills two places.
  */
-final class LargerReplicas {
+final class ReplicaSizes {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final PodControllers controllers;
   private final Usage<Replica> pods;
 
   /** {@code pods} has the pods of services that are not terminating. */
-  LargerReplicas(Handle handle, SchedulerQueues queues, Usage<Replica> pods) {
+  ReplicaSizes(Handle handle, SchedulerQueues queues, Usage<Replica> pods) {
     this.handle = handle;
     this.queues = queues;
     this.controllers = PodControllers.of(handle);
@@ -45,32 +44,28 @@ final class LargerReplicas {
     BigDecimal lacking = unwanted.isEmpty() ? BigDecimal.ZERO : lackingBeside(unwanted.get(0), places);
     for (Vacancy place : unwanted) {
       if (lacking.signum() > 0) {
-        place.state = Vacancy.State.AWAITS_LARGER;
-        lacking = lacking.subtract(place.charge.get(measureOf(unwanted.get(0))));
+        place.state = Vacancy.State.AWAITS_OTHER_SIZE;
+        lacking = lacking.subtract(place.room().get(unwanted.get(0).measure()));
       }
     }
   }
 
   /** Returns what the service will need, less what its pods have and what is held for them. */
   private BigDecimal lackingBeside(Vacancy old, List<Vacancy> places) {
-    QueueResource measure = measureOf(old);
-    BigDecimal size = nextSize(old, places).get(measure);
-    if (size.compareTo(old.charge.get(measure)) <= 0) {
+    PodSpec next = controllers.nextPodOf(old.replica, old.pod);
+    if (next == null) {
       return BigDecimal.ZERO;
     }
-    Stream<QueueAmounts> ofPods =
-        podsBeside(old).filter(pod -> !pod.nodeName().isEmpty() || handle.room().reservationOf(pod) != null).map(this::demandOf);
-    QueueAmounts has = Stream.concat(ofPods, places.stream().filter(Vacancy::isHeld).map(each -> each.charge))
+    QueueResource measure = old.measure();
+    BigDecimal size = sizeOf(next, old, places).get(measure);
+    Stream<QueueAmounts> ofPods = podsBeside(old).filter(this::hasRoom).map(this::demandOf);
+    QueueAmounts has = Stream.concat(ofPods, places.stream().filter(Vacancy::isHeld).map(Vacancy::room))
         .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
     return size.multiply(BigDecimal.valueOf(controllers.wantedBeside(old.replica, old.pod).count())).subtract(has.get(measure));
   }
 
   /** A scheduler may not read the templates of claims. Until a new pod shows their size, it may need the room of all old pods. */
-  private QueueAmounts nextSize(Vacancy old, List<Vacancy> places) {
-    PodSpec next = controllers.nextPodOf(old.replica, old.pod);
-    if (next == null) {
-      return old.charge;
-    }
+  private QueueAmounts sizeOf(PodSpec next, Vacancy old, List<Vacancy> places) {
     var claims = next.getResourceClaims();
     if (claims.isEmpty() || claims.equals(old.pod.pod().getSpec().getResourceClaims())) {
       var draft = new Pod();
@@ -78,7 +73,7 @@ final class LargerReplicas {
       return queues.accounting().amountsOf(handle.effectiveRequests().of(draft).incoming());
     }
     return podsBeside(old).filter(pod -> claims.equals(pod.pod().getSpec().getResourceClaims())).map(this::demandOf)
-        .filter(demand -> demand.get(measureOf(old)).signum() > 0).findFirst()
+        .filter(demand -> demand.get(old.measure()).signum() > 0).findFirst()
         .orElseGet(() -> Stream.concat(podsBeside(old).map(this::demandOf), places.stream().map(each -> each.charge))
             .reduce(QueueAmounts.ZERO, QueueAmounts::plus));
   }
@@ -87,25 +82,28 @@ final class LargerReplicas {
     return controllers.wantedBeside(old.replica, old.pod).distinct().flatMap(position -> pods.charges(position).stream()).map(Charge::pod);
   }
 
-  /** Returns how many further places an heir fills beside its own. It leaves one for each other missing pod. */
-  long furtherPlacesOf(PodInfo heir, Vacancy own) {
-    long held = heldFor(own.replica.service()).count();
-    BigDecimal size = own.charge.get(measureOf(own));
-    if (held == 0 || size.signum() == 0) {
-      return 0;
+  /** Returns whether the open places in a new pod's position are enough for that pod, and for the missing ones if they have its size. */
+  boolean hasRoomToSpareFor(PodInfo pod) {
+    List<Vacancy> places = queues.vacancies().openTo(pod).toList();
+    if (places.isEmpty()) {
+      return false;
     }
-    return Math.min(held, demandOf(heir).get(measureOf(own)).divide(size, 0, RoundingMode.DOWN).longValue() - 1);
+    Vacancy old = places.get(0);
+    long present = pods.charges(old.replica).stream().map(Charge::pod).filter(this::hasRoom).count();
+    long missing = controllers.wantedIn(old.replica, old.pod) - present;
+    BigDecimal room = places.stream().map(each -> each.room().get(old.measure())).reduce(BigDecimal.ZERO, BigDecimal::add);
+    return missing <= 0 || room.compareTo(demandOf(pod).get(old.measure()).multiply(BigDecimal.valueOf(missing + 1))) >= 0;
+  }
+
+  private boolean hasRoom(PodInfo pod) {
+    return !pod.nodeName().isEmpty() || handle.room().reservationOf(pod) != null;
   }
 
   Stream<Vacancy> heldFor(String service) {
-    return queues.vacancies().of(service).stream().filter(each -> each.state == Vacancy.State.AWAITS_LARGER);
+    return queues.vacancies().of(service).stream().filter(each -> each.state == Vacancy.State.AWAITS_OTHER_SIZE);
   }
 
-  private QueueAmounts demandOf(PodInfo pod) {
+  QueueAmounts demandOf(PodInfo pod) {
     return queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
-  }
-
-  private static QueueResource measureOf(Vacancy place) {
-    return place.charge.get(QueueResource.GPU).signum() > 0 ? QueueResource.GPU : QueueResource.CPU;
   }
 }
