@@ -14,10 +14,14 @@ HERE = Path(__file__).parent
 Cost = namedtuple('Cost', 'seconds longest gigabytes reached')
 
 
-def write(cluster, folder, config):
-    """Writes the story's files, and returns the arguments that play it."""
+def save(cluster, folder):
     folder.mkdir(parents=True, exist_ok=True)
     (folder / 'cluster.json').write_text(json.dumps({'apiVersion': 'v1', 'kind': 'List', 'items': cluster.objects}))
+
+
+def write(cluster, folder, config):
+    """Writes the story's files, and returns the arguments that play it."""
+    save(cluster, folder)
     (folder / 'script.json').write_text(json.dumps(sorted(cluster.script, key=lambda step: float(step['at'][:-1]))))
     return ['simulate', f'{folder}/cluster.json', '--script', f'{folder}/script.json', '--until', f'{cluster.until}s', *cluster.options,
             *(['--config', str(config)] if cluster.scheduler == 'berth' else [])]
