@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param holds the holds that have devices and apply to the pod
  * @param ownNode the node on which the pod has won room, where only the holds {@code onOwnNode} apply
  * @param ofWinners the devices of several nodes that are held for nominated pods
+ * @param store finds the holds of a node; {@code null} if there are none
  */
-record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode, List<TakenDevices> ofWinners) {
-  static final KeptDevices NONE = new KeptDevices(List.of(), "", List.of(), List.of());
+record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode, List<TakenDevices> ofWinners, @Nullable HeldRoom store) {
+  static final KeptDevices NONE = new KeptDevices(List.of(), "", List.of(), List.of(), null);
 
   /** Returns the devices that are kept from the pod, and has it retried when they change. */
   static KeptDevices from(PodInfo pod, HeldRoom all, List<TakenDevices> ofWinners) {
@@ -31,7 +32,7 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode,
       holds.forEach(hold -> hold.retryLater(pod));
     }
     return holds.isEmpty() && ofWinners.isEmpty() ? NONE
-        : new KeptDevices(holds, all.ownNode(pod), holds.stream().filter(hold -> all.appliesOnOwnNode(hold, pod)).toList(), ofWinners);
+        : new KeptDevices(holds, all.ownNode(pod), holds.stream().filter(hold -> all.appliesOnOwnNode(hold, pod)).toList(), ofWinners, all);
   }
 
   AllocatedState addTo(AllocatedState allocated) {
@@ -53,12 +54,13 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode,
 
   /** Returns the job for which devices of the node are kept, if the pod would find devices otherwise; or {@code null}. */
   @Nullable String jobInTheWay(String node, Predicate<AllocatedState> findsDevices, AllocatedState withKept) {
-    for (JobRoom hold : node.equals(ownNode) ? onOwnNode : holds) {
+    List<JobRoom> applying = node.equals(ownNode) ? onOwnNode : holds;
+    for (JobRoom hold : store == null ? List.<JobRoom>of() : store.allOn(node, JobRoom.class)) {
       AllocatedState without = withKept;
       for (AllocationResult allocation : hold.devices().getOrDefault(node, List.of())) {
         without = without.without(allocation);
       }
-      if (hold.devices().containsKey(node) && findsDevices.test(without)) {
+      if (hold.devices().containsKey(node) && applying.contains(hold) && findsDevices.test(without)) {
         return hold.view().job();
       }
     }

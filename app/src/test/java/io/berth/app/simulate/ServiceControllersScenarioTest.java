@@ -10,6 +10,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -70,6 +71,28 @@ class ServiceControllersScenarioTest {
         full(false, llm(style, 4, 2, grace)).add(quotaOfService(8)).apply("10m", llm(style, 4, 2, grace).spec(NEW_VERSION));
 
     assertThat(undisturbedStarts(story)).hasSize(4).startsWith(firstStart);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, inference, 8", "true, inference, 8", "false, train, 8", "false, inference, 16"})
+  void aSurgePodMakesNoRequestForThePlaceOfItsSibling(boolean claims, String priority, int quota) throws IOException {
+    GpuStory story = claims ? GpuStory.withClaims().template("gpu-2", "deviceClassName: gpu, count: 2") : new GpuStory();
+    story.node(4, "").node(4, "").queue("serving", quota).at("0s", llm(Style.DEFAULT, 4, 2, 30).priority(priority))
+        .apply("10m", llm(Style.DEFAULT, 4, 2, 30).priority(priority).spec(NEW_VERSION));
+
+    assertThat(undisturbedStarts(story)).containsExactly(10, 11, 11, 12);
+    assertThat(story.simulate(folder, "--timeline")).doesNotContain("FairShare begins a ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RECREATE", "DEFAULT"})
+  void aServiceOnManyNodesKeepsTheRoomOfAllItsParts(Style style) throws IOException {
+    var story = new GpuStory();
+    IntStream.range(0, 20).forEach(node -> story.node(2, ""));
+    story.queue("serving", 40).queue("students", 0).at("0s", llm(style, 20, 2, 30))
+        .at("9m", notebook("book", "serving", 1), job("guest", "students", 1)).apply("10m", llm(style, 20, 2, 30).spec(NEW_VERSION));
+
+    assertThat(undisturbedStarts(story)).hasSize(20).allMatch(minute -> minute <= 12);
   }
 
   private static GpuStory withRefusedClaim() {

@@ -161,6 +161,16 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return latestRequestOf(uid) >= 0 && latestRequestOf(uid) < latestRequestOf(otherUid);
   }
 
+  /** Returns whether a pod has won the node of the other before it, and one of their requests has no victims. */
+  boolean hasWaitedBefore(String uid, PodInfo other) {
+    if (!hasWonBefore(uid, other.uid())) {
+      return false;
+    }
+    Room own = promises.get(latestRequestOf(uid)).room;
+    return own.winners().get(0).nodeName().equals(other.nodeName())
+        && (own.victims().isEmpty() || promises.get(latestRequestOf(other.uid())).room.victims().isEmpty());
+  }
+
   private int latestRequestOf(String uid) {
     return IntStream.range(0, promises.size()).filter(i -> promises.get(i).room.isFor(uid)).max().orElse(-1);
   }

@@ -55,7 +55,7 @@ final class NaiveFit {
     List<PodInfo> beside = new ArrayList<>();
     for (PodInfo other : asks.world.nominations()) {
       if (other.nodeName().equals(node.name()) && other.priority() >= pod.priority() && !other.uid().equals(pod.uid())
-          && (asks.surely || !ThemeRun.areSiblings(themes, pod.bean(), other.pod()))) {
+          && (asks.surely || !(ThemeRun.areSiblings(themes, pod.bean(), other.pod()) || hasWaitedBefore(pod, other)))) {
         beside.add(other);
       }
     }
@@ -77,6 +77,10 @@ final class NaiveFit {
     }
     String objection = seen.objection(pod, node);
     return objection != null ? objection : objectionOfThemes(asks, pod, node, List.of());
+  }
+
+  private boolean hasWaitedBefore(NaivePod pod, PodInfo nominated) {
+    return themes.stream().anyMatch(WaitsTheme.Run.class::isInstance) && EvictionChecks.among(themes).hasWaitedBefore(pod.uid(), nominated);
   }
 
   /**

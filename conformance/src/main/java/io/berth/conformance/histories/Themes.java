@@ -31,6 +31,7 @@ final class Themes {
     ALL.put(SharedNodesTheme.NAME, SharedNodesTheme::new);
     ALL.put(SharingTheme.NAME, SharingTheme::new);
     ALL.put(VolumesTheme.NAME, VolumesTheme::new);
+    ALL.put(WaitsTheme.NAME, WaitsTheme::new);
     ALL.put(WorkloadsTheme.NAME, WorkloadsTheme::new);
   }
 
@@ -38,13 +39,15 @@ final class Themes {
 
   /**
    * The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices, and
-   * leaves out {@code failover}, under which few plans would end, and {@code constraints}, under which few pods are plain.
+   * leaves out {@code failover}, under which few plans would end, {@code constraints}, under which few pods are plain, and
+   * {@code waits}, which turns on an alpha gate.
    */
   static List<Theme> named(String names) {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      ALL.keySet().stream().filter(name -> !List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME).contains(name)).forEach(chosen::add);
+      List<String> leftOut = List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME, WaitsTheme.NAME);
+      ALL.keySet().stream().filter(name -> !leftOut.contains(name)).forEach(chosen::add);
     }
     List<Theme> themes = new ArrayList<>();
     for (String name : chosen) {

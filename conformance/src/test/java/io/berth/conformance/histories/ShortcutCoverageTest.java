@@ -27,15 +27,17 @@ final class ShortcutCoverageTest {
 
     for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
-        play(seed);
+        play(seed, THEMES.get(seed % THEMES.size()));
+      }
+      if (unreached.stream().anyMatch(place -> place.contains("SharedForecast"))) { // only pods without a queue use it
+        play(seed, "preemption,waits,workloads");
       }
     }
 
     assertThat(unreached).as("comparisons that never ran").isEmpty();
   }
 
-  private void play(int seed) {
-    String themes = THEMES.get(seed % THEMES.size());
+  private void play(int seed, String themes) {
     History history = HistoryGenerator.of(seed, CommandLine.parse(List.of("--with", themes)).options());
     HistoryRun.Result result = HistoryRun.of(history, this::ran);
     assertThat(result.passed()).as("--with %s --seed %d: %s", themes, seed, result.message()).isTrue();

@@ -91,6 +91,34 @@ class TerminationWaitScenarioTest {
         .run();
   }
 
+  @ParameterizedTest
+  @CsvSource({"9, 1", "99, 3"})
+  void aLaterWaiterDoesNotKeepAPodFromItsRoom(int priority, String cpus) {
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("4")).strict().gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .running(old("low", "4", 30).on("n2"), old("quick", "1", 30).priority(99).on("n1"), old("slow", "3", 80).priority(99).on("n1"))
+        .when("the quick pod is deleted", stage -> stage.delete("quick")).arrives(pod("first").cpu("1").priority(9)).after(MOMENT)
+        .when("the slow pod is deleted", stage -> stage.delete("slow")).arrives(pod("second").cpu(cpus).priority(priority))
+        .after(Duration.ofSeconds(32))
+        .then(stage -> assertThat(stage.pod("first")).isOn("n1"))
+        .after(Duration.ofSeconds(55))
+        .then(stage -> assertThat(stage.pod("second")).isOn("n1").evictsNobody())
+        .run();
+  }
+
+  @Test
+  void roomThatComesFreeAfterTheForecastIsAwaitedToo() {
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("4"), node("n3").cpu("4")).strict()
+        .gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .running(old("a", "4", 30).priority(9).on("n1"), old("b", "4", 30).priority(9).on("n2"), old("low", "4", 30).on("n3"))
+        .when("one pod is deleted", stage -> stage.delete("a")).arrives(preemptor("first")).after(Duration.ofMillis(100))
+        .when("another pod is deleted", stage -> stage.delete("b")).arrives(preemptor("second"), preemptor("third")).after(MOMENT)
+        .then(stage -> assertThat(stage.pod("second")).isNominatedTo("n2"))
+        .then(stage -> assertThat(stage.pod("third")).isNominatedTo("n3").evictsExactly("low"))
+        .run();
+  }
+
   @Test
   void aRestartedSchedulerEvictsNothingEither() {
     leaving(true, old("old", "4", 60)).arrives(preemptor("new")).after(MOMENT)

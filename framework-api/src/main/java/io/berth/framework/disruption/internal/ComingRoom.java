@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,6 +43,7 @@ public final class ComingRoom {
   private final Handle handle;
   private final PodControllers controllers;
   private final WatchedJobs jobs;
+  private final SharedForecast ofPreemptors;
   private final Map<String, Waits> byUid = RoomTracker.boundedMap(REMEMBERED);
 
   /**
@@ -68,6 +70,7 @@ public final class ComingRoom {
     this.handle = handle;
     this.controllers = PodControllers.of(handle);
     this.jobs = WatchedJobs.of(handle);
+    this.ofPreemptors = new SharedForecast(handle);
   }
 
   /** Returns the instance of the handle's scheduler. The first call opens watches, so make it while plugins are created. */
@@ -78,7 +81,8 @@ public final class ComingRoom {
   /** Returns the leaving pods whose grace periods end by then. A pod that hangs is not among them. */
   public static List<PodInfo> leavingBy(Handle handle, Instant deadline) {
     Instant now = handle.timers().now();
-    return RoomTracker.of(handle).leavingPods().stream().filter(pod -> !endOfGrace(pod, now).isAfter(deadline)).toList();
+    RoomTracker room = RoomTracker.of(handle);
+    return room.victims.dueBy(deadline.plus(LeavingPods.OVERRUN), now).filter(room::isLeaving).toList();
   }
 
   private static Instant endOfGrace(PodInfo pod, Instant now) {
@@ -120,26 +124,27 @@ public final class ComingRoom {
    * @param asked the pending pods for which the victims were chosen, each with its node
    */
   public List<Wait> insteadOfPlan(List<PodInfo> victims, List<PodInfo> asked) {
-    return forecast(victims, asked, true);
+    return forecast(victims, asked, gone -> new RoomForecast(handle, gone, comingBackAmong(gone), asked, Map.of()).run());
   }
 
   /** Returns the same for one preemptor, which names its node. */
   public Optional<Wait> insteadOfPreempting(List<PodInfo> victims, PodInfo preemptor) {
-    return forecast(victims, List.of(preemptor), false).stream().findFirst();
+    Function<List<PodInfo>, List<RoomForecast.Seated>> seat = gone -> ofPreemptors.seatOf(preemptor, gone, () -> comingBackAmong(gone))
+        .map(placed -> new RoomForecast.Seated(List.of(placed), false)).stream().toList();
+    return forecast(victims, List.of(preemptor), seat).stream().findFirst();
   }
 
-  private List<Wait> forecast(List<PodInfo> victims, List<PodInfo> asked, boolean withOtherJobs) {
+  /** The replacement of a victim has a lower priority than the winner, or room that a plan holds. */
+  private List<PodInfo> comingBackAmong(List<PodInfo> gone) {
+    return controllers.comingBackAmong(gone.stream().filter(pod -> exists(pod) && !handle.room().isVictim(pod)).toList(), jobs);
+  }
+
+  private List<Wait> forecast(List<PodInfo> victims, List<PodInfo> asked, Function<List<PodInfo>, List<RoomForecast.Seated>> seatsWithout) {
     Instant now = handle.timers().now();
     Instant deadline = lastEndOfGrace(victims, now).plus(ACCEPTED_DELAY);
     List<PodInfo> leaving = leavingBy(handle, deadline);
     List<PodInfo> gone = Stream.concat(leaving.stream(), UnreleasedPods.of(handle).all().stream()).toList();
-    List<Wait> waits = List.of();
-    if (!gone.isEmpty()) {
-      // The replacement of a victim has a lower priority than the winner, or room that a plan holds.
-      List<PodInfo> comingBack =
-          controllers.comingBackAmong(leaving.stream().filter(pod -> !handle.room().isVictim(pod)).toList(), jobs);
-      waits = new RoomForecast(handle, gone, comingBack, asked).run(withOtherJobs).stream().map(job -> waitOf(job, gone, now)).toList();
-    }
+    List<Wait> waits = gone.isEmpty() ? List.of() : seatsWithout.apply(gone).stream().map(job -> waitOf(job, gone, now)).toList();
     Set<String> waiting = waits.stream().flatMap(wait -> wait.placed.stream()).map(PodInfo::uid).collect(Collectors.toSet());
     asked.stream().map(PodInfo::uid).filter(uid -> !waiting.contains(uid)).forEach(byUid::remove);
     return waits.stream().filter(wait -> remember(wait, now)).toList();

@@ -2,6 +2,7 @@ package io.berth.framework.disruption.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
@@ -64,6 +65,7 @@ public final class HeldRoom {
   /** The lists are copied on write, because a query that reads a pod's gang may notice a lost member. */
   private final Map<String, List<RoomHold>> byNode = new HashMap<>();
   private final List<JobRoom> jobs = new CopyOnWriteArrayList<>();
+  private final HoldSamples samples = new HoldSamples();
   /** The slots of reclaims and plans, oldest first. */
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   /** The slots of preemptors whose victims have higher priorities than they. */
@@ -73,6 +75,7 @@ public final class HeldRoom {
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
+  private Function<PodInfo, List<String>> ownerReader = pod -> List.of();
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable TurnGiver turns;
@@ -87,6 +90,9 @@ public final class HeldRoom {
 
     /** Returns everything of a pod that decides whether a present or future hold admits it, or {@code null} if that is unique. */
     @Nullable Object admissionKey(PodInfo pod);
+
+    /** Returns the node on which the pod has waited for the room of its predecessor, or the empty string. */
+    String awaitedNode(PodInfo pod);
   }
 
   HeldRoom(RoomTracker room) {
@@ -139,6 +145,15 @@ public final class HeldRoom {
     return devices;
   }
 
+  public void readOwnersWith(Function<PodInfo, List<String>> reader) {
+    ownerReader = reader;
+  }
+
+  /** Returns the names by which the pod may belong to the owners in a {@link JobRoom.Audience}. */
+  public List<String> ownersOf(PodInfo pod) {
+    return ownerReader.apply(pod);
+  }
+
   /** Returns the node on which the pod has won room, or the empty string. */
   public String ownNode(PodInfo pod) {
     OpenReservation.Slot slot = room.slotOf(pod);
@@ -184,6 +199,7 @@ public final class HeldRoom {
     nodesOf(hold).forEach(node -> byNode.computeIfAbsent(node, unused -> new CopyOnWriteArrayList<>()).add(hold));
     if (hold instanceof JobRoom job) {
       jobs.add(job);
+      samples.add(job);
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.put(slot.pod().uid(), slot);
       if (slot.reservation.isExclusive() && !slot.isResize()) {
@@ -206,6 +222,7 @@ public final class HeldRoom {
     withRules.remove(hold);
     if (hold instanceof JobRoom job) {
       jobs.remove(job);
+      samples.remove(job);
       retryKeptOut(job);
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.remove(slot.pod().uid(), slot);
@@ -238,14 +255,36 @@ public final class HeldRoom {
     return byWinner.values().stream();
   }
 
-  <H extends RoomHold> List<H> allOn(String node, Class<H> type) {
+  public <H extends RoomHold> List<H> allOn(String node, Class<H> type) {
     List<RoomHold> holds = byNode.get(node);
     return holds == null ? List.of() : holds.stream().filter(type::isInstance).map(type::cast).toList();
   }
 
   /** Returns the jobs' holds that apply to the pod, on any node but its {@linkplain #ownNode own}. */
   public List<JobRoom> jobsAgainst(PodInfo pod) {
-    return jobs.isEmpty() ? List.of() : jobs.stream().filter(job -> isAgainst(job, pod)).toList();
+    if (jobs.isEmpty()) {
+      return List.of();
+    }
+    List<JobRoom> against = new ArrayList<>(jobs);
+    against.removeAll(samples.select(ownersOf(pod), job -> !isAgainst(job, pod)));
+    if (shortcutCheck.isOn()) {
+      shortcutCheck.expectSame("the holds against pod " + pod.key(), against,
+          () -> jobs.stream().filter(job -> isAgainst(job, pod)).toList());
+    }
+    return against;
+  }
+
+  /** Returns whether there are any {@link #jobsAgainst} the pod. */
+  public boolean hasJobsAgainst(PodInfo pod) {
+    return !jobs.isEmpty() && anyJob(pod, job -> isAgainst(job, pod));
+  }
+
+  private boolean anyJob(PodInfo pod, Predicate<JobRoom> byAccess) {
+    boolean found = samples.of(ownersOf(pod)).all().anyMatch(byAccess);
+    if (shortcutCheck.isOn()) {
+      shortcutCheck.expectSame("the access of pod " + pod.key() + " to any hold", found, () -> jobs.stream().anyMatch(byAccess));
+    }
+    return found;
   }
 
   /** Returns the jobs' holds on a node that apply to the pod. */
@@ -271,6 +310,26 @@ public final class HeldRoom {
   public boolean replacesBefore(PodInfo winner, PodInfo pod, String node) {
     return !jobs.isEmpty() && allOn(node, JobRoom.class).stream().anyMatch(job -> appliesOnOwnNode(job, winner) && job.isReplacement(pod)
         && job.arrivingOn(node).stream().anyMatch(old -> RoomTracker.latest(room.handle(), old.pod()) == null));
+  }
+
+  /**
+   * Returns whether a preemptor may ignore a later nomination to its node, because one of the two pods waits for terminating pods instead of
+   * evicting. The later pod has left it its room. If each counted the other, both would wait until the last pod has gone.
+   */
+  public boolean waitsBefore(PodInfo nominated, PodInfo pod, String node) {
+    OpenReservation.Slot own = room.slotOf(pod);
+    OpenReservation.Slot later = own == null ? null : room.slotOf(nominated);
+    if (own == null || later == null || !own.placement.node().equals(node) || !goesFirst(own, later)) {
+      return false;
+    }
+    return onlyWaits(later) || (onlyWaits(own) && nominated.priority() <= pod.priority());
+  }
+
+  private boolean onlyWaits(OpenReservation.Slot slot) {
+    RoomRequest request = slot.reservation.request();
+    return room.handle().featureGates().enabled(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS) && request.cause().isPreemption()
+        && request.victims().isEmpty() && request.placements().size() == 1
+        && QueueVictims.of(room.handle()).searchFor(slot.pod()).isEmpty();
   }
 
   /** Returns whether the pod may use a job's room in the present search. */
@@ -321,7 +380,7 @@ public final class HeldRoom {
 
   /** Returns whether the pod may use some room only as a last resort. Its cycle then searches {@link #withoutLastResort} first. */
   public boolean hasLastResort(PodInfo pod) {
-    return !jobs.isEmpty() && jobs.stream().anyMatch(job -> job.accessOf(pod) == JobRoom.Access.LAST_RESORT);
+    return !jobs.isEmpty() && anyJob(pod, job -> job.accessOf(pod) == JobRoom.Access.LAST_RESORT);
   }
 
   /** Returns whether a hold has kept out a member of a job, and would admit it now. The first such member stands for the others. */

@@ -38,6 +38,15 @@ public final class JobRoom implements RoomHold {
   boolean isKeptAfterLoss;
   private @Nullable Instant awaitsNodesUntil;
   private BooleanSupplier isForReplicas = () -> false;
+  private Audience audience = new Audience(this, Set.of());
+
+  /**
+   * Everything that decides which pods a hold admits. Holds with equal audiences treat all pods alike.
+   *
+   * @param rules equal for holds that treat alike the pods of none of their owners
+   * @param owners the services and groups whose pods have rights of their own
+   */
+  public record Audience(Object rules, Set<String> owners) {}
 
   /** Whether a pod may use the held room. */
   public enum Access {
@@ -104,6 +113,16 @@ public final class JobRoom implements RoomHold {
   public JobRoom forReplicasWhile(BooleanSupplier condition) {
     isForReplicas = condition;
     return this;
+  }
+
+  /** Sets the audience before the hold is in force. By default it is unique. */
+  public JobRoom withAudience(Audience shared) {
+    audience = shared;
+    return this;
+  }
+
+  public Audience audience() {
+    return audience;
   }
 
   /** Marks the hold as that of a gang whose other nodes are starting. */

@@ -57,6 +57,8 @@ public final class LeavingPods {
     final Set<OpenReservation> reservations = new LinkedHashSet<>();
     final boolean wasSeenRunning;
     PodInfo pod;
+    /** That of {@link #pod}, which is costly to parse. */
+    Instant overdueAt;
     State state = State.CHOSEN;
     Instant hangsAt = Instant.MAX;
     boolean isKnownToHang;
@@ -65,6 +67,7 @@ public final class LeavingPods {
     Entry(PodInfo pod) {
       this.wasSeenRunning = !pod.terminating();
       this.pod = pod;
+      this.overdueAt = overdueAt(pod);
     }
   }
 
@@ -130,6 +133,12 @@ public final class LeavingPods {
 
   Stream<PodInfo> onNodes() {
     return byUid.values().stream().filter(entry -> entry.state != State.GONE).map(entry -> entry.pod);
+  }
+
+  /** Returns those of the pods on nodes that are {@linkplain #dueAt due} by this time. */
+  Stream<PodInfo> dueBy(Instant time, Instant now) {
+    return byUid.values().stream().filter(entry -> entry.state != State.GONE)
+        .filter(entry -> !(entry.pod.terminating() ? entry.overdueAt : dueAt(entry.pod, now)).isAfter(time)).map(entry -> entry.pod);
   }
 
   boolean hasVictims() {
@@ -222,6 +231,7 @@ public final class LeavingPods {
     }
     entry.hangsAt = Collections.min(List.of(entry.hangsAt, hangsAtIfSeenNow(pod, entry))); // a second deletion may shorten the period
     entry.pod = pod.withNodeName(entry.pod.nodeName());
+    entry.overdueAt = overdueAt(pod);
     entry.state = RoomTracker.latest(handle.get(), pod) == null ? State.GONE : State.TERMINATING;
     if (entry.state == State.TERMINATING) {
       entry.reservations.forEach(OpenReservation::reviewLater);

@@ -15,6 +15,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * node, or has a lower priority. Winners and nominated pods take no part, since the trial leaves their room alone.
  */
 final class RoomForecast {
+  static final TrialView VIEW = TrialView.REAL.assuming(Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
+
   /** The number of jobs that are tried beside those that were asked about. It bounds the cost of a long queue. */
   private static final int MAX_RIVALS = 256;
   /** The number of earlier pods that one pod tries to shift. */
@@ -56,6 +59,9 @@ final class RoomForecast {
   private final int lowestPriority;
   private final List<String> freedNodes;
   private final Map<Job, List<PodInfo>> seats = new LinkedHashMap<>();
+  private final List<Job> tried = new ArrayList<>();
+  private final Map<String, PodInfo> earlier;
+  private final SpareResources spare;
 
   /** A job that needs the coming room, with its nodes. {@code isAhead} is as in {@link ComingRoom.Wait}. */
   record Seated(List<PodInfo> placed, boolean isAhead) {}
@@ -79,36 +85,45 @@ final class RoomForecast {
     }
   }
 
-  RoomForecast(Handle handle, List<PodInfo> gone, List<PodInfo> comingBack, List<PodInfo> askedAbout) {
+  /** {@code earlier} has the {@link #outcomes} to begin with. Each pod tries its node there first, and a rival without one is left out. */
+  RoomForecast(Handle handle, List<PodInfo> gone, List<PodInfo> comingBack, List<PodInfo> askedAbout, Map<String, PodInfo> earlier) {
     this.handle = handle;
     this.gone = gone;
     this.comingBack = comingBack;
+    this.earlier = earlier;
     askedAbout.forEach(pod -> asked.put(pod.uid(), pod.nodeName()));
+    spare = new SpareResources(handle, asked.keySet());
     lowestPriority = askedAbout.stream().mapToInt(PodInfo::priority).min().orElse(Integer.MAX_VALUE);
     freedNodes = gone.stream().map(PodInfo::nodeName).distinct().toList();
   }
 
-  /** Returns the jobs that start in the third step, in their order: those that were asked about, and the other waiting ones if wanted. */
-  List<Seated> run(boolean withOtherJobs) {
+  /** Returns the waiting jobs that start in the third step, in their order. */
+  List<Seated> run() {
     List<Job> all = inOrder();
     List<Job> askedJobs = all.stream().filter(job -> job.role == Role.ASKED).toList();
     int lastAsked = askedJobs.isEmpty() ? -1 : all.indexOf(askedJobs.get(askedJobs.size() - 1));
-    List<Job> jobs = withOtherJobs ? all : all.subList(0, lastAsked + 1);
     Set<Job> ahead = Set.copyOf(all.subList(0, Math.max(0, lastAsked)));
-    return TrialView.REAL.assuming(Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK).trial(handle, trial -> {
+    return VIEW.trial(handle, trial -> {
       askedJobs.forEach(job -> job.pods.forEach(trial::remove)); // their own nominations are not in their way
       askedJobs.forEach(job -> seat(trial, job));
-      List<Job> others = jobs.stream().filter(job -> !seats.containsKey(job)).toList();
+      List<Job> others = all.stream().filter(job -> !seats.containsKey(job)).toList();
       StartCheck.vacate(handle, trial, gone);
       seatInOrder(trial, others);
-      return others.stream().filter(job -> job.role == Role.ASKED || (withOtherJobs && job.role == Role.RIVAL)).filter(seats::containsKey)
+      return others.stream().filter(job -> job.role != Role.COMING_BACK).filter(seats::containsKey)
           .map(job -> new Seated(requireNonNull(seats.get(job)), ahead.contains(job))).toList();
     });
   }
 
+  /** Returns the pods that the third step has tried, in their order and by UID. Each names the node that it got, if any. */
+  Map<String, PodInfo> outcomes() {
+    Map<String, PodInfo> pods = new LinkedHashMap<>();
+    tried.forEach(job -> seats.getOrDefault(job, job.pods).forEach(pod -> pods.put(pod.uid(), pod)));
+    return pods;
+  }
+
   private List<Job> inOrder() {
     Map<Object, List<PodInfo>> waiting = new LinkedHashMap<>();
-    handle.podWaits().stream().filter(wait -> asked.containsKey(wait.pod().uid()) || competes(wait)).map(PodWait::pod)
+    handle.podWaits().stream().filter(wait -> asked.containsKey(wait.pod().uid()) || competes(handle, wait)).map(PodWait::pod)
         .forEach(pod -> waiting.computeIfAbsent(requireNonNullElse(gangOf(pod), pod.uid()), job -> new ArrayList<>()).add(pod));
     Stream<Job> returns = comingBack.stream().map(pod -> new Job(Role.COMING_BACK, List.of(pod.withNodeName("")), null, pod.nodeName()));
     Map<Job, Instant> ages = new LinkedHashMap<>();
@@ -119,7 +134,7 @@ final class RoomForecast {
         .sorted(highestFirst.thenComparing(job -> requireNonNull(ages.get(job))).thenComparing(job -> job.head().key())).toList();
   }
 
-  private boolean competes(PodWait wait) {
+  static boolean competes(Handle handle, PodWait wait) {
     PodInfo pod = wait.pod();
     return !wait.isHeld() && pod.nodeName().isEmpty() && !pod.terminating() && HeldRoom.of(handle).ownNode(pod).isEmpty();
   }
@@ -139,13 +154,20 @@ final class RoomForecast {
     int rivals = 0;
     for (Job job : jobs) {
       Object replicas = List.of(RoomService.workloadOf(job.head()), job.head().resources().incoming());
+      PodInfo known = earlier.get(job.head().uid());
       if (job.role != Role.RIVAL) {
         if (!seat(trial, job) && job.gang == null) {
           seatByShifting(trial, job);
         }
-      } else if (!unseated.contains(replicas) && rivals++ < MAX_RIVALS && !seat(trial, job)) {
-        unseated.add(replicas);
+      } else if (!unseated.contains(replicas) && (known == null || !known.nodeName().isEmpty())) {
+        if (known == null && rivals++ >= MAX_RIVALS) {
+          continue;
+        }
+        if (!seat(trial, job)) {
+          unseated.add(replicas);
+        }
       }
+      tried.add(job);
     }
   }
 
@@ -158,27 +180,39 @@ final class RoomForecast {
       }
       return fit.status().isSuccess();
     }
-    return (!job.firstChoice.isEmpty() && seatOn(trial, job, job.firstChoice))
-        || fullestNodeFor(trial, job).filter(node -> seatOn(trial, job, node)).isPresent();
+    PodInfo known = earlier.get(job.head().uid());
+    return (known != null && seatOn(trial, job, known.nodeName())) || seatOn(trial, job, job.firstChoice) || seatOnFullestNode(trial, job);
   }
 
-  private Optional<String> fullestNodeFor(Trial trial, Job job) {
+  /** Mostly the fullest node that has the resources fits, and the others need not be filtered. */
+  private boolean seatOnFullestNode(Trial trial, Job job) {
     Snapshot cluster = trial.snapshot();
-    List<String> nodes = job.role == Role.RIVAL ? freedNodes : cluster.nodes().stream().map(NodeInfo::name).toList();
-    return trial.fits(job.head(), nodes).entrySet().stream().filter(node -> node.getValue().isSuccess()).map(Map.Entry::getKey)
-        .max(Comparator.comparingDouble(node -> fillWith(job.head(), requireNonNull(cluster.node(node)))));
+    Stream<NodeInfo> nodes =
+        job.role == Role.RIVAL ? freedNodes.stream().map(cluster::node).filter(Objects::nonNull) : cluster.nodes().stream();
+    Resources requests = job.head().resources().incoming();
+    List<ResourceName> names = requests.names();
+    List<String> fullestFirst = nodes.filter(spare.mayFit(job.head())).map(node -> Map.entry(node.name(), fillWith(requests, names, node)))
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).map(Map.Entry::getKey).toList();
+    if (fullestFirst.isEmpty()) {
+      return false;
+    }
+    return seatOn(trial, job, fullestFirst.get(0)) || trial.fits(job.head(), fullestFirst).entrySet().stream()
+        .filter(node -> node.getValue().isSuccess()).findFirst().filter(node -> seatOn(trial, job, node.getKey())).isPresent();
   }
 
-  /** Returns the largest part of a resource of the node that is in use with the pod. */
-  private static double fillWith(PodInfo pod, NodeInfo node) {
-    Resources requests = pod.resources().incoming();
-    return requests.names().stream().filter(name -> node.allocatable(name) > 0)
-        .mapToDouble(name -> ((double) node.requested(name) + (double) requests.get(name)) / (double) node.allocatable(name))
-        .max().orElse(0);
+  /** Returns the largest part of a resource of the node that is in use with these requests. */
+  private static double fillWith(Resources requests, List<ResourceName> names, NodeInfo node) {
+    double largest = 0;
+    for (ResourceName name : names) {
+      if (node.allocatable(name) > 0) {
+        largest = Math.max(largest, ((double) node.requested(name) + (double) requests.get(name)) / (double) node.allocatable(name));
+      }
+    }
+    return largest;
   }
 
   private boolean seatOn(Trial trial, Job job, String node) {
-    boolean fits = job.mayUse(node) && trial.place(job.head(), node).isSuccess();
+    boolean fits = !node.isEmpty() && job.mayUse(node) && trial.place(job.head(), node).isSuccess();
     if (fits) {
       seats.put(job, List.of(job.head().withNodeName(node)));
     }

@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.HoldSamples;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.SetMaps;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
@@ -39,9 +41,17 @@ public final class JobRoomInQueues {
   private final Vacancies vacancies;
   private final ShortcutCheck check;
   private final Map<JobRoom, Sums> byHold = new LinkedHashMap<>();
+  private final Map<String, Set<JobRoom>> byMemberUid = new HashMap<>();
+  private final Map<String, Set<JobRoom>> byGoneKey = new HashMap<>();
+  /** The holds with a demand in each queue. */
+  private final Map<String, HoldSamples> byQueue = new HashMap<>();
+  private final UsageSums<JobRoom, Alike> kept = new UsageSums<>(this::keptBy);
 
-  /** The amounts of one hold by queue, with the keys of the pods that are gone at its start. {@code kept} is filled on demand. */
-  private record Sums(Map<String, QueueUsage> demand, Set<String> gone, Map<String, QueueUsage> kept) {}
+  /** The holds in a queue that share an audience, or only its rules. */
+  private record Alike(String queue, Object trait) {}
+
+  /** The amounts of one hold by queue, with the keys of the pods that are gone at its start. */
+  private record Sums(Map<String, QueueUsage> demand, Set<String> gone) {}
 
   JobRoomInQueues(Handle handle, QueueAccounting accounting, Vacancies vacancies) {
     this.handle = handle;
@@ -54,9 +64,29 @@ public final class JobRoomInQueues {
   List<String> holdChanged(JobRoom hold, boolean inForce) {
     Sums after = inForce ? read(hold) : null;
     Sums before = after == null ? byHold.remove(hold) : byHold.put(hold, after);
+    if (before != null) {
+      unindex(hold, before);
+    }
+    if (after != null) {
+      index(hold, after);
+    }
     boolean same = before != null && after != null && before.demand.equals(after.demand) && before.gone.equals(after.gone);
     return same ? List.of()
         : Stream.of(before, after).filter(Objects::nonNull).flatMap(sums -> sums.demand.keySet().stream()).distinct().toList();
+  }
+
+  private void index(JobRoom hold, Sums sums) {
+    hold.arriving().forEach(member -> SetMaps.add(byMemberUid, member.pod().uid(), hold));
+    sums.gone.forEach(key -> SetMaps.add(byGoneKey, key, hold));
+    sums.demand.keySet().forEach(queue -> byQueue.computeIfAbsent(queue, unused -> new HoldSamples()).add(hold));
+    kept.put(hold);
+  }
+
+  private void unindex(JobRoom hold, Sums sums) {
+    hold.arriving().forEach(member -> SetMaps.remove(byMemberUid, member.pod().uid(), hold));
+    sums.gone.forEach(key -> SetMaps.remove(byGoneKey, key, hold));
+    sums.demand.keySet().forEach(queue -> requireNonNull(byQueue.get(queue)).remove(hold));
+    kept.remove(hold);
   }
 
   private Sums read(JobRoom hold) {
@@ -72,7 +102,7 @@ public final class JobRoomInQueues {
         toCome = QueueAmounts.ZERO;
       }
     }
-    return new Sums(demand, hold.inQueues().gone().stream().map(PodInfo::key).collect(Collectors.toSet()), new HashMap<>());
+    return new Sums(demand, hold.inQueues().gone().stream().map(PodInfo::key).collect(Collectors.toSet()));
   }
 
   /** The turn of a gang keeps room in its queues for all members, also for those that it holds new nodes for. */
@@ -91,28 +121,58 @@ public final class JobRoomInQueues {
   }
 
   void podChanged(String key) {
-    byHold.values().stream().filter(sums -> sums.gone.contains(key)).forEach(sums -> sums.kept.clear());
+    byGoneKey.getOrDefault(key, Set.of()).forEach(kept::put);
   }
 
   /** Counts all holds again, since the queues of their pods may have other ancestors now. */
   void queuesEdited() {
     byHold.replaceAll((hold, sums) -> read(hold));
+    byQueue.clear();
+    byHold.forEach(this::index);
   }
 
   /** Returns the room that is kept from a pod in a queue, less the quota that the pod inherits as a replacement. */
   public QueueUsage keptFrom(QueuePod counted, String queue) {
     PodInfo pod = byHold.isEmpty() ? null : handle.pod(counted.key());
-    QueueUsage kept =
-        pod == null ? QueueUsage.ZERO : against(pod, queue).map(hold -> kept(hold, queue)).reduce(QueueUsage.ZERO, QueueUsage::plus);
+    QueueUsage sum = pod == null ? QueueUsage.ZERO : sumAgainst(pod, queue);
+    if (pod != null && check.isOn()) {
+      check.expectSame("the room that holds keep from pod " + pod.key() + " in queue " + queue, sum, () -> against(pod, queue)
+          .map(hold -> demandLessGone(hold).getOrDefault(queue, QueueUsage.ZERO)).reduce(QueueUsage.ZERO, QueueUsage::plus));
+    }
     QueueUsage inherited = vacancies.passedOnTo(counted, queue);
-    return inherited.equals(QueueUsage.ZERO) ? kept : kept.minus(inherited);
+    return inherited.equals(QueueUsage.ZERO) ? sum : sum.minus(inherited);
+  }
+
+  /** Takes the sums for all rules that keep the pod out, and corrects them for the holds of its own service. */
+  private QueueUsage sumAgainst(PodInfo pod, String queue) {
+    HoldSamples holds = byQueue.get(queue);
+    if (holds == null) {
+      return QueueUsage.ZERO;
+    }
+    HoldSamples.Samples samples = holds.of(HeldRoom.of(handle).ownersOf(pod));
+    List<Object> closedRules =
+        samples.foreign().stream().filter(hold -> isAgainst(hold, pod)).map(hold -> hold.audience().rules()).toList();
+    QueueUsage sum = QueueUsage.ZERO;
+    for (Object rules : closedRules) {
+      sum = sum.plus(kept.get(new Alike(queue, rules)));
+    }
+    for (JobRoom own : samples.own()) {
+      boolean isCounted = closedRules.contains(own.audience().rules());
+      if (isCounted != isAgainst(own, pod)) {
+        QueueUsage part = kept.get(new Alike(queue, own.audience()));
+        sum = isCounted ? sum.minus(part) : sum.plus(part);
+      }
+    }
+    return sum;
   }
 
   /** Returns the holds in a queue that apply to the pod. A pod that has won room by a request passes them. */
   public Stream<JobRoom> against(PodInfo pod, String queue) {
-    return List.copyOf(byHold.keySet()).stream()
-        .filter(hold -> queuesOf(hold).contains(queue) && HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED
-            && handle.room().reservationOf(pod) == null);
+    return List.copyOf(byHold.keySet()).stream().filter(hold -> queuesOf(hold).contains(queue) && isAgainst(hold, pod));
+  }
+
+  private boolean isAgainst(JobRoom hold, PodInfo pod) {
+    return HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED && handle.room().reservationOf(pod) == null;
   }
 
   /** Returns the demand of a hold's pods in a queue, as it was when the hold or a queue last changed. */
@@ -128,31 +188,29 @@ public final class JobRoomInQueues {
 
   /** Returns the hold that keeps room for this pod, other than one that awaits starting nodes. */
   public Optional<JobRoom> holdFor(PodInfo pod) {
-    return byHold.keySet().stream().filter(hold -> hold.awaitsNodesUntil() == null)
-        .filter(hold -> hold.arriving().stream().anyMatch(member -> member.pod().uid().equals(pod.uid()))).findFirst();
+    return byMemberUid.getOrDefault(pod.uid(), Set.of()).stream().filter(hold -> hold.awaitsNodesUntil() == null).findFirst();
   }
 
-  private QueueUsage kept(JobRoom hold, String queue) {
-    Sums sums = requireNonNull(byHold.get(hold));
-    if (sums.kept.isEmpty()) {
-      sums.kept.putAll(demandLessGone(hold, sums));
-    } else if (check.isOn()) {
-      check.expectSame("the room that a hold keeps in queues", sums.kept, () -> demandLessGone(hold, sums));
-    }
-    return sums.kept.getOrDefault(queue, QueueUsage.ZERO);
+  private Map<Alike, QueueUsage> keptBy(JobRoom hold) {
+    Map<Alike, QueueUsage> parts = new HashMap<>();
+    demandLessGone(hold).forEach((queue, usage) -> {
+      parts.put(new Alike(queue, hold.audience()), usage);
+      parts.put(new Alike(queue, hold.audience().rules()), usage);
+    });
+    return parts;
   }
 
-  private Map<String, QueueUsage> demandLessGone(JobRoom hold, Sums sums) {
-    Map<String, QueueUsage> kept = new HashMap<>(sums.demand);
+  private Map<String, QueueUsage> demandLessGone(JobRoom hold) {
+    Map<String, QueueUsage> rests = new HashMap<>(requireNonNull(byHold.get(hold)).demand);
     for (PodInfo pod : hold.inQueues().gone()) {
       QueuePod counted = accounting.pod(pod.key());
       if (counted != null && counted.placed() && counted.uid().equals(pod.uid())) {
-        add(kept, accounting.membership(counted), QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
+        add(rests, accounting.membership(counted), QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
       }
     }
-    kept.replaceAll(
+    rests.replaceAll(
         (name, rest) -> new QueueUsage(positivePart(rest.allocated()), positivePart(rest.allocatedNonPreemptible()), QueueAmounts.ZERO));
-    return kept;
+    return rests;
   }
 
   private static QueueAmounts positivePart(QueueAmounts amounts) {

@@ -421,6 +421,7 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.recount();
     jobRoom.queuesEdited();
+    vacancies.queuesEdited();
     notify(each -> each.specChanged(queue));
     lost.queuesEdited();
     publisher.specChanged(queue);
@@ -449,6 +450,7 @@ public final class SchedulerQueues implements QueueListener {
     version++;
     planned.podChanged(pod);
     jobRoom.podChanged(pod);
+    vacancies.podChanged(pod);
     podWarnings.podChanged(pod);
     placed.podChanged(pod);
     pending.podChanged(pod);

@@ -1,9 +1,12 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.SetMaps;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
@@ -16,11 +19,12 @@ import io.berth.resize.queues.QueueUsage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -39,54 +43,140 @@ public final class Vacancies {
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
   private final Map<String, List<Vacancy>> byService = new LinkedHashMap<>();
   private final Map<String, Set<Vacancy>> byQueue = new LinkedHashMap<>();
+  /** The vacancies without an heir, oldest first. */
+  private final Map<Replica, Set<Vacancy>> unfilled = new HashMap<>();
+  private final Map<String, Set<Vacancy>> byNode = new HashMap<>();
+  private final Map<String, Set<Vacancy>> byHeirUid = new HashMap<>();
+  private final Map<String, Vacancy> byClaimantUid = new HashMap<>();
+  /** By the keys of their old pods and of their predecessors, whose charges decide what they pass on. */
+  private final Map<String, Set<Vacancy>> byPodKey = new HashMap<>();
+  private final UsageSums<Vacancy, Scope> held = new UsageSums<>(each -> inScopes(each, each.isHeld() ? each.usage() : QueueUsage.ZERO));
+  private final UsageSums<Vacancy, Scope> inherited = new UsageSums<>(each -> inScopes(each, passedOnBy(each, false)));
+  /** The quota that old pods pass on to pending replacements, beyond the inherited part. */
+  private final UsageSums<Vacancy, Scope> offered =
+      new UsageSums<>(each -> inScopes(each, passedOnBy(each, each.isWanted()).minus(passedOnBy(each, false))));
+  private final List<UsageSums<Vacancy, Scope>> allSums = List.of(held, inherited, offered);
   private Function<PodInfo, @Nullable Replica> identity = pod -> null;
+  private Consumer<Vacancy> listener = vacancy -> {};
+  private long nextNumber;
+
+  /** The vacancies in a queue or below it. Unless they are empty, a service and a PodGroup narrow them down. */
+  private record Scope(String queue, String service, String group) {}
 
   Vacancies(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
+    ShortcutCheck check = ShortcutCheck.of(handle);
+    check.addAudit(() -> allSums.forEach(sums -> sums.audit(check, each -> "the vacancy of pod " + each.pod.key())));
   }
 
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
   public void identifyWith(Function<PodInfo, @Nullable Replica> function) {
     identity = function;
+    HeldRoom.of(handle).readOwnersWith(this::ownersOf);
+  }
+
+  /** Sets the callback for a vacancy that is added, removed, filled, reopened or moved. */
+  public void onChange(Consumer<Vacancy> callback) {
+    listener = callback;
   }
 
   /** Adds a vacancy, unless its pod has one. */
   public void add(Vacancy vacancy) {
     if (byUid.putIfAbsent(vacancy.pod.uid(), vacancy) == null) {
-      queues.outdateAnswers();
-      vacancy.predecessors = of(vacancy.replica.service()).stream().filter(earlier -> earlier.hasHeir(vacancy.pod))
-          .flatMap(earlier -> Stream.concat(earlier.predecessors.stream(), Stream.of(earlier.pod.uid())))
-          .filter(byUid::containsKey).toList();
-      byQueue.computeIfAbsent(vacancy.membership.queue(), unused -> new LinkedHashSet<>()).add(vacancy);
+      vacancy.number = nextNumber++;
+      vacancy.predecessors = byHeirUid.getOrDefault(vacancy.pod.uid(), Set.of()).stream()
+          .flatMap(Vacancy::podAndPredecessors).filter(pod -> leftBy(pod) != null).toList();
+      vacancy.podAndPredecessors().forEach(pod -> SetMaps.add(byPodKey, pod.key(), vacancy));
+      SetMaps.add(byNode, vacancy.pod.nodeName(), vacancy);
+      SetMaps.add(byQueue, vacancy.membership.queue(), vacancy);
       byService.computeIfAbsent(vacancy.replica.service(), unused -> new CopyOnWriteArrayList<>()).add(vacancy);
+      setHeir(vacancy, null);
     }
   }
 
   public void remove(Vacancy vacancy) {
     queues.outdateAnswers();
     byUid.remove(vacancy.pod.uid());
-    byQueue.computeIfPresent(vacancy.membership.queue(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
+    SetMaps.remove(byNode, vacancy.pod.nodeName(), vacancy);
+    SetMaps.remove(byQueue, vacancy.membership.queue(), vacancy);
+    SetMaps.remove(unfilled, vacancy.replica, vacancy);
+    vacancy.uidsOfHeirs().forEach(uid -> SetMaps.remove(byHeirUid, uid, vacancy));
+    vacancy.podAndPredecessors().forEach(pod -> SetMaps.remove(byPodKey, pod.key(), vacancy));
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
+    allSums.forEach(sums -> sums.remove(vacancy));
+    podChanged(vacancy.pod.key());
+    listener.accept(vacancy);
+  }
+
+  /** Sets whether the place is held, and for which pod. */
+  public void assign(Vacancy vacancy, Vacancy.State state, @Nullable PodInfo claimant) {
+    if (vacancy.claimant != null) {
+      byClaimantUid.remove(vacancy.claimant.uid(), vacancy);
+    }
+    vacancy.claimant = claimant;
+    if (claimant != null) {
+      byClaimantUid.put(claimant.uid(), vacancy);
+    }
+    if (vacancy.state != state) {
+      vacancy.state = state;
+      recount(vacancy);
+    }
+  }
+
+  /** Exchanges the nodes and devices of two places. */
+  public void swap(Vacancy one, Vacancy other) {
+    List<Vacancy> both = List.of(one, other);
+    both.forEach(each -> SetMaps.remove(byNode, each.pod.nodeName(), each));
+    one.swapWith(other);
+    both.forEach(each -> SetMaps.add(byNode, each.pod.nodeName(), each));
+    both.forEach(listener);
+  }
+
+  void podChanged(String key) {
+    byPodKey.getOrDefault(key, Set.of()).forEach(this::recount);
+  }
+
+  void queuesEdited() {
+    all().forEach(this::recount);
+  }
+
+  private void recount(Vacancy vacancy) {
+    queues.outdateAnswers();
+    if (contains(vacancy)) {
+      allSums.forEach(sums -> sums.put(vacancy));
+    }
+  }
+
+  public boolean contains(Vacancy vacancy) {
+    return vacancy.equals(leftBy(vacancy.pod));
   }
 
   /** Lets a new pod take over the room, up to these amounts. If it needs nothing of the place's measure, no later pod will either. */
   public void fill(Vacancy vacancy, PodInfo heir, QueueAmounts needed) {
     QueueAmounts part = PartialRoom.min(vacancy.room(), needed);
     vacancy.parts.put(heir.uid(), part);
+    SetMaps.add(byHeirUid, heir.uid(), vacancy);
     boolean leavesRest = part.get(vacancy.measure()).signum() > 0 && vacancy.room().get(vacancy.measure()).signum() > 0;
     setHeir(vacancy, leavesRest ? null : heir);
   }
 
   public void reopen(Vacancy vacancy, PodInfo formerHeir) {
     vacancy.parts.remove(formerHeir.uid());
+    SetMaps.remove(byHeirUid, formerHeir.uid(), vacancy);
     setHeir(vacancy, null);
   }
 
   private void setHeir(Vacancy vacancy, @Nullable PodInfo heir) {
-    queues.outdateAnswers();
     vacancy.heir = heir;
     vacancy.rest = vacancy.isPartlyFilled() ? PartialRoom.standInFor(vacancy, handle.effectiveRequests()) : null;
+    if (heir == null) {
+      unfilled.computeIfAbsent(vacancy.replica, unused -> new TreeSet<>(Vacancy.OLDEST_FIRST)).add(vacancy);
+    } else {
+      SetMaps.remove(unfilled, vacancy.replica, vacancy);
+    }
+    recount(vacancy);
+    listener.accept(vacancy);
   }
 
   public boolean isGone(Vacancy vacancy) {
@@ -110,6 +200,16 @@ public final class Vacancies {
     return byService.getOrDefault(service, List.of());
   }
 
+  public Set<Vacancy> on(String node) {
+    return byNode.getOrDefault(node, Set.of());
+  }
+
+  /** Returns whether the place is in the pod's position and queue, and has no heir yet. */
+  public boolean mayFill(PodInfo pod, Vacancy place) {
+    return place.heir == null && place.replica.equals(identity.apply(pod))
+        && place.membership.queue().equals(queues.job(pod).membership().queue());
+  }
+
   public @Nullable Vacancy leftBy(PodInfo pod) {
     return byUid.get(pod.uid());
   }
@@ -117,9 +217,17 @@ public final class Vacancies {
   /** Returns the vacancies that the pod has filled or may fill. */
   public Stream<Vacancy> openTo(PodInfo pod) {
     Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
-    return replica == null ? Stream.empty() : of(replica.service()).stream()
-        .filter(each -> each.hasHeir(pod) || (each.heir == null && each.replica.equals(replica)))
-        .filter(each -> each.membership.queue().equals(queues.job(pod).membership().queue()));
+    if (replica == null) {
+      return Stream.empty();
+    }
+    String queue = queues.job(pod).membership().queue();
+    Stream<Vacancy> filledUp = filledBy(pod).stream().filter(each -> each.heir != null || !each.replica.equals(replica));
+    return Stream.concat(filledUp, unfilled.getOrDefault(replica, Set.of()).stream()).filter(each -> each.membership.queue().equals(queue));
+  }
+
+  /** Returns the vacancies that the pod has filled, wholly or in part. */
+  public List<Vacancy> filledBy(PodInfo pod) {
+    return List.copyOf(byHeirUid.getOrDefault(pod.uid(), Set.of()));
   }
 
   public boolean isReplacement(PodInfo pod) {
@@ -131,7 +239,13 @@ public final class Vacancies {
    * whichever room comes free first: a service that stops slowly would take the room of one that stops fast.
    */
   public boolean awaitsPredecessor(PodInfo pod) {
-    return !byUid.isEmpty() && openTo(pod).anyMatch(each -> each.claimant != null && each.claimant.uid().equals(pod.uid()));
+    return claimedBy(pod) != null;
+  }
+
+  /** Returns the place whose {@link Vacancy#claimant} the pod is. */
+  public @Nullable Vacancy claimedBy(PodInfo pod) {
+    Vacancy place = byClaimantUid.get(pod.uid());
+    return place != null && place.membership.queue().equals(queues.job(pod).membership().queue()) ? place : null;
   }
 
   /**
@@ -148,6 +262,23 @@ public final class Vacancies {
     String group = own.membership.podGroup();
     return other -> other.replica.service().equals(own.replica.service())
         || (!group.isEmpty() && group.equals(other.membership.podGroup()) && pod.namespace().equals(other.pod.namespace()));
+  }
+
+  /** Returns the service and the PodGroup whose places may be {@link #usableBy} the pod. */
+  private List<String> ownersOf(PodInfo pod) {
+    Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
+    return replica == null ? List.of() : openTo(pod).findFirst().map(Vacancy::owners).orElse(List.of(replica.service()));
+  }
+
+  /** Returns everything of these places that {@link #accessOf} reads. */
+  public JobRoom.Audience audienceOf(List<Vacancy> places) {
+    Set<Object> rules = new HashSet<>();
+    Set<String> owners = new HashSet<>();
+    for (Vacancy each : places) {
+      rules.add(List.of(each.membership.queue(), each.membership.preemptible(), each.priority));
+      owners.addAll(each.owners());
+    }
+    return new JobRoom.Audience(rules, owners);
   }
 
   /** Returns {@link #accessOf} for a hold. The places of a service mostly have the same rules, so one stands for its equals. */
@@ -176,8 +307,31 @@ public final class Vacancies {
       return QueueUsage.ZERO;
     }
     PodInfo pod = handle.pod(counted.key());
-    Predicate<Vacancy> isWanted = each -> each.heir == null && each.isHeld() && each.state != Vacancy.State.AWAITS_OTHER_SIZE;
-    return passedOnIn(queue, pod != null && isReplacement(pod) ? isWanted.and(usableBy(pod)) : each -> false);
+    QueueUsage ofOthers = inherited.get(new Scope(queue, "", ""));
+    Vacancy own = pod == null ? null : openTo(pod).findFirst().orElse(null);
+    return own == null ? ofOthers : ofOthers.plus(sumBeside(own, offered, queue));
+  }
+
+  /** Returns the sum over the service and the PodGroup of a place. */
+  private static QueueUsage sumBeside(Vacancy own, UsageSums<Vacancy, Scope> sums, String queue) {
+    String service = own.replica.service();
+    QueueUsage ofService = sums.get(new Scope(queue, service, ""));
+    return own.group().isEmpty() ? ofService
+        : ofService.plus(sums.get(new Scope(queue, "", own.group()))).minus(sums.get(new Scope(queue, service, own.group())));
+  }
+
+  private Map<Scope, QueueUsage> inScopes(Vacancy vacancy, QueueUsage usage) {
+    if (usage.equals(QueueUsage.ZERO)) {
+      return Map.of();
+    }
+    Map<Scope, QueueUsage> parts = new HashMap<>();
+    for (QueueInfo queue : queues.accounting().tree().path(vacancy.membership.queue())) {
+      for (String service : List.of("", vacancy.replica.service())) {
+        parts.put(new Scope(queue.name(), service, ""), usage);
+        parts.put(new Scope(queue.name(), service, vacancy.group()), usage);
+      }
+    }
+    return parts;
   }
 
   /** Returns whether the pod replaces a replica whose quota is held for it, and whose node it cannot use. */
@@ -191,28 +345,29 @@ public final class Vacancies {
 
   /** Returns the non-preemptible quota that terminating pods have passed on, or pass on to replacements that need other nodes. */
   public QueueUsage passedOnElsewhere(String queue) {
-    return passedOnIn(queue, Vacancies::awaitsOtherNode);
+    return in(queue).map(each -> passedOnBy(each, awaitsOtherNode(each))).reduce(QueueUsage.ZERO, QueueUsage::plus);
   }
 
   /** Returns the usage that a queue counts twice: the part of terminating pods that their heirs are charged for too. */
   QueueUsage countedTwiceIn(String queue) {
-    QueueAmounts nonPreemptible = passedOnIn(queue, each -> false).allocatedNonPreemptible();
+    QueueAmounts nonPreemptible = inherited.get(new Scope(queue, "", "")).allocatedNonPreemptible();
     QueueAmounts all = in(queue).filter(each -> each.membership.preemptible() && !isGone(each)).map(Vacancy::filled)
         .reduce(nonPreemptible, QueueAmounts::plus);
     return new QueueUsage(all, nonPreemptible, QueueAmounts.ZERO);
   }
 
-  /** The other old pods pass on only as much as their heirs have, so a replica counts with the larger of its two pods. */
-  private QueueUsage passedOnIn(String queue, Predicate<Vacancy> passesOnAll) {
-    QueueAmounts sum = in(queue).filter(each -> !each.parts.isEmpty() || passesOnAll.test(each)).filter(this::isOldestOfItsReplica)
-        .map(each -> passesOnAll.test(each) ? quotaStillUsedBy(each) : PartialRoom.min(quotaStillUsedBy(each), each.filled()))
-        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-    return new QueueUsage(QueueAmounts.ZERO, sum, QueueAmounts.ZERO);
+  /** Unless it passes on all, an old pod passes on as much as its heirs have. So a replica counts with the larger of its two pods. */
+  private QueueUsage passedOnBy(Vacancy vacancy, boolean all) {
+    if ((!all && vacancy.parts.isEmpty()) || !isOldestOfItsReplica(vacancy)) {
+      return QueueUsage.ZERO;
+    }
+    QueueAmounts used = quotaStillUsedBy(vacancy);
+    return new QueueUsage(QueueAmounts.ZERO, all ? used : PartialRoom.min(used, vacancy.filled()), QueueAmounts.ZERO);
   }
 
   /** Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. */
   private boolean isOldestOfItsReplica(Vacancy vacancy) {
-    return vacancy.predecessors.stream().flatMap(uid -> Stream.ofNullable(byUid.get(uid)))
+    return vacancy.predecessors.stream().flatMap(pod -> Stream.ofNullable(leftBy(pod)))
         .allMatch(earlier -> quotaStillUsedBy(earlier).equals(QueueAmounts.ZERO));
   }
 
@@ -228,7 +383,20 @@ public final class Vacancies {
 
   /** Returns a planned usage by queue, with the held replicas that this pod does not replace. */
   public Function<String, QueueUsage> addedFor(PodInfo pod, Function<String, QueueUsage> usage) {
-    return byUid.isEmpty() ? usage : queue -> usage.apply(queue).plus(sumIn(queue, usableBy(pod).negate().and(Vacancy::isHeld)));
+    return byUid.isEmpty() ? usage : queue -> usage.apply(queue).plus(held.get(new Scope(queue, "", ""))).minus(heldFor(pod, queue));
+  }
+
+  /** Returns the usage of the held places that are {@link #usableBy} the pod. */
+  private QueueUsage heldFor(PodInfo pod, String queue) {
+    Vacancy own = openTo(pod).findFirst().orElse(null);
+    if (own != null) {
+      return sumBeside(own, held, queue);
+    }
+    Replica replica = identity.apply(pod);
+    if (replica == null || !replica.sharesStatefulSetWith(replica) || queues.pathOf(pod).noneMatch(queue::equals)) {
+      return QueueUsage.ZERO;
+    }
+    return held.get(new Scope(queues.job(pod).membership().queue(), replica.service(), ""));
   }
 
   /** Returns the requests of the replacements that do not exist yet. They keep their queue its fair share. */
@@ -253,7 +421,7 @@ public final class Vacancies {
           ? usage.allocated().minus(below.computeIfAbsent(each.priority, priority -> queues.placed().chargesBelow(name, priority)))
           : usage.allocatedNonPreemptible();
       if (queue == null || QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(each.room())) != null) {
-        each.state = Vacancy.State.GIVEN_UP;
+        assign(each, Vacancy.State.GIVEN_UP, each.claimant);
         usage = usage.minus(each.usage());
       }
     }

@@ -10,6 +10,7 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The place of a replica that is terminating or has just gone. It keeps the pod's charge, since its claims and PodGroup may not last. */
 public final class Vacancy {
+  public static final Comparator<Vacancy> OLDEST_FIRST = Comparator.comparingLong(each -> each.number);
+
   public final Replica replica;
   public final Membership membership;
   public final int priority;
@@ -32,13 +35,15 @@ public final class Vacancy {
   public Instant creatable;
   /** The replacement that has filled the place up, with the node that it has or has won. Set it with {@link Vacancies#fill}. */
   public @Nullable PodInfo heir;
-  /** The pending replacement that waits for the old pod to make room, and needs no other remedy. */
+  /** The pending replacement that waits for the old pod to make room, and needs no other remedy. See {@link Vacancies#assign}. */
   public @Nullable PodInfo claimant;
   public State state = State.NEEDLESS;
   /** Set if the replacement cannot use the node. It still needs the quota, to start elsewhere. */
   public boolean isNodeGivenUp;
-  /** The UIDs of the earlier pods of this replica that still had vacancies when this one began. */
-  List<String> predecessors = List.of();
+  /** The position in the order of addition. */
+  public long number;
+  /** The earlier pods of this replica that still had vacancies when this one began. */
+  List<PodInfo> predecessors = List.of();
 
   /** The part of the charge that each new pod has taken over, by its UID. A place has several if they are smaller than the old pod. */
   final Map<String, QueueAmounts> parts = new LinkedHashMap<>();
@@ -77,6 +82,24 @@ public final class Vacancy {
 
   public boolean isHeld() {
     return state == State.AWAITS_CREATION || state == State.AWAITS_START || state == State.AWAITS_OTHER_SIZE;
+  }
+
+  /** Returns whether the place is held for a replacement of its own. */
+  public boolean isWanted() {
+    return heir == null && (state == State.AWAITS_CREATION || state == State.AWAITS_START);
+  }
+
+  /** Returns the key of the old pod's PodGroup, or the empty string. */
+  String group() {
+    return membership.podGroup().isEmpty() ? "" : pod.namespace() + "/" + membership.podGroup();
+  }
+
+  List<String> owners() {
+    return membership.podGroup().isEmpty() ? List.of(replica.service()) : List.of(replica.service(), group());
+  }
+
+  Stream<PodInfo> podAndPredecessors() {
+    return Stream.concat(Stream.of(pod), predecessors.stream());
   }
 
   public boolean holdsNode() {
@@ -126,7 +149,7 @@ public final class Vacancy {
   }
 
   /** Exchanges the nodes and devices of two places. */
-  public void swapWith(Vacancy other) {
+  void swapWith(Vacancy other) {
     String node = pod.nodeName();
     List<AllocationResult> own = devices;
     moveTo(other.pod.nodeName(), other.devices);

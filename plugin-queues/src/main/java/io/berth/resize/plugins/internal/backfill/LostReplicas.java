@@ -7,6 +7,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
@@ -26,26 +27,21 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
-import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
-import io.berth.resize.plugins.internal.limits.Remedies;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
-import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A replica that begins to terminate leaves a {@link Vacancy}, unless the scheduler has evicted it.
  *   <li>The next pod in its position that gets or wins a node {@linkplain ReplicaHeirs fills} it.
- *   <li>Of the other vacancies, as many are held as the service lacks pods. A pending pod for each of them waits, and evicts no pod.
- *       Pods of {@linkplain ReplicaSizes another size} may need more.
+ *   <li>Of the other vacancies, as many are held as the service {@linkplain NeededPlaces lacks pods}. A pending pod for each of them
+ *       waits, and evicts no pod. Pods of {@linkplain ReplicaSizes another size} may need more.
  *   <li>A review ends those that are above the quota or whose {@linkplain ReplicaDeadlines time} is up. One whose node is of no use keeps
  *       only its quota.
  * </ol>
@@ -76,9 +72,6 @@ final class LostReplicas {
   /** No event of a pod shows that a service has shrunk after its old pods have gone. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
 
-  private static final Comparator<Vacancy> MOST_USEFUL_FIRST =
-      Comparator.comparing(Vacancy::isPartlyFilled).thenComparing(each -> each.isNodeGivenUp);
-
   private final Handle handle;
   private final SchedulerQueues queues;
   private final LostMembers lostMembers;
@@ -90,7 +83,7 @@ final class LostReplicas {
   private final ReplicaHeirs heirs;
   /** The pods of services that are not terminating. */
   private final Usage<Replica> pods;
-  private final Batch retried;
+  private final NeededPlaces needed;
   private final Alarm alarm;
 
   LostReplicas(Handle handle, Duration period, LostMembers lostMembers) {
@@ -100,13 +93,12 @@ final class LostReplicas {
     vacancies = queues.vacancies();
     controllers = PodControllers.of(handle);
     controllers.readDeployments();
-    vacancies.identifyWith(controllers::replicaOf);
     room = new ReplicaRoom(handle, queues, lostMembers);
-    retried = new Batch(handle, Duration.ZERO, this::retry);
     alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
     deadlines = new ReplicaDeadlines(handle, vacancies, period);
     sizes = new ReplicaSizes(handle, queues, pods);
+    needed = new NeededPlaces(handle, queues, pods, sizes, this::retry);
     heirs = new ReplicaHeirs(handle, vacancies, sizes);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
@@ -126,7 +118,7 @@ final class LostReplicas {
     }
     List<PodInfo> candidates = possibleHeirs();
     candidates.forEach(pod -> heirs.fill(pod, place -> !stored.contains(place)));
-    vacancies.services().forEach(this::changed);
+    vacancies.services().forEach(service -> hold(needed.renew(service)));
     candidates.forEach(this::fillIfStateIsOutdated);
   }
 
@@ -145,7 +137,7 @@ final class LostReplicas {
    * has got its room after the last write.
    */
   private void fillIfStateIsOutdated(PodInfo pod) {
-    if (heirs.filledBy(pod).isEmpty() && sizes.hasRoomToSpareFor(pod)) {
+    if (vacancies.filledBy(pod).isEmpty() && sizes.hasRoomToSpareFor(pod)) {
       heirs.fill(pod);
       changed(requireNonNull(controllers.replicaOf(pod)).service());
     }
@@ -159,9 +151,10 @@ final class LostReplicas {
     PodInfo pod = charge.pod();
     boolean hadNode = before != null && before.allocated();
     boolean isWinner = handle.room().reservationOf(pod) != null;
+    needed.podChanged(charge.key(), pod, after != null && !after.allocated() && !isWinner);
     if (after == null && hadNode) {
       left(charge.key(), pod);
-    } else if (charge.allocated() && !hadNode && (!isWinner || !heirs.filledBy(pod).isEmpty())) {
+    } else if (charge.allocated() && !hadNode && (!isWinner || !vacancies.filledBy(pod).isEmpty())) {
       heirs.fill(pod); // any other winner had its room before the vacancy began
     } else if (!charge.allocated() && !isWinner) {
       heirs.reopen(pod);
@@ -199,7 +192,9 @@ final class LostReplicas {
 
   private void add(Vacancy vacancy) {
     vacancies.add(vacancy);
-    waitingIn(vacancy.replica).forEach(pod -> retried.add(pod.key())); // they may pass the quota now
+    if (isGone(vacancy)) {
+      needed.retryAllIn(vacancy.replica); // they may pass the quota now
+    }
     changed(vacancy.replica.service());
   }
 
@@ -222,19 +217,27 @@ final class LostReplicas {
   /** A winner's request holds its room, so the vacancy must not hold it a second time. Nor must it beside the hold of a gang. */
   private void holdChanged(RoomHold hold, boolean inForce) {
     RoomRequest.Placement first = hold.arriving().get(0);
-    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS) {
-      hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).map(each -> each.replica.service())
-          .distinct().toList().forEach(room::update);
+    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && hold instanceof JobRoom job && job.audience().owners().isEmpty()) { // that of a gang
+      room.update(hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).toList());
     } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !RoomTracker.of(handle).isPlaced(first.pod())) {
-      vacancies.openTo(first.pod()).findFirst().ifPresent(vacancy -> {
-        if (inForce) {
-          heirs.fill(first.pod().withNodeName(first.node()));
-        } else {
-          heirs.reopen(first.pod());
-        }
-        changed(vacancy.replica.service());
-      });
+      requestChanged(first, inForce);
     }
+  }
+
+  /** A surplus pod has won other room than that of the claimants, and fills no place. */
+  private void requestChanged(RoomRequest.Placement winner, boolean inForce) {
+    Charge<Replica> charge = pods.charge(winner.pod().uid());
+    Replica replica = controllers.replicaOf(winner.pod());
+    if (replica == null) {
+      return;
+    }
+    if (!inForce) {
+      heirs.reopen(winner.pod());
+    } else if (vacancies.isReplacement(winner.pod())) {
+      heirs.fill(winner.pod().withNodeName(winner.node()));
+    }
+    needed.podChanged(replica, winner.pod(), !inForce && charge != null && !charge.allocated());
+    changed(replica.service());
   }
 
   private static boolean isPending(RoomRequest.Placement winner) {
@@ -247,72 +250,13 @@ final class LostReplicas {
 
   private void changed(String service) {
     if (!vacancies.of(service).isEmpty()) {
-      holdAsManyAsNeeded(service);
-      alarm.ringBy(handle.timers().now().plus(REVIEW_DELAY));
+      hold(needed.update(service));
     }
   }
 
-  private void holdAsManyAsNeeded(String service) {
-    Set<String> before = claimantsOf(service);
-    byPosition(service).forEach(this::holdAsManyAsNeeded);
-    sizes.holdWhatIsLacking(vacancies.of(service));
-    Set<String> after = claimantsOf(service);
-    Stream.concat(before.stream(), after.stream()).filter(key -> before.contains(key) != after.contains(key)).forEach(retried::add);
-    room.update(service);
-  }
-
-  private void holdAsManyAsNeeded(Replica replica, List<Vacancy> places) {
-    Iterator<PodInfo> waiting = waitingIn(replica).iterator();
-    int uncreated = controllers.wantedIn(replica, places.get(places.size() - 1).pod) - pods.charges(replica).size();
-    List<Vacancy> unheld = places.stream().filter(place -> !place.isHeld() || place.state == Vacancy.State.AWAITS_OTHER_SIZE).toList();
-    for (Vacancy place : places.stream().sorted(MOST_USEFUL_FIRST).toList()) {
-      place.claimant = null;
-      if (place.state == Vacancy.State.GIVEN_UP) {
-        continue;
-      }
-      if (place.heir == null && waiting.hasNext()) {
-        PodInfo next = waiting.next();
-        place.state = Vacancy.State.AWAITS_START;
-        place.claimant = place.holdsNode() && isComingFree(place) && hasGpusFor(place, next) ? next : null;
-      } else if (place.heir == null && uncreated > 0) {
-        place.state = Vacancy.State.AWAITS_CREATION;
-        uncreated--;
-      } else {
-        place.state = Vacancy.State.NEEDLESS;
-      }
-    }
-    if (unheld.stream().anyMatch(place -> place.isHeld() && !isGone(place))) { // its quota is passed on from now on
-      waitingIn(replica).forEach(pod -> retried.add(pod.key()));
-    }
-  }
-
-  private Set<String> claimantsOf(String service) {
-    return vacancies.of(service).stream().flatMap(each -> Stream.ofNullable(each.claimant)).map(PodInfo::key)
-        .collect(Collectors.toCollection(LinkedHashSet::new));
-  }
-
-  /** A larger pod may need several places. It makes a request for them, so that its siblings do not wait for the same ones. */
-  private boolean hasGpusFor(Vacancy place, PodInfo replacement) {
-    QueueAmounts demand = queues.demandOf(List.of(replacement));
-    return demand.get(QueueResource.GPU).compareTo(place.room().get(QueueResource.GPU)) <= 0;
-  }
-
-  private boolean isComingFree(Vacancy place) {
-    PodInfo old = RoomTracker.latest(handle, place.pod);
-    Instant now = handle.timers().now();
-    if (old == null) {
-      return queues.ended().deadlineOf(place.pod).isAfter(now);
-    }
-    return handle.room().isLeaving(old) && Remedies.endsSoon(old, now);
-  }
-
-  private Map<Replica, List<Vacancy>> byPosition(String service) {
-    return vacancies.of(service).stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList()));
-  }
-
-  private List<PodInfo> waitingIn(Replica replica) {
-    return pods.pendingPods(replica) == 0 ? List.of() : pods.charges(replica).stream().filter(charge -> !charge.allocated())
-        .map(Charge::pod).filter(pod -> handle.room().reservationOf(pod) == null).toList();
+  private void hold(Set<Vacancy> changedPlaces) {
+    room.update(changedPlaces);
+    alarm.ringBy(handle.timers().now().plus(REVIEW_DELAY));
   }
 
   private void review() {
@@ -325,9 +269,10 @@ final class LostReplicas {
     vacancies.giveUpAboveQuota();
     giveUpUseless();
     for (String service : services) {
-      holdAsManyAsNeeded(service);
+      room.update(needed.renew(service));
       if (vacancies.of(service).stream().allMatch(this::isSettled)) {
         vacancies.of(service).forEach(vacancies::remove);
+        room.update(needed.update(service));
       } else {
         alarm.ringBy(now.plus(REVIEW_INTERVAL));
       }
@@ -338,13 +283,13 @@ final class LostReplicas {
     Map<Replica, Boolean> lacksClaim = new HashMap<>();
     List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state) {
       case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod);
-      case AWAITS_START -> lacksClaim.computeIfAbsent(place.replica, key -> waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
+      case AWAITS_START ->
+          lacksClaim.computeIfAbsent(place.replica, key -> needed.waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
       case AWAITS_OTHER_SIZE -> true; // the rollout has yet to reach the pod that needs it
       case NEEDLESS, GIVEN_UP -> false;
     });
     expired.forEach(vacancies::remove);
-    expired.stream().map(each -> each.replica).distinct().flatMap(replica -> waitingIn(replica).stream())
-        .forEach(pod -> retried.add(pod.key()));
+    expired.stream().map(each -> each.replica).distinct().forEach(needed::retryAllIn);
   }
 
   /** An heir that is not bound yet may still lose its node. */
@@ -366,7 +311,7 @@ final class LostReplicas {
       useless.forEach(place -> latestByNode.put(place.pod.nodeName(), place.replica.service()));
       useless.stream().filter(place -> place.replica.service().equals(latestByNode.get(place.pod.nodeName())))
           .forEach(place -> giveUpNode(place, samplesFor.apply(place)));
-      latestByNode.values().stream().distinct().forEach(room::update);
+      room.update(useless);
       doubtful = useless.stream().filter(Vacancy::holdsNode).toList();
     }
   }
@@ -387,14 +332,15 @@ final class LostReplicas {
   private void giveUpNode(Vacancy place, List<PodInfo> waiting) {
     place.isNodeGivenUp = true;
     if (waiting.stream().noneMatch(vacancies::isReplacement)) { // no pod needs its quota either
-      place.state = Vacancy.State.GIVEN_UP;
+      vacancies.assign(place, Vacancy.State.GIVEN_UP, place.claimant);
     }
   }
 
   /** Returns a waiting pod of each revision, or none if one of them cannot be judged yet, as it waits for its claim or its gang. */
   private List<PodInfo> samplesIn(Replica replica) {
     Set<String> revisions = new HashSet<>();
-    List<PodInfo> samples = waitingIn(replica).stream().filter(pod -> revisions.add(RoomService.workloadOf(pod))).toList();
+    List<PodInfo> samples = needed.waitingIn(replica).stream()
+        .filter(pod -> needed.replicaUnlessSurplus(pod) != null && revisions.add(RoomService.workloadOf(pod))).toList();
     return samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner()) ? samples : List.of();
   }
 }

@@ -35,13 +35,21 @@ final class ReplicaHeirs {
     this.sizes = sizes;
   }
 
+  /** Mostly a pod takes a place of its own size on its node. The places of other nodes need not be compared then. */
   void fill(PodInfo heir) {
-    fill(heir, place -> true);
+    List<Vacancy> occupied =
+        vacancies.on(heir.nodeName()).stream().filter(place -> vacancies.mayFill(heir, place) && occupies(heir, place)).toList();
+    Vacancy best = vacancies.filledBy(heir).isEmpty() ? bestOf(occupied, heir) : null;
+    if (best != null && !best.isPartlyFilled() && best.room().equals(sizes.demandOf(heir))) {
+      vacancies.fill(best, heir, best.room());
+    } else {
+      fill(heir, place -> true);
+    }
   }
 
   /** A winner is filled in again when it gets its node, and then takes as much as before. */
   void fill(PodInfo heir, Predicate<Vacancy> isEligible) {
-    List<Vacancy> former = filledBy(heir);
+    List<Vacancy> former = vacancies.filledBy(heir);
     List<Vacancy> own = vacancies.openTo(heir).filter(isEligible).filter(each -> each.isHeld() || !each.isPartlyFilled()).toList();
     List<Vacancy> further = furtherPlacesOf(heir).filter(isEligible).toList();
     List<Vacancy> places = Stream.of(own, former, further).flatMap(List::stream).toList();
@@ -66,11 +74,7 @@ final class ReplicaHeirs {
   }
 
   void reopen(PodInfo formerHeir) {
-    filledBy(formerHeir).forEach(each -> vacancies.reopen(each, formerHeir));
-  }
-
-  List<Vacancy> filledBy(PodInfo pod) {
-    return vacancies.openTo(pod).filter(each -> each.hasHeir(pod)).toList();
+    vacancies.filledBy(formerHeir).forEach(each -> vacancies.reopen(each, formerHeir));
   }
 
   private Stream<Vacancy> furtherPlacesOf(PodInfo heir) {
@@ -98,7 +102,8 @@ final class ReplicaHeirs {
   private void moveToNodeOf(PodInfo heir, Vacancy own) {
     if (vacancies.isGone(own) && !occupies(heir, own)) {
       vacancies.of(own.replica.service()).stream().filter(other -> other.heir == null && other.holdsNode() && vacancies.isGone(other))
-          .filter(other -> occupies(heir, other) && other.room().equals(own.room())).findFirst().ifPresent(own::swapWith);
+          .filter(other -> occupies(heir, other) && other.room().equals(own.room())).findFirst()
+          .ifPresent(other -> vacancies.swap(own, other));
     }
   }
 }

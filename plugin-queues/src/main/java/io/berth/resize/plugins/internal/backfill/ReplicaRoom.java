@@ -18,6 +18,7 @@ import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,50 +30,94 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. */
+/**
+ * The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. Each change
+ * replaces a hold, so the nodes of a large service are divided into parts with holds of their own.
+ */
 final class ReplicaRoom {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int NODES_IN_A_PART = 16;
 
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
   private final LostMembers lostMembers;
-  private final Map<String, JobRoom> byService = new HashMap<>();
-  private final Map<QuotaKey, JobRoom> quotaByService = new HashMap<>();
-  private final Batch changedServices;
+  private final Map<String, Parts> partsByService = new HashMap<>();
+  private final Map<String, JobRoom> byPart = new HashMap<>();
+  private final Map<QuotaKey, JobRoom> quotaByPart = new HashMap<>();
+  private final Batch changedParts;
+
+  /** The nodes of a service's vacancies, in the order in which they got their first. */
+  private record Parts(Map<String, Part> byNode, List<Part> all) {}
+
+  private static final class Part {
+    final String service;
+    final String name;
+    final List<String> nodes = new ArrayList<>();
+
+    Part(String service, int number) {
+      this.service = service;
+      this.name = number == 1 ? service : service + " (part " + number + ")";
+    }
+  }
 
   /** The places that gangs hold too have an entry of their own, since it applies to fewer pods. */
-  private record QuotaKey(String service, boolean besideGangs) {}
+  private record QuotaKey(String part, boolean besideGangs) {}
 
   ReplicaRoom(Handle handle, SchedulerQueues queues, LostMembers lostMembers) {
     this.handle = handle;
     this.queues = queues;
     this.vacancies = queues.vacancies();
     this.lostMembers = lostMembers;
-    changedServices = new Batch(handle, RETRY_DELAY, this::retryKeptOut);
+    changedParts = new Batch(handle, RETRY_DELAY, this::retryKeptOut);
   }
 
-  /** Brings the entries of a service up to date. It leaves out the room that a gang holds already, or queues would count it twice. */
-  void update(String service) {
-    List<Vacancy> held = vacancies.of(service).stream().filter(Vacancy::isHeld).toList();
+  /** Brings the holds up to date after these places have changed, or were removed. */
+  void update(Collection<Vacancy> places) {
+    List<Part> parts = places.stream().map(this::partOf).distinct().toList();
+    parts.forEach(this::updatePart);
+    parts.stream().filter(part -> vacancies.of(part.service).isEmpty()).forEach(part -> partsByService.remove(part.service));
+  }
+
+  private Part partOf(Vacancy place) {
+    String service = place.replica.service();
+    Parts parts = partsByService.computeIfAbsent(service, unused -> new Parts(new HashMap<>(), new ArrayList<>()));
+    return parts.byNode.computeIfAbsent(place.pod.nodeName(), node -> {
+      if (parts.byNode.size() % NODES_IN_A_PART == 0) {
+        parts.all.add(new Part(service, parts.all.size() + 1));
+      }
+      Part last = parts.all.get(parts.all.size() - 1);
+      last.nodes.add(node);
+      return last;
+    });
+  }
+
+  /** Leaves out the room that a gang holds already, or queues would count it twice. */
+  private void updatePart(Part part) {
+    List<Vacancy> all = part.nodes.stream().flatMap(node -> vacancies.on(node).stream())
+        .filter(each -> each.replica.service().equals(part.service)).sorted(Vacancy.OLDEST_FIRST).toList();
+    List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     held.stream().filter(each -> each.isNodeGivenUp).collect(Collectors.partitioningBy(each -> lostMembers.holdOf(each.pod).isPresent()))
-        .forEach((besideGangs, places) -> holdQuota(new QuotaKey(service, besideGangs), places));
-    holdNodes(service, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
+        .forEach((besideGangs, places) -> holdQuota(new QuotaKey(part.name, besideGangs), places));
+    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
   }
 
   private void holdQuota(QuotaKey key, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
-    JobRoom earlier = quotaByService.get(key);
+    JobRoom earlier = quotaByPart.get(key);
     if (pods.equals(earlier == null ? List.of() : earlier.view().awaited())) {
       return;
     }
     if (earlier != null) {
-      quotaByService.remove(key);
+      quotaByPart.remove(key);
       queues.holdInQueues(earlier, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = LostMembers.roomOf("a replica of " + key.service, pods, Map.of(), pod -> accessToQuota(pod, held));
-      quotaByService.put(key, room);
+      JobRoom room = LostMembers.roomOf("a replica of " + key.part, pods, Map.of(), pod -> accessToQuota(pod, held));
+      if (!key.besideGangs) {
+        room.withAudience(vacancies.audienceOf(held));
+      }
+      quotaByPart.put(key, room);
       queues.holdInQueues(room, true);
     }
     StoredState.of(handle).changed();
@@ -85,20 +130,20 @@ final class ReplicaRoom {
     return isKeptByGangs ? JobRoom.Access.OPEN : vacancies.accessOf(pod, held);
   }
 
-  private void holdNodes(String service, List<Vacancy> held) {
+  private void holdNodes(String part, List<Vacancy> all, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
-    JobRoom earlier = byService.get(service);
+    JobRoom earlier = byPart.get(part);
     if (earlier != null && held.isEmpty()) {
-      byService.remove(service);
+      byPart.remove(part);
       HeldRoom.of(handle).end(earlier, "a replacement has taken it, or none can use it any longer");
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
-      JobRoom room = LostMembers.roomOf("a replica of " + service, pods, devicesOf(service, held), vacancies.accessTo(held))
-          .forReplicasWhile(() -> true);
-      byService.put(service, room);
+      JobRoom room = LostMembers.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
+          .forReplicasWhile(() -> true).withAudience(vacancies.audienceOf(held));
+      byPart.put(part, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
         HeldRoom.of(handle).putWithoutRetry(earlier, room);
-        changedServices.add(service);
+        changedParts.add(part);
       } else {
         HeldRoom.of(handle).put(earlier, room);
       }
@@ -107,8 +152,8 @@ final class ReplicaRoom {
   }
 
   /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
-  private void retryKeptOut(Set<String> services) {
-    services.stream().flatMap(service -> Stream.ofNullable(byService.get(service))).forEach(HeldRoom.of(handle)::retryKeptOut);
+  private void retryKeptOut(Set<String> parts) {
+    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(HeldRoom.of(handle)::retryKeptOut);
   }
 
   /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
@@ -125,10 +170,10 @@ final class ReplicaRoom {
   }
 
   /** An heir may have taken the devices of any place on its node. So those of its own stay held as long as another place there does. */
-  private Map<String, List<AllocationResult>> devicesOf(String service, List<Vacancy> held) {
+  private Map<String, List<AllocationResult>> devicesOf(List<Vacancy> all, List<Vacancy> held) {
     Set<String> nodes = held.stream().map(each -> each.pod.nodeName()).collect(Collectors.toSet());
     Map<String, List<AllocationResult>> devices = new TreeMap<>();
-    for (Vacancy each : vacancies.of(service)) {
+    for (Vacancy each : all) {
       String node = each.pod.nodeName();
       boolean hasHeirThere = each.heir != null && each.heir.nodeName().equals(node);
       if (!each.devices.isEmpty() && nodes.contains(node) && (each.holdsNode() || hasHeirThere)) {

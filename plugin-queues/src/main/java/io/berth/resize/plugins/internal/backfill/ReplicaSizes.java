@@ -14,7 +14,9 @@ import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.stream.Stream;
 
 /**
@@ -38,16 +40,19 @@ final class ReplicaSizes {
     this.pods = pods;
   }
 
-  /** Holds further places of one service, after each missing pod has got one. */
-  void holdWhatIsLacking(List<Vacancy> places) {
-    List<Vacancy> unwanted = places.stream().filter(each -> each.heir == null && each.state == Vacancy.State.NEEDLESS).toList();
-    BigDecimal lacking = unwanted.isEmpty() ? BigDecimal.ZERO : lackingBeside(unwanted.get(0), places);
-    for (Vacancy place : unwanted) {
-      if (lacking.signum() > 0) {
-        place.state = Vacancy.State.AWAITS_OTHER_SIZE;
-        lacking = lacking.subtract(place.room().get(unwanted.get(0).measure()));
-      }
+  /** Returns the further places that a service needs, among those that are left after each missing pod has got one. */
+  List<Vacancy> neededAmong(NavigableSet<Vacancy> unwanted) {
+    if (unwanted.isEmpty()) {
+      return List.of();
     }
+    Vacancy first = unwanted.first();
+    BigDecimal lacking = lackingBeside(first, queues.vacancies().of(first.replica.service()));
+    List<Vacancy> needed = new ArrayList<>();
+    for (Vacancy place = first; place != null && lacking.signum() > 0; place = unwanted.higher(place)) {
+      needed.add(place);
+      lacking = lacking.subtract(place.room().get(first.measure()));
+    }
+    return needed;
   }
 
   /** Returns what the service will need, less what its pods have and what is held for them. */

@@ -255,6 +255,11 @@ public final class Turns implements HeldRoom.TurnGiver {
     return isUnique ? null : ends.deadlinesOf(pod);
   }
 
+  @Override
+  public String awaitedNode(PodInfo pod) {
+    return queues.nodeOfPredecessor(pod);
+  }
+
   private void reviewIfMember(PodInfo pod) {
     if (turnOf(pod) != null || noticeOfNewNodes(pod) != null) {
       reviewAt(handle.timers().now());

@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
@@ -153,7 +154,7 @@ public final class PlacementSurvey implements Refusals.Survey {
         refusals.record(pod, Remedy.PLACEMENT, requireNonNullElse(hopeless, Refusal.NOT_NEEDED));
       }
     }
-    if (outlook != null) {
+    if (outlook != null && !requireNonNull(queues).vacancies().awaitsPredecessor(pod)) { // such a pod needs no victims
       Optional.ofNullable(outlook.check(pod, refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION)))
           .ifPresent(correction -> refusals.correct(pod, correction));
     }

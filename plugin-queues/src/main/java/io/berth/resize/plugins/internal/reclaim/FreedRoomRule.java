@@ -259,7 +259,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     // The pod may need one of them as company. Or their end may bring its queue within its quota, which opens held room.
     TrialView withQuotas = TrialView.PREEMPTING.without(queues.ended().all()).without(gone);
     return fits.test(asInCycle.without(gone)) || fits.test(asInCycle)
-        || (!held.jobsAgainst(members.get(0)).isEmpty() && fits.test(withQuotas));
+        || (held.hasJobsAgainst(members.get(0)) && fits.test(withQuotas));
   }
 
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {

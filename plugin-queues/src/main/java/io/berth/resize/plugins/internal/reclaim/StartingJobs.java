@@ -51,6 +51,7 @@ final class StartingJobs {
    * @param later the leaf's jobs that the round has yet to serve
    */
   boolean chargeThoseThatFit(QueueShare leaf, Collection<AskingJob> later, StepBudget steps) {
+    steps.read(later.size());
     later.stream().filter(job -> job.members().stream().anyMatch(pod -> queues.jobRoom().holdFor(pod).isPresent())).forEach(this::passed);
     List<AskingJob> due = requireNonNullElse(untried.remove(leaf), List.<AskingJob>of()).stream().filter(this::isDue).toList();
     if (due.isEmpty()) {

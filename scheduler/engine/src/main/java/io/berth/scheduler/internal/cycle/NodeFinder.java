@@ -103,9 +103,10 @@ final class NodeFinder {
         diagnosis.rejectedByPreFilter(preFilter.status());
         return new NodeSearch(Status.SUCCESS, List.of(), diagnosis);
       }
-      String nominated = scope == null ? pod.nominatedNodeName() : scope.first;
+      String nominated = scope == null ? profile.firstNodeFor(pod) : scope.first;
       Set<String> names = preFilter.nodes();
-      boolean excluded = scope == null ? preFilter.excludesNominatedNode() : names != null && !names.contains(nominated);
+      boolean excluded = scope == null && !pod.nominatedNodeName().isEmpty() ? preFilter.excludesNominatedNode()
+          : names != null && !names.contains(nominated);
       int index = nominated.isEmpty() || excluded ? -1 : snapshot.indexOf(nominated);
       if (index >= 0 && fits(index)) {
         return new NodeSearch(Status.SUCCESS, List.of(snapshot.nodes().get(index)), diagnosis);

@@ -5,6 +5,7 @@ import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FilterPlugin;
 import io.berth.framework.PodNominator;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.SpreadWinners;
@@ -52,6 +53,11 @@ final class FilterRunner {
 
   @Nullable String nominatedNode(PodInfo pod) {
     return nominator.nominatedNode(pod.uid());
+  }
+
+  String firstNodeFor(PodInfo pod) {
+    HeldRoom.TurnGiver holder = pod.nominatedNodeName().isEmpty() ? room.held().turnGiver().orElse(null) : null;
+    return holder == null ? pod.nominatedNodeName() : holder.awaitedNode(pod);
   }
 
   boolean isAnyRoomHeld(PodInfo pod) {
@@ -173,7 +179,7 @@ final class FilterRunner {
 
   /** Returns whether room is kept for a job against the pod. */
   boolean hasJobHoldsAgainst(PodInfo pod) {
-    return !jobHolds.signature(pod).isEmpty();
+    return room.held().hasJobsAgainst(pod);
   }
 
   /** Completes a node's result from {@link #runWithNominatedPods} or from a cache with the room of jobs and with held domains. */

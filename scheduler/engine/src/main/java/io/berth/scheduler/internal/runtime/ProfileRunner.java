@@ -137,6 +137,11 @@ public final class ProfileRunner implements PluginsRunner {
     return filter.signature(state, pod);
   }
 
+  /** Returns the node that a cycle tries first: the nominated one, or that of the replica which the pod has waited for. May be empty. */
+  public String firstNodeFor(PodInfo pod) {
+    return filter.firstNodeFor(pod);
+  }
+
   /** Returns the signatures of the Filter plugins alone, without held room; {@code null} if a plugin has none. */
   public @Nullable Object signatureOfFilterPlugins(CycleState state, PodInfo pod) {
     Active.Selection<FilterPlugin> selection = filter.select(state);

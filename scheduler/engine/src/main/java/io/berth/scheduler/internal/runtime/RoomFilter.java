@@ -82,9 +82,9 @@ public final class RoomFilter {
     return further;
   }
 
-  /** Returns whether the pod's cycle may ignore a nomination, because it takes the room of its own predecessor. */
+  /** Returns whether the pod's cycle may ignore a nomination, because it takes the room of its own predecessor, or has waited there first. */
   boolean passes(PodInfo nominated, PodInfo pod, NodeInfo node) {
-    return !isSearching() && held.replacesBefore(nominated, pod, node.name());
+    return !isSearching() && (held.replacesBefore(nominated, pod, node.name()) || held.waitsBefore(nominated, pod, node.name()));
   }
 
   static PodInfo winnerOf(RoomHold request) {

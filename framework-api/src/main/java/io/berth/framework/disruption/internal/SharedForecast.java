@@ -1,0 +1,110 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.Snapshot;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The one {@link RoomForecast} that serves all preemptors. It keeps the seat of each waiting pod, or that it got none. The room changes with
+ * each request, so every answer is checked against the present cluster:
+ *
+ * <ol>
+ *   <li>A pod with a seat gets it if a trial on that node confirms it.
+ *   <li>A pod without one gets none if no node has the resources for it, beside the seats of the pods before it.
+ *   <li>Otherwise the forecast is repeated with the known seats, which spares their pods the search for a node.
+ *   <li>If that finds room while an earlier pod has none, the room may have grown, and is shared out anew.
+ * </ol>
+ *
+ * <p>For example, a rollout creates 200 pods and deletes 100. The first preemptor has all of them seated. Then 99 pay for a trial on one
+ * node, and the other 100 for a count. Seats are forgotten after a second, since a pod that never asks may have arrived or changed.
+ */
+final class SharedForecast {
+  private static final Duration KEPT_FOR = Duration.ofSeconds(1);
+
+  private final Handle handle;
+  /** As {@link RoomForecast#outcomes}. */
+  private Map<String, PodInfo> known = Map.of();
+  private Instant expiry = Instant.MIN;
+
+  SharedForecast(Handle handle) {
+    this.handle = handle;
+  }
+
+  /** Returns the preemptor with the node that it gets once these pods have gone. It names the node of its victims. */
+  Optional<PodInfo> seatOf(PodInfo pod, List<PodInfo> gone, Supplier<List<PodInfo>> comingBack) {
+    Function<Map<String, PodInfo>, RoomForecast> forecastFrom =
+        seats -> new RoomForecast(handle, gone, comingBack.get(), List.of(pod), seats);
+    if (handle.timers().now().isBefore(expiry)) {
+      Optional<PodInfo> confirmed = knownSeatOf(pod).filter(placed -> fitsWithoutNeighbours(placed, gone));
+      if (confirmed.isPresent()) {
+        return confirmed;
+      }
+      if (known.containsKey(pod.uid()) && lacksResources(pod, gone)) {
+        ShortcutCheck.of(handle).expectSame("the seat of pod " + pod.key(), Optional.empty(), () -> seatIn(forecastFrom.apply(known), pod));
+        return Optional.empty();
+      }
+      Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(known), pod);
+      if (seat.isEmpty() || before(pod).noneMatch(other -> other.nodeName().isEmpty())) {
+        return seat;
+      }
+    }
+    Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(Map.of()), pod);
+    expiry = handle.timers().now().plus(KEPT_FOR);
+    return seat;
+  }
+
+  private Optional<PodInfo> knownSeatOf(PodInfo pod) {
+    return Optional.ofNullable(known.get(pod.uid())).map(PodInfo::nodeName).filter(node -> !node.isEmpty()).map(pod::withNodeName);
+  }
+
+  private boolean fitsWithoutNeighbours(PodInfo placed, List<PodInfo> gone) {
+    List<PodInfo> near = gone.stream().filter(pod -> pod.nodeName().equals(placed.nodeName())).toList();
+    return !near.isEmpty()
+        && RoomForecast.VIEW.without(near).trial(handle, trial -> trial.fits(placed.withNodeName(""), placed.nodeName())).isSuccess();
+  }
+
+  /** Returns whether no node has room for the pod, nor for an earlier pod that it could shift. */
+  private boolean lacksResources(PodInfo pod, List<PodInfo> gone) {
+    var spare = new SpareResources(handle, Set.of(pod.uid()));
+    gone.stream().filter(RoomTracker.of(handle)::isPlaced).forEach(spare::remove);
+    List<PodInfo> seated = before(pod).filter(other -> !other.nodeName().isEmpty() && needsItsSeat(other)).toList();
+    seated.forEach(other -> spare.add(other, other.nodeName()));
+
+    Set<Resources> sizes = new HashSet<>();
+    Snapshot cluster = handle.planning().currentSnapshot();
+    return Stream.concat(Stream.of(pod), seated.stream()).filter(each -> sizes.add(each.resources().incoming()))
+        .allMatch(each -> cluster.nodes().stream().noneMatch(spare.mayFit(each)));
+  }
+
+  /** A pod that terminates has its seat because it comes back. */
+  private boolean needsItsSeat(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait == null ? pod.terminating() && RoomTracker.latest(handle, pod) != null : RoomForecast.competes(handle, wait);
+  }
+
+  private Stream<PodInfo> before(PodInfo pod) {
+    return known.values().stream().takeWhile(other -> !other.uid().equals(pod.uid()));
+  }
+
+  private Optional<PodInfo> runAndKeep(RoomForecast forecast, PodInfo pod) {
+    Optional<PodInfo> seat = seatIn(forecast, pod);
+    known = forecast.outcomes();
+    return seat;
+  }
+
+  private static Optional<PodInfo> seatIn(RoomForecast forecast, PodInfo pod) {
+    return forecast.run().stream().flatMap(job -> job.placed().stream()).filter(placed -> placed.uid().equals(pod.uid())).findFirst();
+  }
+}

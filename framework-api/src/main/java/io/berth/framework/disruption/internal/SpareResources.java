@@ -1,0 +1,61 @@
+package io.berth.framework.disruption.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.ResourceName;
+import io.berth.framework.resource.Resources;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * An upper bound for the room on nodes: their resources beside their pods and their winners. It only counts, so a pod that passes may still
+ * fail a filter. A {@link RoomForecast} uses it to skip the full nodes.
+ */
+final class SpareResources {
+  private final Map<String, Resources> changeByNode = new HashMap<>();
+  private final RejectionKinds kinds;
+
+  /** Counts the winners that have no node yet, except those with these UIDs. */
+  SpareResources(Handle handle, Set<String> ignored) {
+    kinds = RejectionKinds.of(handle);
+    HeldRoom held = HeldRoom.of(handle);
+    held.winners().filter(slot -> !slot.isResize() && !ignored.contains(slot.pod().uid()) && held.needsItsRoom(slot.pod()))
+        .forEach(slot -> add(slot.current, slot.placement.node()));
+  }
+
+  void add(PodInfo pod, String node) {
+    changeByNode.merge(node, pod.resources().onNode(), Resources::plus);
+  }
+
+  void remove(PodInfo placed) {
+    changeByNode.put(placed.nodeName(), changeByNode.getOrDefault(placed.nodeName(), Resources.EMPTY).minus(placed.resources().onNode()));
+  }
+
+  /** Returns a test for the nodes on which the pod may fit. No room is held against a system-critical pod. */
+  Predicate<NodeInfo> mayFit(PodInfo pod) {
+    if (pod.isSystemCritical() || !kinds.isChecked(RejectionKind.RESOURCES, pod)) {
+      return node -> true;
+    }
+    Resources wanted = pod.resources().incoming();
+    List<ResourceName> names = wanted.names();
+    return node -> hasRoom(node, wanted, names);
+  }
+
+  /** A resource that the node does not list may be provided by devices. */
+  private boolean hasRoom(NodeInfo node, Resources wanted, List<ResourceName> names) {
+    Resources change = changeByNode.getOrDefault(node.name(), Resources.EMPTY);
+    for (ResourceName name : names) {
+      if (node.allocatable(name) > 0
+          && !Resources.fits(wanted.get(name), node.allocatable(name), node.requested(name) + change.get(name))) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

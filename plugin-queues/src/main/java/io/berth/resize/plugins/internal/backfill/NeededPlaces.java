@@ -1,0 +1,258 @@
+package io.berth.resize.plugins.internal.backfill;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.PodControllers;
+import io.berth.framework.disruption.internal.PodControllers.Replica;
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.SetMaps;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.usage.Charge;
+import io.berth.framework.usage.Usage;
+import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.accounting.Vacancies;
+import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.berth.resize.plugins.internal.limits.Remedies;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which {@linkplain Vacancy vacancies} are held, and for which pending pods. An event of a pod changes only the places that its
+ * {@link ReplicaPosition} moves. What no such event shows, a review finds by {@linkplain #renew starting from scratch}.
+ *
+ * <p>A pending pod is <em>surplus</em> while other pods of its revision have claimed all open places, and need them whole. It replaces no
+ * replica, so it gets neither their room nor their quota. For example, a rollout deletes one pod and creates two. If the second counted as a
+ * replacement too, it would search for victims, only to take the place of the first.
+ */
+final class NeededPlaces {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final Vacancies vacancies;
+  private final PodControllers controllers;
+  private final Usage<Replica> pods;
+  private final ReplicaSizes sizes;
+  private final Map<String, Service> services = new HashMap<>();
+  private final Batch retried;
+  private final Set<Replica> retriedPositions = new LinkedHashSet<>();
+
+  private static final class Service {
+    final Map<Replica, Position> positions = new HashMap<>();
+    final Set<Vacancy> changedPlaces = new LinkedHashSet<>();
+    final Set<Position> changedPositions = new LinkedHashSet<>();
+    /** The open places that no missing pod has got. */
+    final NavigableSet<Vacancy> unwanted = new TreeSet<>(Vacancy.OLDEST_FIRST);
+    List<Vacancy> heldForOtherSize = List.of();
+  }
+
+  private static final class Position {
+    ReplicaPosition matching = new ReplicaPosition();
+    Vacancy newest;
+    /** The places that their claimants need whole, by the claimants' revision. */
+    final Map<String, Set<Vacancy>> claimedWhole = new HashMap<>();
+    /** The revision that has claimed all open places, or the empty string. */
+    String surplusRevision = "";
+
+    Position(Vacancy first) {
+      newest = first;
+    }
+  }
+
+  /** {@code retry} is called, in a later task, with the keys of the pending pods whose rights have changed. */
+  NeededPlaces(Handle handle, SchedulerQueues queues, Usage<Replica> pods, ReplicaSizes sizes, Consumer<Set<String>> retry) {
+    this.handle = handle;
+    this.queues = queues;
+    this.vacancies = queues.vacancies();
+    this.controllers = PodControllers.of(handle);
+    this.pods = pods;
+    this.sizes = sizes;
+    retried = new Batch(handle, Duration.ZERO, this::takeRetriedPods, retry);
+    vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), unused -> new Service()).changedPlaces.add(place));
+    vacancies.identifyWith(this::replicaUnlessSurplus);
+  }
+
+  @Nullable Replica replicaUnlessSurplus(PodInfo pod) {
+    Replica replica = controllers.replicaOf(pod);
+    Position position = replica == null ? null : positionOf(replica);
+    boolean isSurplus =
+        position != null && position.matching.waitsWithoutPlace(pod) && position.surplusRevision.equals(RoomService.workloadOf(pod));
+    return isSurplus ? null : replica;
+  }
+
+  private @Nullable Position positionOf(Replica replica) {
+    Service service = services.get(replica.service());
+    return service == null ? null : service.positions.get(replica);
+  }
+
+  /** Notes that a pod was created or deleted, or has got or lost its room. */
+  void podChanged(Replica replica, PodInfo pod, boolean isWaiting) {
+    Position position = positionOf(replica);
+    if (position != null) {
+      position.matching.setWaiting(pod, isWaiting);
+      requireNonNull(services.get(replica.service())).changedPositions.add(position);
+    }
+  }
+
+  /** Applies the changes that were noted for a service, and returns the places that may have changed. */
+  Set<Vacancy> update(String name) {
+    return update(name, false);
+  }
+
+  private Set<Vacancy> update(String name, boolean isRenewal) {
+    Service service = services.get(name);
+    if (service == null) {
+      return Set.of();
+    }
+    service.changedPlaces.forEach(place -> rank(place, service));
+    service.changedPlaces.clear();
+
+    Set<Vacancy> changed = new LinkedHashSet<>();
+    List<Position> positions = List.copyOf(service.changedPositions);
+    service.changedPositions.clear();
+    positions.forEach(position -> changed.addAll(match(position, isRenewal)));
+    holdForOtherSize(service, changed);
+    if (vacancies.of(name).isEmpty()) {
+      services.remove(name);
+    }
+    return changed;
+  }
+
+  /** As {@link #update}, but reads all pods and places of the service again. */
+  Set<Vacancy> renew(String name) {
+    Service service = requireNonNull(services.get(name));
+    service.positions.values().forEach(this::readPods);
+    service.changedPlaces.addAll(vacancies.of(name));
+    return update(name, true);
+  }
+
+  private Position readPods(Position position) {
+    position.matching = new ReplicaPosition();
+    waitingIn(position.newest.replica).forEach(pod -> position.matching.setWaiting(pod, true));
+    return position;
+  }
+
+  private void rank(Vacancy place, Service service) {
+    Position position = service.positions.computeIfAbsent(place.replica, unused -> readPods(new Position(place)));
+    position.newest = place.number > position.newest.number ? place : position.newest;
+    position.matching.setOpen(place, isOpen(place));
+    service.changedPositions.add(position);
+  }
+
+  private boolean isOpen(Vacancy place) {
+    return vacancies.contains(place) && place.heir == null && place.state != Vacancy.State.GIVEN_UP;
+  }
+
+  private List<Vacancy> match(Position position, boolean isRenewal) {
+    Replica replica = position.newest.replica;
+    List<Vacancy> moved = position.matching.match(controllers.wantedIn(replica, position.newest.pod) - pods.charges(replica).size());
+    Set<String> before = claimantsOf(moved);
+    moved.forEach(place -> assign(place, position, isRenewal));
+    Set<String> after = claimantsOf(moved);
+    Stream.concat(before.stream(), after.stream()).filter(key -> before.contains(key) != after.contains(key)).forEach(retried::add);
+    findSurplus(position);
+    return moved;
+  }
+
+  private static Set<String> claimantsOf(List<Vacancy> places) {
+    return places.stream().flatMap(each -> Stream.ofNullable(each.claimant)).map(PodInfo::key)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** A claim outlasts the old pod until the next renewal, so that the claimant has the first cycle for the free room. */
+  private void assign(Vacancy place, Position position, boolean isRenewal) {
+    boolean wasWanted = place.isWanted();
+    boolean staysClaimed = place.claimant != null && !isRenewal;
+    if (place.claimant != null) {
+      SetMaps.remove(position.claimedWhole, RoomService.workloadOf(place.claimant), place);
+    }
+
+    PodInfo pod = position.matching.podFor(place);
+    PodInfo claimant = pod != null && !place.isNodeGivenUp && (staysClaimed || isComingFree(place)) && hasGpusFor(place, pod) ? pod : null;
+    vacancies.assign(place, place.state == Vacancy.State.GIVEN_UP ? place.state : position.matching.stateOf(place), claimant);
+    if (claimant != null && needsWhole(place, claimant)) {
+      SetMaps.add(position.claimedWhole, RoomService.workloadOf(claimant), place);
+    } else if (!wasWanted && place.isWanted() && !vacancies.isGone(place)) { // its quota is passed on from now on
+      retryAllIn(place.replica);
+    }
+  }
+
+  private boolean isComingFree(Vacancy place) {
+    PodInfo old = RoomTracker.latest(handle, place.pod);
+    Instant now = handle.timers().now();
+    if (old == null) {
+      return queues.ended().deadlineOf(place.pod).isAfter(now);
+    }
+    return handle.room().isLeaving(old) && Remedies.endsSoon(old, now);
+  }
+
+  /** A larger pod may need several places. It makes a request for them, so that its siblings do not wait for the same ones. */
+  private boolean hasGpusFor(Vacancy place, PodInfo replacement) {
+    QueueAmounts demand = queues.demandOf(List.of(replacement));
+    return demand.get(QueueResource.GPU).compareTo(place.room().get(QueueResource.GPU)) <= 0;
+  }
+
+  /** A smaller pod shares the place with its siblings, and a gang shares all its places. A new pod shows no GPUs until its claim exists. */
+  private boolean needsWhole(Vacancy place, PodInfo claimant) {
+    BigDecimal size = queues.demandOf(List.of(claimant)).get(place.measure());
+    return (size.signum() == 0 || size.compareTo(place.room().get(place.measure())) >= 0) && claimant.schedulingGates().isEmpty()
+        && handle.podGroups().canBePlacedAlone(claimant);
+  }
+
+  private void findSurplus(Position position) {
+    String before = position.surplusRevision;
+    int open = position.matching.openPlaces();
+    position.surplusRevision = position.claimedWhole.entrySet().stream().filter(revision -> revision.getValue().size() == open)
+        .map(Map.Entry::getKey).findFirst().orElse("");
+    if (open > 0 && !before.isEmpty() && !before.equals(position.surplusRevision)) {
+      retryAllIn(position.newest.replica);
+    }
+  }
+
+  /** Chooses those places anew, and adds the earlier and the new ones to the changed places. */
+  private void holdForOtherSize(Service service, Set<Vacancy> changed) {
+    service.heldForOtherSize.stream().filter(place -> place.state == Vacancy.State.AWAITS_OTHER_SIZE)
+        .forEach(place -> vacancies.assign(place, Vacancy.State.NEEDLESS, null));
+    changed.forEach(service.unwanted::remove);
+    changed.stream().filter(place -> isOpen(place) && !place.isHeld()).forEach(service.unwanted::add);
+    changed.addAll(service.heldForOtherSize);
+
+    service.heldForOtherSize = sizes.neededAmong(service.unwanted);
+    service.heldForOtherSize.forEach(place -> vacancies.assign(place, Vacancy.State.AWAITS_OTHER_SIZE, null));
+    changed.addAll(service.heldForOtherSize);
+  }
+
+  /** Returns the pending pods of a position that have won no room. */
+  List<PodInfo> waitingIn(Replica replica) {
+    return pods.pendingPods(replica) == 0 ? List.of() : pods.charges(replica).stream().filter(charge -> !charge.allocated())
+        .map(Charge::pod).filter(pod -> handle.room().reservationOf(pod) == null).toList();
+  }
+
+  void retryAllIn(Replica replica) {
+    if (pods.pendingPods(replica) > 0) {
+      retriedPositions.add(replica);
+      retried.addAll();
+    }
+  }
+
+  private List<String> takeRetriedPods() {
+    List<String> keys = retriedPositions.stream().flatMap(replica -> waitingIn(replica).stream()).map(PodInfo::key).toList();
+    retriedPositions.clear();
+    return keys;
+  }
+}
