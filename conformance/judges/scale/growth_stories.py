@@ -162,6 +162,23 @@ def nodes_leave(action, until, nodes):
     return world, started('svc', 4 * (nodes // 10), may_evict=4 * (nodes // 10))
 
 
+def gang_loses_nodes(nodes):
+    """A gang has a quarter of the nodes. A tenth of all nodes, which it uses, get a spot notice and vanish in two steps. It then reclaims."""
+    world = World(nodes, 128, 8, scheduler='berth')
+    world.queue('owner', 8 * nodes)
+    world.queue('guests', 0)
+    for i, node in enumerate(world.nodes[nodes // 4:] * 2):
+        world.run_job(f'run{i}', 'guests', 4, node)
+    gang = world.job('gang', 'owner', 8, nodes // 4)
+    gang['spec'].update(completionMode='Indexed', backoffLimitPerIndex=20)  # or each failure would delay all replacements
+    world.step(1, create=gang)
+    notice = {'spec': {'taints': [{'key': 'aws-node-termination-handler/spot-itn', 'effect': 'NoSchedule'}]}}
+    for i, node in enumerate(world.nodes[:nodes // 10]):
+        world.step(START, patch=f'node/{node}', **{'with': notice})
+        world.step(START + 10 + 30 * (i % 2), delete=f'node/{node}')
+    return world, started('gang', nodes // 10, may_evict=2 * (nodes // 10))
+
+
 def nodes_join(nodes):
     """A tenth more nodes have room for all waiting jobs."""
     world, _ = full_gpu_cluster(nodes)
@@ -183,7 +200,7 @@ def quotas_edited(nodes):
 
 
 def namespace_deleted(nodes):
-    """All services are deleted with their pods, five on each node, as the namespace controller does it. The waiting jobs get the room."""
+    """All services are deleted with their pods, five on each node. The waiting jobs get the room."""
     world, revisions = full_gpu_cluster(nodes, serving=5, job_gpus=3)
     for service in revisions:
         world.step(START, delete=f'deployment/{service["metadata"]["name"]}')
@@ -208,6 +225,7 @@ STORIES = {
     'gang-reclaims': (120, partial(joint_gang, reclaim=True)),
     'rack-lost': (1000, partial(nodes_leave, 'lose', 500)),
     'pool-drained': (1000, partial(nodes_leave, 'drain', 200)),
+    'gang-loses-nodes': (1000, gang_loses_nodes),
     'nodes-join': (1000, nodes_join),
     'quotas-edited': (1000, quotas_edited),
     'namespace-deleted': (1000, namespace_deleted),
