@@ -21,6 +21,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.NodePreference;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.SparseScore;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TaintToleration
     implements PreFilterPlugin, FilterPlugin, PreScorePlugin, ScorePlugin, SparseScore, ScoreExtensions, EnqueueExtensions, FailureSigner,
-        RejectionSource {
+        RejectionSource, NodePreference {
   /** The plugin's name. */
   public static final String NAME = "TaintToleration";
 

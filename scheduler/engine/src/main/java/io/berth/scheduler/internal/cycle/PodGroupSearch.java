@@ -14,6 +14,7 @@ import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.scheduler.internal.queue.Rejection;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,7 @@ final class PodGroupSearch {
   private final List<PodInfo> members;
   private final Settings settings;
   private final PlacementRunner placements;
+  private final PlacementPreferences preferences;
   private final Seating seating;
   private final Backtracking backtracking;
   private final Set<String> placementPlugins = new TreeSet<>();
@@ -107,7 +109,7 @@ final class PodGroupSearch {
   }
 
   /** A feasible placement, in which the members use a number of preferred domains. */
-  private record Candidate(Domain domain, List<Seating.Seat> seats, long spread, long score) {}
+  private record Candidate(Domain domain, List<Seating.Seat> seats, long spread, double preference, long score) {}
 
   PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
     if (members.isEmpty()) {
@@ -119,6 +121,7 @@ final class PodGroupSearch {
     this.members = members;
     this.settings = settings;
     this.placements = new PlacementRunner(trial.runnerOf(members.get(0)).plugins());
+    this.preferences = new PlacementPreferences(trial);
     this.seating = new Seating(trial, group, members, settings);
     this.backtracking = new Backtracking(trial, seating, placements, members.size());
   }
@@ -323,15 +326,19 @@ final class PodGroupSearch {
     }
     int mark = seating.size();
     int enough = byCost ? domains.size() : PlacementRunner.enough(domains);
-    int start = enough < domains.size() ? settings.random.nextInt(domains.size()) : 0;
+    List<Domain> inOrder = new ArrayList<>(domains);
+    if (enough < domains.size()) {
+      Collections.rotate(inOrder, -settings.random.nextInt(domains.size()));
+      preferences.sortBestFirst(inOrder, node.tree().flatMap(leaf -> seating.waiting(leaf).stream()).toList());
+    }
     List<Candidate> feasible = new ArrayList<>();
     for (int i = 0; i < domains.size() && feasible.size() < enough; i++) {
-      Domain domain = domains.get((start + i) % domains.size());
+      Domain domain = inOrder.get(i);
       if (attempt(node, domain, step)) {
         List<Seating.Seat> seats = seating.since(mark);
         feasible.add(byCost
-            ? new Candidate(domain, seats, 0, -seating.costOf(seats))
-            : new Candidate(domain, seats, preferredDomainsInUse(node, domain),
+            ? new Candidate(domain, seats, 0, 0, -seating.costOf(seats))
+            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), preferences.meanOf(pods(seats)),
                 placements.score(node, domain, pods(seats), trial.snapshot())));
         seating.rollBackTo(mark);
       }
@@ -340,8 +347,9 @@ final class PodGroupSearch {
     long most = before + feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
     ToLongFunction<Candidate> total =
         it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * (before + it.seats.size()) / most);
-    return feasible.stream().sorted(Comparator.comparingLong(Candidate::spread).thenComparing(Comparator.comparingLong(total).reversed()))
-        .anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
+    Comparator<Candidate> bestFirst = Comparator.comparingLong(Candidate::spread)
+        .thenComparing(Comparator.comparingDouble(Candidate::preference).thenComparingLong(total).reversed());
+    return feasible.stream().sorted(bestFirst).anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
   }
 
   private boolean attempt(PodGroupInfo node, Domain domain, Predicate<Domain> step) {
