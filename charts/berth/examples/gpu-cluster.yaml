@@ -32,6 +32,9 @@ config:
           args:
             replicaHold: 2m # a replica keeps its GPUs and its quota through a rollout
             newNodeHold: 5m # a gang keeps a new node while its other nodes are starting
+        - name: GpuPacking
+          args:
+            keepServersTogether: true # replicas and notebooks share nodes, so that large jobs find whole ones
         - name: StaleGangEviction
           args:
             stalenessGracePeriod: 5m # a gang that stays below its minimum gives its GPUs back

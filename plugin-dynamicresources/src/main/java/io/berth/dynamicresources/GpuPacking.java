@@ -45,15 +45,16 @@ public final class GpuPacking {
 
   /**
    * Returns the plugin with the arguments of a configuration file. {@code extraResources} lists further extended resources and DRA drivers
-   * to pack, such as {@code google.com/tpu}.
+   * to pack, such as {@code google.com/tpu}. {@code keepServersTogether} puts servers and sessions on few nodes, also when they reclaim.
    *
    * @throws io.berth.framework.config.InvalidArgsException with all problems of the arguments
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
     GpuNames named = GpuNames.read(reader);
+    boolean keepServersTogether = reader.bool("keepServersTogether", false);
     reader.finish();
-    return handle -> new Scores(handle, named);
+    return handle -> new Scores(handle, named, keepServersTogether);
   }
 
   private static final class Scores implements PreScorePlugin, PackingScore, ScoreExtensions, SnapshotListener {
@@ -63,9 +64,9 @@ public final class GpuPacking {
     private final PackingLink link;
     private final Packer packer;
 
-    Scores(Handle handle, GpuNames named) {
+    Scores(Handle handle, GpuNames named, boolean keepServersTogether) {
       manager = DeviceManager.of(handle);
-      packer = new Packer(handle, manager, named);
+      packer = new Packer(handle, manager, named, keepServersTogether);
       link = manager.linkOf(handle.profileName());
       link.orderBy(packer::orderFor);
     }

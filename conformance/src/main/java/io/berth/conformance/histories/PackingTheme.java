@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import io.berth.dynamicresources.GpuPacking;
 import io.berth.framework.Profile;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** Histories with {@link GpuPacking}, except for every fourth seed. It adds no steps: all rules must hold whatever it chooses. */
@@ -27,16 +28,18 @@ record PackingTheme() implements Theme {
   public ThemeRun run() {
     return new ThemeRun() {
       private boolean packs;
+      private boolean keepsServersTogether;
 
       @Override
       public void configure(long seed) {
         packs = Math.floorMod(seed, 4) != 0;
+        keepsServersTogether = Math.floorMod(seed, 4) == 1;
       }
 
       @Override
       public void enable(Profile.Builder profile) {
         if (packs) {
-          profile.enable(GpuPacking.NAME, GpuPacking.factory());
+          profile.enable(GpuPacking.NAME, GpuPacking.factory(Map.of("keepServersTogether", keepsServersTogether)));
         }
       }
     };

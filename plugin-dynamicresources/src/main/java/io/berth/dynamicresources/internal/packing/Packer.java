@@ -2,6 +2,7 @@ package io.berth.dynamicresources.internal.packing;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceOrder;
 import io.berth.dynamicresources.internal.DeviceState;
 import io.berth.dynamicresources.slices.Device;
@@ -15,6 +16,7 @@ import io.berth.framework.NodeScoreList;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
+import io.berth.framework.internal.ServerPacking;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -40,6 +42,7 @@ public final class Packer implements NodeChanges.Listener {
   private final Census census;
   private final Domains domains;
   private final boolean sharing;
+  private final @Nullable ServerPacking servers;
   private Inventory inventory;
   private int askLimit = MOST_SPARE_ASKS;
   private @Nullable Estimate estimate;
@@ -51,7 +54,7 @@ public final class Packer implements NodeChanges.Listener {
    *
    * @param named the extended resources and drivers that count as GPUs
    */
-  public Packer(Handle handle, DeviceState devices, GpuNames named) {
+  public Packer(Handle handle, DeviceState devices, GpuNames named, boolean keepServersTogether) {
     this.devices = devices;
     scarce = new ScarceResources(named, devices, handle);
     reader = new ShapeReader(scarce, devices, DeviceClassResolver.of(handle));
@@ -61,6 +64,13 @@ public final class Packer implements NodeChanges.Listener {
     inventory = new Inventory(scarce, sharing);
     handle.informer(ResourceKind.DEVICE_CLASSES).addHandler(ResourceEventHandler.onChange(changed -> classesChanged = true));
     handle.nodeChanges().addListener(this);
+    servers = keepServersTogether ? ServerPacking.enable(handle, this::gpusOf) : null;
+  }
+
+  /** A request for all matching devices has at least one. */
+  private synchronized long gpusOf(PodInfo pod) {
+    long gpus = ClaimRelease.mayNeedDevices(pod) ? reader.of(pod).gpus() : 0;
+    return gpus == Shape.Choice.ALL ? 1 : gpus;
   }
 
   /**
@@ -75,7 +85,8 @@ public final class Packer implements NodeChanges.Listener {
       poolsVersion = devices.pools().version();
       allChanged();
     }
-    return new Scorer(currentEstimate(), demand, allocated, cacheable);
+    boolean isServer = servers != null && servers.serverGpusOf(pod) > 0;
+    return new Scorer(currentEstimate(), demand, isServer, allocated, cacheable);
   }
 
   /** Returns the order of devices for a pod. */
@@ -151,15 +162,17 @@ public final class Packer implements NodeChanges.Listener {
   public final class Scorer {
     private final Estimate current;
     private final Demand demand;
+    private final boolean isServer;
     private final PodFit fit;
     private final DevicePools pools;
     private final AllocatedState allocated;
     private final boolean cacheable;
     private Set<Long> keptSizes = Set.of();
 
-    private Scorer(Estimate current, Demand demand, AllocatedState allocated, boolean cacheable) {
+    private Scorer(Estimate current, Demand demand, boolean isServer, AllocatedState allocated, boolean cacheable) {
       this.current = current;
       this.demand = demand;
+      this.isServer = isServer;
       this.fit = current.fitOf(demand);
       this.pools = devices.pools();
       this.allocated = allocated;
@@ -168,14 +181,20 @@ public final class Packer implements NodeChanges.Listener {
 
     /** Returns a cache key for the raw scores, or {@code null}. */
     public @Nullable Object signature() {
-      return cacheable ? List.of(current.mix().version(), inventory.version(), demand, pools.version()) : null;
+      return cacheable ? List.of(current.mix().version(), inventory.version(), demand, isServer, pools.version()) : null;
     }
 
     /** Returns the node's raw score. */
     public long score(NodeInfo node) {
       synchronized (Packer.this) {
-        return fit.score(cacheable ? current.cachedRoomOf(node, this::read) : read(node));
+        long raw = fit.score(cacheable ? current.cachedRoomOf(node, this::read) : read(node));
+        return isServer ? Ranking.forServer(raw, serverGpusOn(node)) : raw;
       }
+    }
+
+    /** Returns 0 if servers do not matter for the pod. */
+    private long serverGpusOn(NodeInfo node) {
+      return servers != null && isServer ? servers.serverGpusOn(node) : 0;
     }
 
     private Estimate.Room read(NodeInfo node) {
@@ -202,8 +221,10 @@ public final class Packer implements NodeChanges.Listener {
         }
         NodeState after = fit.place(before, new ArrayList<>());
         boolean kept = keptSizes.contains(Ranking.splitNodeSize(score(node)));
+        long ofServers = serverGpusOn(node);
         return "takes " + gpus(before.free() - after.free()) + " of " + gpus(before.free()) + " free GPUs; unusable GPUs go from "
-            + gpus(unusable(before)) + " to " + gpus(unusable(after)) + (kept ? "; the node is kept whole for large pods and gangs" : "");
+            + gpus(unusable(before)) + " to " + gpus(unusable(after)) + (kept ? "; the node is kept whole for large pods and gangs" : "")
+            + (ofServers > 0 ? "; servers and sessions hold " + ofServers + " of the node's GPUs" : "");
       }
     }
 

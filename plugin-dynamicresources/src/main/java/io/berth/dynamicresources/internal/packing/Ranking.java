@@ -16,11 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The order of nodes. A raw score holds three criteria in its bits, and the lowest is best:
+ * The order of nodes. A raw score holds four criteria in its bits, and the lowest is best:
  *
  * <ol>
  *   <li>A pod that is not large takes a <em>kept</em> node last. The whole free nodes of one size are kept while there are no more of them
  *       than the large pods and gangs would fill. For example, beside two pods of eight GPUs, the last two empty nodes of eight are kept.
+ *   <li>A server that is kept together with others takes the node where they hold the most GPUs.
  *   <li>The loss of usable GPUs.
  *   <li>The free GPUs. A node without GPUs comes before a node whose GPUs are all in use.
  * </ol>
@@ -35,6 +36,8 @@ final class Ranking {
   private static final int FREE_SHIFT = 1;
   private static final int LOSS_SHIFT = 27;
   private static final long FIELD = (1 << (LOSS_SHIFT - FREE_SHIFT)) - 1;
+  private static final int SERVERS_SHIFT = 53;
+  private static final long MOST_SERVER_GPUS = 511;
   private static final long KEPT = 1L << 62;
   private static final long FREE_STEPS_PER_GPU = 1000;
 
@@ -45,6 +48,11 @@ final class Ranking {
     long freeSteps = 1 + free / (GpuLayout.ONE_GPU / FREE_STEPS_PER_GPU);
     return Math.max(0, Math.min(FIELD, loss)) << LOSS_SHIFT | Math.min(FIELD, freeSteps) << FREE_SHIFT
         | (splitsWholeNode ? SPLITS_WHOLE_NODE : 0);
+  }
+
+  /** Returns the raw score for a server, on a node where servers hold so many GPUs. */
+  static long forServer(long raw, long serverGpus) {
+    return raw | Math.max(0, MOST_SERVER_GPUS - serverGpus) << SERVERS_SHIFT;
   }
 
   /** Returns the GPUs of the whole free node that the pod would split, or 0 if it splits none. */

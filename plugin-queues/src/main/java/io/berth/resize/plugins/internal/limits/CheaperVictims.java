@@ -51,10 +51,11 @@ public record CheaperVictims(Instant deadline) {
         .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
   }
 
-  private static boolean isMuchLess(Loss later, Loss now) {
-    boolean losesGpus = now.gpuSeconds() > 0 || later.gpuSeconds() > 0;
+  /** Returns whether the first loss is under half of the second, and the difference matters. */
+  public static boolean isMuchLess(Loss less, Loss more) {
+    boolean losesGpus = more.gpuSeconds() > 0 || less.gpuSeconds() > 0;
     return losesGpus
-        ? now.gpuSeconds() - later.gpuSeconds() > Math.max(later.gpuSeconds(), (double) GPU_SECONDS)
-        : now.cpuSeconds() - later.cpuSeconds() > Math.max(later.cpuSeconds(), (double) CPU_SECONDS);
+        ? more.gpuSeconds() - less.gpuSeconds() > Math.max(less.gpuSeconds(), (double) GPU_SECONDS)
+        : more.cpuSeconds() - less.cpuSeconds() > Math.max(less.cpuSeconds(), (double) CPU_SECONDS);
   }
 }

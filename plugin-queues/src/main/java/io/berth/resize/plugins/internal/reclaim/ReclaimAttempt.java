@@ -11,6 +11,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.ServerPacking;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.model.PodInfo;
@@ -299,6 +300,9 @@ final class ReclaimAttempt {
     if (choice == null) {
       return result.gaveUp() ? gaveUp(offer) : noRoom(offer);
     }
+    if (!entitlement.preempts()) {
+      choice = nearOtherServers(choice, units, rule, trials);
+    }
     return entitlement.preempts() && choice.units().stream().allMatch(rule::isPreempted) ? new Refused(Refusal.NOT_NEEDED)
         : new Found(choice, ReclaimChoice.divide(choice, job, rule.explain(choice)), offer.firstEnd().isPresent() || !own.isEmpty(),
             BorrowedRoom.NONE);
@@ -343,6 +347,16 @@ final class ReclaimAttempt {
     List<PricedUnit> all = Stream.concat(units.stream(), offer.yielding().stream()).toList();
     VictimSearch.Result yielding = VictimSearch.find(givers.inventory, job.asWaiting(), all, rule, trials, steps);
     return choice == null || losesLess(yielding.choice(), choice) ? yielding : respecting;
+  }
+
+  /** Under KAI's rules the order of queues chooses the victims. An attempt with lifted rules evicts nothing, and asks for the least loss. */
+  private Choice nearOtherServers(Choice cheapest, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
+    ServerPacking packing = ServerPacking.of(job.handle());
+    if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()) {
+      return cheapest;
+    }
+    return new ServerNodes(packing, givers.inventory.snapshot(), job.head()).insteadOf(cheapest, units,
+        near -> VictimSearch.find(givers.inventory, job.asWaiting(), near, rule, trials, steps.quarterOfRest()));
   }
 
   private static boolean hasCheaperUnit(List<PricedUnit> units, Choice choice) {
