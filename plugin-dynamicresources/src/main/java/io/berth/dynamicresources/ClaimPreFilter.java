@@ -185,6 +185,21 @@ final class ClaimPreFilter {
         claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, searchFor(pod), allocated, booked);
   }
 
+  /** Returns the outcome for the replacement of a placed pod. A claim that other pods use too keeps its devices. */
+  Outcome withOwnClaimsReleased(PodInfo pod, ClaimsState now) {
+    List<ClaimInfo> own = new ArrayList<>();
+    BitSet blocked = new BitSet();
+    for (int i = 0; i < now.userClaims(); i++) {
+      ClaimInfo claim = now.claim(i);
+      if (claim.reservedFor().size() == 1 && claim.isReservedFor(pod.uid())) {
+        own.add(claim);
+      } else {
+        blocked.set(i, now.isBlocked(i));
+      }
+    }
+    return new Outcome(new ClaimsState(afterGivingUp(pod, now.demand(), own), blocked, now.kept(), List.of()), null);
+  }
+
   /** The members of a pod group are reserved together, so they share an allocation that is not written yet. */
   private List<ClaimInfo> withAllocationsOfSiblings(PodInfo pod, List<ClaimInfo> claims) {
     PodGroupState group = claims.isEmpty() ? null : groups.of(pod);

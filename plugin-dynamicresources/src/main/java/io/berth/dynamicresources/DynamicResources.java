@@ -46,6 +46,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.JointAllocator;
+import io.berth.framework.internal.PlacedPodExplanation;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
@@ -257,6 +258,9 @@ public final class DynamicResources
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     String joinedNode = JointDevices.nodeToJoin(state);
     ClaimPreFilter.Outcome outcome = preFilter.look(pod, joinedNode == null ? List.of() : trial.claimsToJoin(pod, joinedNode));
+    if (PlacedPodExplanation.isMarked(state) && !outcome.state().isEmpty()) {
+      outcome = preFilter.withOwnClaimsReleased(pod, outcome.state());
+    }
     state.write(ClaimsState.KEY, outcome.state());
     if (outcome.state().specialIndex() >= 0) {
       state.write(DeviceTotals.KEY, manager.totals());

@@ -1,9 +1,8 @@
 package io.berth.dynamicresources;
 
-import io.berth.dynamicresources.allocator.AllocatedState;
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
-import io.berth.dynamicresources.claims.ClaimAllocation;
-import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.packing.Packer;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
@@ -18,10 +17,10 @@ import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.internal.PackingScore;
+import io.berth.framework.internal.PlacedPodExplanation;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,30 +103,20 @@ public final class GpuPacking {
     private Packer.Scorer scorer(CycleState state, PodInfo pod) {
       Packer.Scorer scorer = state.find(SCORER);
       if (scorer == null) {
-        scorer = newScorer(state.find(ClaimsState.KEY), pod);
+        scorer = newScorer(state, pod);
         state.write(SCORER, scorer);
       }
       return scorer;
     }
 
-    /** A claim that is allocated for this pod alone counts as unallocated, so that a placed pod is explained as it was scored. */
-    private Packer.Scorer newScorer(@Nullable ClaimsState claims, PodInfo pod) {
-      AllocatedState allocated = link.allocated();
-      boolean cacheable = true;
-      List<ClaimToAllocate> taking = new ArrayList<>();
-      for (int i = 0; claims != null && i < claims.size(); i++) {
-        ClaimInfo claim = claims.claim(i);
-        ClaimAllocation booked = claims.demand().booked().get(claim.uid());
-        boolean own = claim.reservedFor().size() == 1 && claim.isReservedFor(pod.uid());
-        if (own && booked != null) {
-          allocated = allocated.without(booked.taken());
-          cacheable = false;
-        }
-        if ((own || !claim.isAllocated()) && i != claims.specialIndex()) {
-          taking.add(claim.toAllocate(manager.allocator()));
-        }
-      }
-      return packer.scorer(pod, taking, allocated, cacheable);
+    /** A placed pod is explained as it was scored, without the devices that it has now. */
+    private Packer.Scorer newScorer(CycleState state, PodInfo pod) {
+      ClaimsState claims = requireNonNullElse(state.find(ClaimsState.KEY), ClaimsState.EMPTY);
+      List<ClaimToAllocate> taking =
+          claims.demand().claims().stream().filter(claim -> !claim.isAllocated()).map(claim -> claim.toAllocate(manager.allocator()))
+              .toList();
+      boolean hasReleased = PlacedPodExplanation.isMarked(state) && !claims.isEmpty();
+      return packer.scorer(pod, taking, hasReleased ? claims.demand().allocated() : link.allocated(), !hasReleased);
     }
 
     @Override

@@ -250,6 +250,22 @@ final class GpuPackingScenarioTest {
   }
 
   @Test
+  void aPlacedPodIsExplainedWithItsOwnClaimReleased() {
+    assertThat(deviceNodes(2, 1, "").claiming("new", "count: 1", "").run("--explain", "new").out())
+        .contains("n0: ", "n1: ").doesNotContain("does not fit");
+    assertThat(deviceNodes(2, 1, "").pod("new", "example.com/card: 1", "").run(PACKING, "--explain", "new").out())
+        .contains("takes 1 of 1 free GPUs").doesNotContain("does not fit");
+  }
+
+  @Test
+  void aClaimThatAnotherPodUsesStillTiesAnExplainedPodToItsNode() {
+    GpuInput input = deviceNodes(2, 1, "").claiming("new", "count: 1", "")
+        .pod("other", "cpu: 1", "resourceClaims: [{name: c, resourceClaimName: new}]");
+
+    assertThat(input.run("--until", "1m", "--explain", "new").out()).contains("is already allocated");
+  }
+
+  @Test
   void aGangFindsThreeWholeNodesBesideFourReplicas() throws IOException {
     Path gang = Files.writeString(folder.resolve("gang.yaml"), Files.readString(Path.of("../examples/changes/train.yaml"))
         .replaceAll("(?m)^ +kai.scheduler/topology.*\n", "").replace("\"2\"", "\"3\"").replace(": 2\n", ": 3\n"));

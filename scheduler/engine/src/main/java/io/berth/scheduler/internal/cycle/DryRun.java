@@ -11,11 +11,11 @@ public final class DryRun {
   private DryRun() {}
 
   /** What the pod's condition would say, but for what PostFilter plugins add; {@code null} when a node fits. */
-  public static @Nullable String message(ProfileRunner profile, PodInfo pod, ClusterSnapshot snapshot) {
+  public static @Nullable String message(ProfileRunner profile, CycleState state, PodInfo pod, ClusterSnapshot snapshot) {
     if (snapshot.nodes().isEmpty()) {
       return CycleFailure.NO_NODES.message();
     }
-    NodeSearch search = new NodeFinder(100, null).find(profile, new CycleState(), pod, snapshot);
+    NodeSearch search = new NodeFinder(100, null).find(profile, state, pod, snapshot);
     if (!search.status().isSuccess()) {
       return search.status().message();
     }

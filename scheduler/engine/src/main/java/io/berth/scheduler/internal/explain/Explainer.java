@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.explain;
 import io.berth.framework.CycleState;
 import io.berth.framework.PreFilterDecision;
 import io.berth.framework.Status;
+import io.berth.framework.internal.PlacedPodExplanation;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.Explanation;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 /** Makes an {@link Explanation}. A placed pod is taken off its node meanwhile, indexes included, and put back exactly. */
 public final class Explainer {
@@ -42,19 +44,24 @@ public final class Explainer {
   public Explanation explain(PodInfo pod) {
     PodInfo placed = cache.pod(pod.uid());
     String nodeName = placed == null ? pod.nodeName() : placed.nodeName();
-    return asPending(pod, (pending, snapshot) -> explain(pending, nodeName, snapshot));
+    Supplier<CycleState> states = statesFor(pod);
+    return asPending(pod, (pending, snapshot) -> explain(states, pending, nodeName, snapshot));
   }
 
   /** Returns the causes of rejections by node name; no cycle may be under way. */
   public Map<String, List<String>> causes(PodInfo pod) {
+    CycleState state = statesFor(pod).get();
     return asPending(pod, (pending, snapshot) -> {
-      CycleState state = new CycleState();
       Map<String, PreFilterDecision> preFilter = plugins.preFilter(state, pending, snapshot);
       Map<String, List<String>> causes = new LinkedHashMap<>();
       snapshot.nodes().forEach(node -> causes.put(node.name(), plugins.causes(state, pending, node, preFilter)));
       causes.values().removeIf(List::isEmpty);
       return Collections.unmodifiableMap(causes);
     });
+  }
+
+  private Supplier<CycleState> statesFor(PodInfo pod) {
+    return cache.pod(pod.uid()) == null ? CycleState::new : PlacedPodExplanation::newState;
   }
 
   private <T> T asPending(PodInfo pod, BiFunction<PodInfo, ClusterSnapshot, T> question) {
@@ -72,8 +79,8 @@ public final class Explainer {
     }
   }
 
-  private Explanation explain(PodInfo pod, String nodeName, ClusterSnapshot snapshot) {
-    CycleState state = new CycleState();
+  private Explanation explain(Supplier<CycleState> states, PodInfo pod, String nodeName, ClusterSnapshot snapshot) {
+    CycleState state = states.get();
     Map<String, PreFilterDecision> preFilter = plugins.preFilter(state, pod, snapshot);
     List<List<Explanation.Verdict>> verdicts = new ArrayList<>();
     List<NodeInfo> fitting = new ArrayList<>();
@@ -94,7 +101,7 @@ public final class Explainer {
       }
       nodes.add(new Explanation.NodeExplanation(name, verdicts.get(i), scored.scores(), scored.total()));
     }
-    String message = fitting.isEmpty() ? DryRun.message(profile, pod, snapshot) : null;
+    String message = fitting.isEmpty() ? DryRun.message(profile, states.get(), pod, snapshot) : null;
     return new Explanation(pod, nodeName.isEmpty() ? null : nodeName, ofThePod(preFilter), nodes, message);
   }
 
