@@ -3,8 +3,10 @@ package io.berth.resize.queues;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.LabelWarnings;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,6 +37,7 @@ final class JobResolution {
   private final Owners.Chain chain;
   /** The owners whose labels count, in order. */
   private final List<Owners.Owner> workloads = new ArrayList<>(1);
+  private final Map<String, String> labelWarnings = new HashMap<>();
   private @Nullable String warning;
   private String project = "";
 
@@ -42,6 +45,10 @@ final class JobResolution {
   private record Value(String text, String source, @Nullable OwnerRef owner) {
     Value(String text, String source) {
       this(text, source, null);
+    }
+
+    boolean isLabel() {
+      return source.startsWith("label ");
     }
 
     Value or(Supplier<Value> fallback) {
@@ -74,11 +81,13 @@ final class JobResolution {
     Priority priority = priority(mode.text.isEmpty());
     boolean preemptible = isPreemptible(mode.text, priority);
     String modeSource = mode.text.isEmpty() ? defaultPreemptibility(priority) : mode.source;
+    checkPreemptibilityLabel(mode);
     String leader = leaderLabel();
     return new PodJob(new Membership(own.podGroup(), groupMissing, queue.text, preemptible, warning), priority.value,
         leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, queue.owner, project,
         unlabelled != null && unlabelled.holds(pod, rules.gpuNames()),
-        new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader));
+        new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader),
+        labelWarnings);
   }
 
   private Value queue(String key, JobRules.@Nullable Unlabelled unlabelled, QueueTree tree) {
@@ -118,6 +127,15 @@ final class JobResolution {
     };
   }
 
+  /** The values of a PodGroup have {@link GroupFindings} instead. */
+  private void checkPreemptibilityLabel(Value mode) {
+    boolean hasCore = mode.text.equals("semi-preemptible") && group != null && !group.corePods().isEmpty();
+    if (mode.isLabel() && !hasCore && !mode.text.equals("preemptible") && !mode.text.equals("non-preemptible")) {
+      labelWarnings.put(LabelWarnings.NO_PROTECTION, "the value " + Finding.quote(mode.text)
+          + " of the label kai.scheduler/preemptibility makes all pods preemptible; to protect them, use non-preemptible");
+    }
+  }
+
   private static String defaultPreemptibility(Priority priority) {
     return priority.level != priority.value
         ? "the default without a priority class"
@@ -131,6 +149,9 @@ final class JobResolution {
         ownerLabel("priorityClassName"),
         podLabel("priorityClassName"),
         new Value(own.priorityClass(), "spec.priorityClassName of the pod"));
+    named.stream().filter(name -> !name.text.isEmpty()).findFirst().filter(name -> name.isLabel() && ofClass(name) == null)
+        .ifPresent(missing -> labelWarnings.put(LabelWarnings.MISSING_CLASS, "priority class " + Finding.quote(missing.text)
+            + " does not exist, so the " + missing.source + " is ignored; create the class, or correct the label"));
     Priority found = named.stream().map(this::ofClass).filter(Objects::nonNull).findFirst().orElse(null);
     if (found != null) {
       return found;

@@ -44,9 +44,10 @@ public final class PodJob {
   private final String project;
   private final boolean queueRequired;
   private final Sources sources;
+  private final Map<String, String> labelWarnings;
 
   PodJob(Membership membership, int priority, Role role, Owners.Chain owners, @Nullable OwnerRef queueOwner, String project,
-      boolean queueRequired, Sources sources) {
+      boolean queueRequired, Sources sources, Map<String, String> labelWarnings) {
     this.membership = membership;
     this.priority = priority;
     this.role = role;
@@ -56,6 +57,7 @@ public final class PodJob {
     this.project = project;
     this.queueRequired = queueRequired;
     this.sources = sources;
+    this.labelWarnings = Map.copyOf(labelWarnings);
   }
 
   /** Creates a job with the present owners, and with the queue, priority and preemptibility that a lost owner gave. */
@@ -69,6 +71,7 @@ public final class PodJob {
     this.project = present.project;
     this.queueRequired = present.queueRequired;
     this.sources = new Sources(former.sources.queue, former.sources.priority, former.sources.preemptibility, present.sources.role);
+    this.labelWarnings = present.labelWarnings;
   }
 
   /**
@@ -173,6 +176,11 @@ public final class PodJob {
   /** Returns the origins of the values. */
   public Sources sources() {
     return sources;
+  }
+
+  /** Returns the warnings about labels whose values do not have the intended effect, by the reason of their events. */
+  public Map<String, String> labelWarnings() {
+    return labelWarnings;
   }
 
   /** Returns whether queues charge or hold the pod. */

@@ -3,17 +3,22 @@ package io.berth.resize.plugins.internal.accounting;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.queues.Finding;
+import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.OwnerWatches;
+import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The warning events of pods that have no queue, have lost their owner, or have an owner that the scheduler may not read. */
+/** The warning events of pods that have no queue, a label without effect, or an owner that is lost or that the scheduler may not read. */
 final class PodWarnings {
   private final Handle handle;
   private final QueueAccounting accounting;
@@ -33,7 +38,7 @@ final class PodWarnings {
 
   void podChanged(String pod) {
     QueuePod counted = accounting.pod(pod);
-    if (counted == null || owners.hasOwnerProblem(accounting.job(counted))) {
+    if (counted == null || owners.hasOwnerProblem(accounting.job(counted)) || !accounting.job(counted).labelWarnings().isEmpty()) {
       changed.add(pod);
     }
   }
@@ -49,6 +54,21 @@ final class PodWarnings {
           .event(unreadable.object(), EventNote.warning(unreadable.reason(), "Scheduling", unreadable.message(), handle.profileName()));
     }
     warnOnce(owners.lostOwner(pod));
+    warnOfLabels(pod);
+  }
+
+  /** The message names the workload, so that only its first pod gets the event. */
+  private void warnOfLabels(String key) {
+    QueuePod pod = accounting.pod(key);
+    PodInfo info = handle.pod(key);
+    if (pod == null || info == null) {
+      return;
+    }
+    PodJob job = accounting.job(pod);
+    OwnerRef owner = job.topOwner();
+    String subject = owner == null ? "Pod " + key : owner.kind() + " " + owner.namespace() + "/" + owner.name();
+    ObjectRef<?> ref = ObjectRef.of(ResourceKind.PODS, info.pod());
+    new TreeMap<>(job.labelWarnings()).forEach((reason, text) -> warnings.warnOnce(ref, reason, subject + ": " + text));
   }
 
   private void warnOnce(@Nullable Finding finding) {

@@ -42,9 +42,18 @@ final class KubeletAdmission {
     String name = node.getMetadata().getName();
     String reason = reason(read(complete.object()), withPods(node));
     if (reason == null) {
+      reason = unallocatedClaim(draft);
+    }
+    if (reason == null) {
       admitted.computeIfAbsent(name, unused -> new HashMap<>()).put(Workloads.key(draft), draft);
     }
     return reason == null ? null : "the kubelet of node " + name + " would refuse the pod: " + reason;
+  }
+
+  /** A kubelet does not fail such a pod, but never starts it. */
+  private @Nullable String unallocatedClaim(Pod draft) {
+    return PodStates.claimWithoutDevices(draft, cluster)
+        .map(claim -> "only a scheduler allocates its claim " + claim + " (use a nodeSelector instead of nodeName)").orElse(null);
   }
 
   private Admission.Result<Pod> withDefaults(Pod draft) {

@@ -1,5 +1,7 @@
 package io.berth.app.workload.internal;
 
+import io.berth.dynamicresources.claims.ClaimReference;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.volumes.ClassInfo;
@@ -11,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Objects;
@@ -119,5 +122,16 @@ public final class PodStates {
         .filter(claim -> claim.volumeName().isEmpty() && claim.selectedNode() == null
             && Stream.ofNullable(cluster.get(VolumeKinds.CLASSES, "", claim.className())).map(ClassInfo::of).anyMatch(ClassInfo::delayed))
         .map(VolumeClaimInfo::name).findFirst();
+  }
+
+  /** Returns an entry of the pod's {@code resourceClaims} whose claim is unallocated, or has yet to be made from its template. */
+  public static Optional<String> claimWithoutDevices(Pod pod, InMemoryCluster cluster) {
+    return ClaimReference.of(pod).stream().filter(reference -> {
+      if (reference.name() == null) {
+        return reference.problem() != null;
+      }
+      ResourceClaim claim = cluster.get(ResourceKind.RESOURCE_CLAIMS, pod.getMetadata().getNamespace(), reference.name());
+      return claim != null && (claim.getStatus() == null || claim.getStatus().getAllocation() == null);
+    }).map(ClaimReference::entry).findFirst();
   }
 }

@@ -1,11 +1,13 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.LabelWarnings;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
@@ -38,6 +40,7 @@ import java.util.stream.Stream;
 public final class SimulatedGangs implements SimulationFeature {
   private final Assembly assembly;
   private final Map<String, GangGaps.Setup> setups = new HashMap<>();
+  private final Set<String> unprotected = new LinkedHashSet<>();
   /** The scheduler's warnings of ignored settings. */
   private final Set<String> ignored = new LinkedHashSet<>();
 
@@ -66,8 +69,10 @@ public final class SimulatedGangs implements SimulationFeature {
 
   @Override
   public void eventRecorded(RecordedEvent event) {
-    if (event.reason().equals(GroupWarnings.REASON)) {
+    if (event.reason().equals(GroupWarnings.REASON) || event.reason().equals(LabelWarnings.MISSING_CLASS)) {
       ignored.add(event.note());
+    } else if (event.reason().equals(LabelWarnings.NO_PROTECTION)) {
+      unprotected.add(event.note());
     }
   }
 
@@ -146,5 +151,6 @@ public final class SimulatedGangs implements SimulationFeature {
       }
     }
     ignored.forEach(gaps::repeat);
+    unprotected.forEach(note -> problems.warning(LabelWarnings.NO_PROTECTION, new Problem(null, "", "", note, "")));
   }
 }

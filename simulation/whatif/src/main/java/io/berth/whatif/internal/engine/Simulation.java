@@ -269,6 +269,7 @@ public final class Simulation {
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
     world.warnOfTimedRefusals(out);
+    Caveats.warnOfPodsWithoutDevices(world.cluster(), out);
     VolumeGaps.warn(input, world.cluster(), scheduled, out);
     plane.warnOfIdleWorkloads(known, out);
     JobShortfalls.warnOfOtherControllers(known, out);

@@ -3,8 +3,11 @@ package io.berth.whatif.internal.report;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Owner;
+import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.plugins.volumes.VolumePlugins;
+import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.result.PendingPod;
@@ -49,6 +52,18 @@ public final class Caveats {
           String what = "is held by pod " + pod + ", which is not in the input";
           problems.guess("absent consumers", new Problem(null, subject, "status.reservedFor", what, "it is given back when the run begins; add the pod"));
         }
+      }
+    }
+  }
+
+  /** A pod that the input or a script puts on a node counts as running there, which it cannot do without its devices. */
+  public static void warnOfPodsWithoutDevices(InMemoryCluster cluster, Problems problems) {
+    for (Pod pod : cluster.list(ResourceKind.PODS)) {
+      if (PodStates.isBound(pod) && PodStates.isActive(pod)) {
+        PodStates.claimWithoutDevices(pod, cluster).ifPresent(claim -> problems.guess("claims without devices",
+            new Problem(null, "Pod " + Workloads.key(pod), "spec.nodeName",
+                "the pod takes room on its node, but cannot start: only a scheduler allocates its claim " + claim,
+                "select the node with a nodeSelector instead, or give the claim its status.allocation")));
       }
     }
   }
