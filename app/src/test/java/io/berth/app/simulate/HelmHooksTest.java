@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,5 +133,16 @@ class HelmHooksTest {
     Ran installed = cluster.simulate(file, "--headroom=app");
     assertThat(installed.out()).startsWith("There is room for 1 more");
     assertThat(installed.err()).contains("Job default/migrate: is left out", "give the chart with --apply", "Helm deletes it");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop/charts/db, 5", "shop/charts/db/charts/disk, 5", "other, 0", "other/charts/db, 0"})
+  void aSubchartIsInstalledAfterTheHooksOfItsRelease(String chartOfClass, int status) throws IOException {
+    chart.add(job("migrate", "pre-install", 1).replace("restartPolicy", "priorityClassName: needed, restartPolicy"))
+        .writeTo(Files.createDirectories(folder.resolve("shop/templates")));
+    new Sample().add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: needed}, value: 5}")
+        .writeTo(Files.createDirectories(folder.resolve(chartOfClass + "/templates")));
+
+    assertThat(cluster.simulate("--apply", folder.toString(), "--fail-on=no").status()).isEqualTo(status);
   }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +38,8 @@ public final class HelmStages {
       Comparator.comparingInt(HelmHooks::weight).thenComparing(hook -> Objects.toString(hook.getMetadata().getName(), ""));
 
   private static final Pattern IN_TEMPLATES = Pattern.compile("(^|[/\\\\])templates[/\\\\].*");
+  /** Helm renders a subchart into {@code PARENT/charts/NAME}. */
+  private static final Pattern SUBCHARTS = Pattern.compile("(?<=[^./\\\\])([/\\\\]charts[/\\\\][^/\\\\]+)+$");
 
   private final InMemoryCluster cluster;
   private final Problems problems;
@@ -136,7 +139,8 @@ public final class HelmStages {
   }
 
   private static String chartOf(Manifest manifest) {
-    return IN_TEMPLATES.matcher(manifest.origin().file()).replaceFirst("");
+    Matcher inTemplates = IN_TEMPLATES.matcher(manifest.origin().file());
+    return inTemplates.find() ? SUBCHARTS.matcher(inTemplates.replaceFirst("")).replaceFirst("") : manifest.origin().file();
   }
 
   private static boolean isHook(Manifest manifest) {
