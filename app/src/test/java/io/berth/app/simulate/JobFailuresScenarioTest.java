@@ -5,6 +5,7 @@ import static io.berth.app.simulate.WhatIf.podEvents;
 import static io.berth.app.simulate.WhatIf.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a simulated Job does after it loses pods, and what the report says of it. */
 class JobFailuresScenarioTest {
@@ -169,5 +171,17 @@ class JobFailuresScenarioTest {
     assertThat(drains.stream().distinct()).hasSize(2);
     assertThat(run.simulate(cluster).out()).isEqualTo(runs.get(0));
     assertThat(run.simulate(cluster, "--seed", "5").out()).isEqualTo(runs.get(4));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"job/first", "jobs/default/fi*", "job.batch/first"})
+  void aDeletedJobGivesUpItsGpusAndItsNameAndGetsNoNewPods(String target, @TempDir Path files) throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("a", 8).at("0s", GpuStory.job("first", "a", 4).gang(2))
+        .at("1m", GpuStory.job("next", "a", 4)).step("5m", "delete: " + target).at("20m", GpuStory.job("first", "a", 1));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "21m", files);
+
+    assertThat(outcome.starts("first")).containsExactly(0, 0, 20);
+    assertThat(outcome.starts("next")).containsExactly(5);
   }
 }

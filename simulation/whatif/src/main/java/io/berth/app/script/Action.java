@@ -70,6 +70,9 @@ sealed interface Action {
   /** Objects go at once, or pods with their grace period if {@code graceful}. A workload is scaled to zero. */
   record Delete(Target target, boolean graceful) implements Action {}
 
+  /** The deletion of a custom workload whose kind is called Job, as Volcano's is, or else of the Kubernetes Job of that name. */
+  record DeleteAnyJob(Delete ofCustom) implements Action {}
+
   /** The actions of a step on custom workloads, in their order. */
   record Sequence(List<Action> parts) implements Action {}
 

@@ -6,6 +6,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.CustomSteps;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.internal.ClusterKinds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.Comparator;
@@ -48,6 +49,12 @@ public record Script(List<Step> steps) {
       List<Manifest> stored = put.manifests().stream().filter(manifest -> custom.isStored(manifest.object())).toList();
       List<Manifest> deployments = custom.put(put.manifests(), put.replace());
       return new Action.Sequence(List.of(new Action.Put(stored, put.replace()), new Action.Put(deployments, true)));
+    }
+    if (step.action instanceof Action.DeleteAnyJob any) {
+      Action.Target named = any.ofCustom().target();
+      return custom.find(Objects.requireNonNull(named.watched()), named.namespace(), named.name()).isEmpty()
+          ? new Action.Delete(new Action.Target(Action.TargetKind.OTHER, named.namespace(), named.name(), ClusterKinds.JOBS), false)
+          : translated(new Step(step.at, step.origin, step.text, any.ofCustom()), custom, problems);
     }
     if (!(step.action instanceof Action.Delete delete) || delete.target().watched() == null) {
       return step.action;

@@ -21,6 +21,7 @@ import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -133,6 +134,8 @@ public final class ScriptPlayer {
   private void delete(HasMetadata object, Action.Delete step) {
     if (object instanceof Node) {
       plane.nodes().delete(object.getMetadata().getName());
+    } else if (object instanceof Job job) {
+      plane.delete(job);
     } else if (step.target().kind().isWorkload()) {
       plane.scale(object, 0);
     } else if (step.graceful()) {

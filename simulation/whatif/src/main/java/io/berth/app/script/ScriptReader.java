@@ -15,6 +15,7 @@ import io.berth.app.script.Action.TargetKind;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.workload.internal.NodeOperations;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.internal.ClusterKinds;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -224,7 +225,9 @@ public final class ScriptReader {
     } else if (graceful != null && !(graceful.value() instanceof Boolean)) {
       error(graceful.origin(), "graceful", "\"" + graceful.value() + "\" is not a boolean", "give true or false");
     }
-    return new Action.Delete(target, graceful != null && Boolean.TRUE.equals(graceful.value()));
+    var delete = new Action.Delete(target, graceful != null && Boolean.TRUE.equals(graceful.value()));
+    String word = String.valueOf(step.fields().get("delete").value()).split("/", -1)[0].toLowerCase(Locale.ROOT);
+    return target.kind() == TargetKind.CUSTOM && isCalled(ClusterKinds.JOBS, word) ? new Action.DeleteAnyJob(delete) : delete;
   }
 
   private Action finish(Target target, StepReader.Step step) {
@@ -320,6 +323,10 @@ public final class ScriptReader {
       Map<String, ResourceKind<?>> byGroup = new LinkedHashMap<>();
       customKinds.stream().filter(each -> isCalled(each, word)).forEach(each -> byGroup.putIfAbsent(each.group(), each));
       named = List.copyOf(byGroup.values());
+    }
+    if (named.isEmpty() && verb.equals("delete") && isCalled(ClusterKinds.JOBS, word)) {
+      kind = TargetKind.OTHER;
+      named = List.of(ClusterKinds.JOBS);
     }
     if (named.size() > 1) {
       error(origin, verb, "\"" + word + "\" can mean " + named, "add the API group, as in " + word + "." + named.get(1).group());

@@ -227,6 +227,14 @@ public final class ControlPlane {
     cluster.update(Fields.with(Objects.requireNonNull(cluster.get(workload)), "spec.replicas", replicas));
   }
 
+  /** Deletes a Job as kubectl does: the Job goes at once, and its pods after their grace period. */
+  public void delete(Job job) {
+    userChanged();
+    List<Pod> pods = cluster.ownedBy(ResourceKind.PODS, job);
+    applier.remove(job);
+    pods.forEach(cluster::delete);
+  }
+
   /** Removes a finished Job and its pods to free memory. The {@link #history} still shows the pods on their nodes. */
   public void collect(Job finished) {
     Job job = cluster.get(finished);
