@@ -2,7 +2,12 @@ package io.berth.app.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UnusualInputScenarioTest {
 
@@ -163,5 +168,17 @@ class UnusualInputScenarioTest {
             node("n1", "8Gi"), "simulate", "--feature-gates", "AllAlpha=true,", "--feature-gates", "DRAPreemption=false", "--feature-gates", "", "-");
     assertThat(ran.status()).isEqualTo(0);
     assertThat(ran.err()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"9999", "1026"})
+  void aConditionThatIsDatedCenturiesAwayCausesNoError(String year, @TempDir Path files) throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("a", 8).queue("b", 0).add("""
+        {apiVersion: v1, kind: Pod, metadata: {name: odd, labels: {kai.scheduler/queue: b}},
+         spec: {schedulerName: berth, nodeName: n0, containers: [{name: c, image: x, resources: {limits: {nvidia.com/gpu: 8}}}]},
+         status: {phase: Running, conditions: [{type: PodScheduled, status: 'True', lastTransitionTime: '%s-01-01T00:00:00Z'}]}}"""
+        .formatted(year)).at("1m", GpuStory.job("owner", "a", 8));
+
+    assertThat(story.until("10m").simulate(files)).contains("owner").doesNotContain("overflow", "Exception");
   }
 }

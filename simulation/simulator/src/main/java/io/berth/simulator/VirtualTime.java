@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,8 +87,9 @@ public final class VirtualTime implements Timers {
   @Override
   public Timer schedule(Duration delay, Runnable task) {
     checkThread();
-    long nanos = delay.isNegative() ? 0 : delay.toNanos();
-    return queue.add(Math.addExact(nowNanos, nanos), task);
+    long nanos = delay.isNegative() ? 0 : TimeUnit.NANOSECONDS.convert(delay);
+    // A delay of centuries, as from a wrong date in an object, ends with the clock's range. Long.MAX_VALUE stands for an empty queue.
+    return queue.add(nowNanos + Math.min(nanos, Long.MAX_VALUE - 1 - nowNanos), task);
   }
 
   /** Runs everything that is due now, and what it causes to be due now. */

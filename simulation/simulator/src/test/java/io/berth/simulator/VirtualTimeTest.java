@@ -215,4 +215,13 @@ class VirtualTimeTest {
 
     assertThat(order).containsExactly("timer", "caused by the first", "second", "later");
   }
+
+  @Test
+  void aDelayOfCenturiesIsAcceptedAndDoesNotEnd() {
+    time.advance(SECOND);
+    time.schedule(Duration.ofDays(365_000), () -> done.add("task"));
+
+    assertThat(time.runUntilIdle(Duration.ofDays(365))).isFalse();
+    assertThat(done).isEmpty();
+  }
 }

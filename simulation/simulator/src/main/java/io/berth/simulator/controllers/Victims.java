@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +73,7 @@ final class Victims {
   }
 
   private static long magnitude(Instant then, Instant now) {
-    long nanos = Duration.between(then, now).toNanos();
+    long nanos = TimeUnit.NANOSECONDS.convert(Duration.between(then, now));
     return nanos <= 0 ? -1 : 63 - Long.numberOfLeadingZeros(nanos);
   }
 
