@@ -2,6 +2,7 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.NamespaceLabels;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** The topology domains that one pod must not enter, because it could keep the pods of a hold off their nodes. Valid for one cycle. */
 public final class HeldDomains {
   private final RoomTracker room;
+  private final NamespaceLabels namespaces;
   private final PodInfo pod;
   private final Snapshot snapshot;
   private final Map<String, Map<String, RoomHold>> byKeyAndValue = new LinkedHashMap<>();
@@ -29,6 +31,7 @@ public final class HeldDomains {
    */
   public HeldDomains(HeldRoom held, PodInfo pod, Snapshot snapshot, Predicate<String> ignored) {
     this.room = held.room;
+    this.namespaces = NamespaceLabels.of(room.handle());
     this.pod = pod;
     this.snapshot = snapshot;
     List<JobRoom> jobs = held.jobsAgainst(pod);
@@ -62,7 +65,13 @@ public final class HeldDomains {
   /** Returns whether the hold can close a domain to a pod that has no rules of its own. */
   static boolean hasRules(RoomHold hold) {
     return hold.arriving().stream().map(RoomRequest.Placement::pod).anyMatch(pod -> pod.hasRequiredAntiAffinity()
-        || !pod.topologySpreadConstraints().isEmpty() || (hold.kind() == RoomHold.Kind.REQUEST && wantsToBeNear(pod, pod)));
+        || !pod.topologySpreadConstraints().isEmpty() || (hold.kind() == RoomHold.Kind.REQUEST && selectsItsOwnLabels(pod)));
+  }
+
+  /** Namespaces are not compared, since their labels may change while the hold lasts. */
+  private static boolean selectsItsOwnLabels(PodInfo pod) {
+    return !pod.requiredAffinityTerms().isEmpty()
+        && pod.requiredAffinityTerms().stream().allMatch(term -> term.selector().matches(pod.labels()));
   }
 
   /** A winner yields only to earlier requests. A search places the {@link SpreadWinners}, so that those close nothing to it. */
@@ -109,7 +118,7 @@ public final class HeldDomains {
     }
   }
 
-  private static boolean wantsToBeNear(PodInfo owner, PodInfo other) {
+  private boolean wantsToBeNear(PodInfo owner, PodInfo other) {
     return !owner.requiredAffinityTerms().isEmpty() && owner.requiredAffinityTerms().stream().allMatch(term -> matches(term, other));
   }
 
@@ -124,12 +133,11 @@ public final class HeldDomains {
         .map(SpreadConstraint::topologyKey);
   }
 
-  private static Stream<String> antiAffinityKeys(PodInfo owner, PodInfo other) {
+  private Stream<String> antiAffinityKeys(PodInfo owner, PodInfo other) {
     return owner.requiredAntiAffinityTerms().stream().filter(term -> matches(term, other)).map(AffinityTerm::topologyKey);
   }
 
-  /** Namespaces may not be watched, so a namespace selector sees only the label that every namespace has. */
-  private static boolean matches(AffinityTerm term, PodInfo pod) {
-    return term.matches(pod, Map.of("kubernetes.io/metadata.name", pod.namespace()));
+  private boolean matches(AffinityTerm term, PodInfo pod) {
+    return term.matches(pod, namespaces.get(pod.namespace()));
   }
 }

@@ -42,6 +42,7 @@ import io.berth.testkit.Fixtures;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.RecordingMetrics;
+import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -299,6 +300,21 @@ class BackfillScenarioTest {
             .withLabelSelector(Fixtures.matching("app", "train"))
             .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity().endSpec().build()))
         .after(SETTLE).then(waits("rival", "topology domain held for pod default/large")).run();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anAntiAffinityClosesAHeldDomainOnlyIfItSelectsTheLabelsOfTheNamespace(boolean selects) {
+    cluster(node("a0").label(RACK, "a").cpu("2"), node("a1").label(RACK, "a").cpu("1")).running(job("a", 1).on("a0"))
+        .with(new NamespaceBuilder().withNewMetadata().withName("default").addToLabels("team", "ml").endMetadata().build())
+        .arrives(job("large", 2).label("app", "train")).after(DUE)
+        .when("a rival comes", stage -> stage.create(job("rival", 1).obj().edit().editSpec().withNewAffinity().withNewPodAntiAffinity()
+            .addNewRequiredDuringSchedulingIgnoredDuringExecution().withTopologyKey(RACK)
+            .withLabelSelector(Fixtures.matching("app", "train")).withNamespaceSelector(Fixtures.matching("team", selects ? "ml" : "web"))
+            .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity().endSpec().build()))
+        .after(SETTLE)
+        .then(selects ? waits("rival", "topology domain held for pod default/large") : stage -> assertThat(stage.pod("rival")).isOn("a1"))
+        .run();
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
+import io.berth.framework.internal.NamespaceLabels;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.AffinityTerm;
@@ -77,6 +78,7 @@ public final class InterPodAffinity
     this.handle = handle;
     this.args = args;
     namespaces = new Namespaces(handle);
+    NamespaceLabels.of(handle).readFrom(namespaces::labelsOf);
     this.index = index;
   }
 
