@@ -66,6 +66,14 @@ class WaitReasonsScenarioTest {
     return nodes(2).queue("a", 32).withPlans().at("0s", first, job("f", "a", 4).runs("1m")).at("10s", second);
   }
 
+  /** Puts a Job of four GPUs on each of the first nodes. */
+  private static GpuStory halfFull(GpuStory story, int nodes) {
+    for (int i = 0; i < nodes; i++) {
+      story.at("0s", job("x" + i, "a", 4).preferring("n" + i));
+    }
+    return story.queue("a", 32).withPlans();
+  }
+
   private static GpuStory unmovable() {
     return halves(job("x", "a", 4), job("z", "a", 4)).at("20m", me(8));
   }
@@ -147,6 +155,14 @@ class WaitReasonsScenarioTest {
                 .at("21m", me(1).priority("inference")).until("22m")),
         situation("unmovable pods", "PodsUnmovable", "may not move 2 of the pods in the way, one of which belongs to a Job",
             unmovable().until("22m")),
+        situation("unmovable pods with claims", "PodsUnmovable", "may not move 2 of the pods in the way",
+            halfFull(nodeWithClaims().node(8, ""), 2).at("20m", me(8)).until("22m")),
+        situation("unmovable pods before a gang's second member", "PodsUnmovable", "may not move 2 of the pods in the way",
+            halfFull(nodes(3), 2).at("20m", me(8).gang(2)).until("22m")),
+        situation("an unmatched affinity on a full cluster", "Filtered", "required pod affinity",
+            halfFull(nodes(1), 1).at("20m", me(8).spec(Sample.affinity("podAffinity", "nobody", ""))).until("22m")),
+        situation("a matched affinity on a full cluster", "ClusterFull", "wait for pods to end",
+            halfFull(nodes(1), 1).at("20m", me(8).spec(Sample.affinity("podAffinity", "x0", ""))).until("22m")),
         situation("its own victims leave", "RoomComingFree", "has won room by a preemption",
             preempting(nodes(1), me(8)).until("22m")),
         situation("a winner of another namespace", "RoomHeld", "held for a job in another namespace",

@@ -1,12 +1,16 @@
 package io.berth.opsche.trigger;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.internal.MoveLimit;
 import io.berth.opsche.internal.RoomEstimate;
+import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
@@ -19,11 +23,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
  * Finds the rule that has kept a plan from a job, for one snapshot. It estimates the moves that would make room, and then adds the rules one
- * by one: priorities, budgets, the limit on moves. The first rule that leaves no way is the cause.
+ * by one: pins, priorities, budgets, the limit on moves. The first rule that leaves no way is the cause.
  *
  * <p>For example, two nodes run three replicas each, and a job needs a whole node. If the replicas have the job's priority and no budget,
  * three moves would do, so a limit of two is the cause. The estimate counts only amounts. It decides no plan.
@@ -67,7 +72,10 @@ final class LimitingRules {
     Resources size = RoomEstimate.largest(core);
     var shortage =
         new Shortage(size, (int) core.stream().filter(pod -> size.fits(RoomEstimate.needs(pod), Resources.EMPTY)).count(), nodes);
-    List<SnapshotPod> withoutRules = shortage.fewestMoves(this::movable).orElse(List.of());
+    List<SnapshotPod> withoutRules = shortage.fewestMoves(this::movable).orElse(null);
+    if (withoutRules == null) {
+      return shortage.fewestMoves(this::withRoomElsewhere).flatMap(moves -> ofPins(shortage));
+    }
     if (withoutRules.isEmpty()) {
       return Optional.empty();
     }
@@ -93,9 +101,13 @@ final class LimitingRules {
         .allMatch(name -> needed.get(name) <= freeByNode.values().stream().mapToDouble(free -> Math.max(0, free.get(name))).sum());
   }
 
-  /** A pod that has room nowhere else would stay under any rules. */
   private Stream<SnapshotPod> movable(SnapshotNode node) {
-    return node.pods().stream().filter(pod -> pod.pin() == null && !List.of(node.name()).containsAll(hostsOf(pod)));
+    return withRoomElsewhere(node).filter(pod -> pod.pin() == null);
+  }
+
+  /** A pod that has room nowhere else would stay under any rules. */
+  private Stream<SnapshotPod> withRoomElsewhere(SnapshotNode node) {
+    return node.pods().stream().filter(pod -> pod.occupiesNode() && !List.of(node.name()).containsAll(hostsOf(pod)));
   }
 
   private List<String> hostsOf(SnapshotPod pod) {
@@ -113,6 +125,33 @@ final class LimitingRules {
       }
     }
     return allowed;
+  }
+
+  private Optional<Refusal> ofPins(Shortage shortage) {
+    List<SnapshotPod> pinned = shortage.nodes.stream().flatMap(node -> pinnedInTheWay(node, shortage.size)).toList();
+    if (pinned.isEmpty()) {
+      return Optional.empty();
+    }
+    Pin pin = requireNonNull(pinned.get(0).pin());
+    String example = pin.isVictimRule() ? "is protected by a rule" : pin.description().replaceFirst(" \\(.*", "");
+    boolean isLiftable = Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
+    String sentence = "The free room is fragmented, and a plan may not move " + pinned.size() + " of the pods in the way, one of which "
+        + example + "; wait for them to end" + (isLiftable ? ", or ask an administrator to make them movable." : ".");
+    List<String> details = pinned.stream().limit(PlanRefusals.LISTED_PODS)
+        .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
+    return Optional
+        .of(new Refusal(RefusalKind.PODS_UNMOVABLE, PlanRefusals.SEARCHED, null, sentence, PlanRefusals.NO_PLAN.clause(), details));
+  }
+
+  /** Returns the pinned pods that hold a resource which the node lacks for one more member than fit there now. */
+  private Stream<SnapshotPod> pinnedInTheWay(SnapshotNode node, Resources size) {
+    Resources free = freeByNode.getOrDefault(node.name(), Resources.EMPTY);
+    List<ResourceName> needed = size.names().stream().filter(name -> size.get(name) > 0).toList();
+    ToLongFunction<ResourceName> places = name -> Math.max(0, free.get(name)) / size.get(name);
+    long fitting = needed.stream().mapToLong(places).min().orElse(0);
+    List<ResourceName> lacking = needed.stream().filter(name -> places.applyAsLong(name) == fitting).toList();
+    return node.pods().stream()
+        .filter(pod -> pod.pin() != null && pod.occupiesNode() && lacking.stream().anyMatch(name -> RoomEstimate.holds(pod).get(name) > 0));
   }
 
   private static Refusal ofPriority(List<SnapshotPod> higher) {

@@ -1,7 +1,5 @@
 package io.berth.opsche.trigger;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.internal.NodeConfinement;
@@ -10,11 +8,9 @@ import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.internal.MoveLimit;
 import io.berth.opsche.internal.RoomEstimate;
-import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
@@ -26,14 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Records the planner's answers to waiting jobs, with the pods that a plan may not move. Nothing here affects a plan. */
 final class PlanRefusals {
-  private static final String SEARCHED = "searched";
+  static final String SEARCHED = "searched";
   private static final String POSTPONED = "postponed";
   private static final String TERMINATING = "terminating";
   private static final String YOUNG = "young";
@@ -53,19 +48,15 @@ final class PlanRefusals {
   void noPlanIn(PlanSnapshot snapshot, MoveLimit limit) {
     var rules = new LimitingRules(handle, snapshot, limit);
     Map<Object, Refusal> byShape = new HashMap<>();
-    Map<String, Resources> freeByNode = new HashMap<>();
-    Function<SnapshotNode, Resources> free =
-        node -> freeByNode.computeIfAbsent(node.name(), name -> without(node.allocatable(), node.pods()));
     Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
       PodInfo first = job.get(0).info();
-      Resources requests = job.stream().map(SnapshotPod::requests).reduce(Resources.EMPTY, Resources::plus);
       NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
       List<SnapshotPod> core = coreOf(job);
-      Object shape = Arrays.asList(requests, core.stream().map(RoomEstimate::needs).toList(), first.priority(),
+      Object shape = Arrays.asList(core.stream().map(RoomEstimate::needs).toList(), first.priority(),
           first.requiredNodeAffinity(), first.tolerations(), pool);
       answer(first, isClusterFull(first) ? NO_PLAN : byShape.computeIfAbsent(shape, unused -> {
         List<SnapshotNode> nodes = suitableNodes(snapshot, job.get(0), pool);
-        return rules.causeFor(core, nodes).orElseGet(() -> explain(requests, nodes, free));
+        return rules.causeFor(core, nodes).orElse(NO_PLAN);
       }));
     });
   }
@@ -119,35 +110,6 @@ final class PlanRefusals {
         .filter(node -> pod.info().requiredNodeAffinity().matches(node.name(), node.info().labels()))
         .filter(node -> pool == null || pool.allows(node.info().labels()))
         .filter(node -> pod.requests().fits(node.allocatable(), Resources.EMPTY)).toList();
-  }
-
-  /** Pods that may not move are the cause only if these nodes have enough room in all. */
-  private static Refusal explain(Resources requests, List<SnapshotNode> nodes, Function<SnapshotNode, Resources> free) {
-    boolean isFragmented = nodes.stream().map(free).noneMatch(room -> requests.fits(room, Resources.EMPTY))
-        && requests.fits(nodes.stream().map(free).reduce(Resources.EMPTY, Resources::plus), Resources.EMPTY);
-    List<SnapshotPod> pinned =
-        isFragmented ? nodes.stream().flatMap(node -> pinnedInTheWay(node, free.apply(node), requests)).toList() : List.of();
-    if (pinned.isEmpty()) {
-      return NO_PLAN;
-    }
-    Pin pin = requireNonNull(pinned.get(0).pin());
-    String example = pin.isVictimRule() ? "is protected by a rule" : pin.description().replaceFirst(" \\(.*", "");
-    boolean isLiftable = Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
-    String sentence = "The free room is fragmented, and a plan may not move " + pinned.size() + " of the pods in the way, one of which "
-        + example + "; wait for them to end" + (isLiftable ? ", or ask an administrator to make them movable." : ".");
-    List<String> details = pinned.stream().limit(LISTED_PODS)
-        .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
-    return new Refusal(RefusalKind.PODS_UNMOVABLE, SEARCHED, null, sentence, NO_PLAN.clause(), details);
-  }
-
-  private static Stream<SnapshotPod> pinnedInTheWay(SnapshotNode node, Resources free, Resources requests) {
-    List<ResourceName> lacking = requests.names().stream().filter(name -> free.get(name) < requests.get(name)).toList();
-    return node.pods().stream()
-        .filter(pod -> pod.pin() != null && pod.occupiesNode() && lacking.stream().anyMatch(name -> pod.holds().get(name) > 0));
-  }
-
-  private static Resources without(Resources room, List<SnapshotPod> pods) {
-    return pods.stream().map(SnapshotPod::holds).reduce(room, Resources::minus);
   }
 
   /** Answers a job for which the present state is known to have no plan. The result of the last search stays. */

@@ -3,7 +3,9 @@ package io.berth.resize.plugins.internal.emptycluster;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.Code;
 import io.berth.framework.Handle;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -13,6 +15,8 @@ import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -22,17 +26,21 @@ import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.QueueListener;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -303,6 +311,22 @@ public final class EmptyCluster {
   /** Returns those of the nodes that the filters do not rule out for a pending pod, whatever runs on them. This answer is not kept. */
   public List<NodeInfo> suitable(PodInfo pod, List<NodeInfo> nodes) {
     return nodes.isEmpty() || !canTry(pod) ? nodes : inTrial(trial -> trial.notRuledOut(pod, nodes));
+  }
+
+  /**
+   * Returns whether no node that suits a pending pod meets its required pod affinity, so that no pod's end can help it. A cycle does not
+   * show this on a full node, where the filters stop at the resources. So the trial asks about a copy without requests.
+   */
+  public boolean hasUnmetAffinity(PodInfo pod) {
+    if (pod.requiredAffinityTerms().isEmpty() || !canTry(pod)) {
+      return false;
+    }
+    Pod copy = pod.pod().edit().editSpec().withInitContainers(List.of()).withContainers(new Container()).withResources(null)
+        .withOverhead(Map.<String, Quantity>of()).endSpec().build();
+    Collection<Status> statuses = EMPTY.trial(handle, trial -> trial
+        .fits(PodInfo.of(copy, handle.effectiveRequests()), trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).values());
+    return statuses.stream().allMatch(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE)
+        && statuses.stream().map(RejectionKinds.of(handle)::kindOf).anyMatch(RejectionKind.POD_AFFINITY::equals);
   }
 
   /** A pod that is reserved has a node, although its object may not show it. */

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /** The sentences about the room on nodes. */
 final class PlacementRefusals {
   static final List<QueueResource> SCARCEST_FIRST = List.of(QueueResource.GPU, QueueResource.CPU, QueueResource.MEMORY);
+  static final Refusal UNMET_AFFINITY = Refusal.of(RefusalKind.FILTERED, "affinity",
+      "No suitable node is near a pod that matches the job's required pod affinity. The job waits for such a pod, even if capacity comes"
+          + " free; start that pod, or correct the affinity.");
   private static final int NAMED_PODS = 2;
   private static final String WAY_OUT = "; wait for pods to end, or request less.";
 

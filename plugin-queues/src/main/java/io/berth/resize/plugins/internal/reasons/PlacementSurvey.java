@@ -226,6 +226,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (!others.isEmpty() && !lacksRoom) {
       return PlacementRefusals.filtered(others);
     }
+    if (lacksRoom && hasUnmetAffinity(pod)) {
+      return PlacementRefusals.UNMET_AFFINITY;
+    }
     Finding finding = find(pod, snapshot);
     Refusal ofRoom = finding.shortage != null ? finding.shortage : heldAgainstJob(pod, finding.room);
     if (ofRoom != null) {
@@ -235,6 +238,14 @@ public final class PlacementSurvey implements Refusals.Survey {
       return HeldRoomRefusals.FOR_PLAN;
     }
     return others.isEmpty() ? Refusal.NOT_NEEDED : PlacementRefusals.filtered(others);
+  }
+
+  /** A gang may meet the affinity of a member by itself. */
+  private boolean hasUnmetAffinity(PodInfo pod) {
+    PodGroupState gang = pod.requiredAffinityTerms().isEmpty() ? null : handle.podGroups().of(pod);
+    boolean mayBeMetByGang = gang != null && gang.pending().stream()
+        .anyMatch(member -> pod.requiredAffinityTerms().stream().allMatch(term -> term.selector().matches(member.labels())));
+    return !mayBeMetByGang && emptyCluster.hasUnmetAffinity(pod);
   }
 
   /**
