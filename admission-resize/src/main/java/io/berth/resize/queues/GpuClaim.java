@@ -10,9 +10,11 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceSelector;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceSubRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ExactDeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,7 +60,9 @@ record GpuClaim(List<List<Option>> requests, List<Held> devices) {
     List<DeviceRequest> requests = orEmpty(spec == null ? null : spec.getRequests());
     AllocationResult allocation = claim.getStatus() == null ? null : claim.getStatus().getAllocation();
     if (allocation == null) {
-      return new GpuClaim(requests.stream().filter(request -> !isAdmin(request)).map(GpuClaim::options).toList(), List.of());
+      boolean hasConstraints = spec != null && !orEmpty(spec.getConstraints()).isEmpty();
+      return new GpuClaim(requests.stream().filter(request -> !isAdmin(request)).map(request -> options(request, hasConstraints)).toList(),
+          List.of());
     }
     Set<String> admin = requests.stream().filter(GpuClaim::isAdmin).map(DeviceRequest::getName).collect(Collectors.toSet());
     return new GpuClaim(List.of(), orEmpty(allocation.getDevices() == null ? null : allocation.getDevices().getResults()).stream()
@@ -69,16 +73,38 @@ record GpuClaim(List<List<Option>> requests, List<Held> devices) {
     return request.getExactly() != null && Boolean.TRUE.equals(request.getExactly().getAdminAccess());
   }
 
-  private static List<Option> options(DeviceRequest request) {
+  private static List<Option> options(DeviceRequest request, boolean hasConstraints) {
     ExactDeviceRequest exact = request.getExactly();
     if (exact != null) {
       return List.of(
           Option.of(exact.getDeviceClassName(), exact.getSelectors(), exact.getCapacity(), exact.getAllocationMode(), exact.getCount()));
     }
-    return orEmpty(request.getFirstAvailable()).stream()
-        .map(each -> Option.of(each.getDeviceClassName(), each.getSelectors(), each.getCapacity(), each.getAllocationMode(),
-            each.getCount()))
-        .toList();
+    // A constraint may rule out one alternative alone, so that the claim gets any of the others.
+    List<DeviceSubRequest> possible = new ArrayList<>();
+    for (DeviceSubRequest later : orEmpty(request.getFirstAvailable())) {
+      if (hasConstraints || possible.stream().noneMatch(earlier -> fitsWherever(earlier, later))) {
+        possible.add(later);
+      }
+    }
+    return possible.stream().map(GpuClaim::option).toList();
+  }
+
+  /** Returns whether the later alternative asks for at least as many of the same devices. The allocator then never chooses it. */
+  private static boolean fitsWherever(DeviceSubRequest earlier, DeviceSubRequest later) {
+    return option(earlier).ask.equals(option(later).ask) && option(earlier).count <= option(later).count
+        && capacityNames(earlier).equals(capacityNames(later))
+        && orEmpty(earlier.getTolerations()).containsAll(orEmpty(later.getTolerations()));
+  }
+
+  /** An {@link Ask} has these names without their domains. */
+  private static Set<String> capacityNames(DeviceSubRequest request) {
+    CapacityRequirements capacity = request.getCapacity();
+    return capacity == null || capacity.getRequests() == null ? Set.of() : capacity.getRequests().keySet();
+  }
+
+  private static Option option(DeviceSubRequest request) {
+    return Option.of(request.getDeviceClassName(), request.getSelectors(), request.getCapacity(), request.getAllocationMode(),
+        request.getCount());
   }
 
   static List<String> expressions(@Nullable List<DeviceSelector> selectors) {

@@ -168,4 +168,17 @@ class AlternativesScenarioTest {
 
     assertThat(GpuOutcome.of(story, "1h3m", folder).nodes("me")).containsExactly(node);
   }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      count: 1 | count: 2                                    | 2
+      count: 1 | count: 2, tolerations: [{operator: Exists}] | 0
+      count: 2 | count: 1                                    | 0
+      """)
+  void aLimitCountsOnlyTheAlternativesThatAClaimCanGet(String first, String second, int starts) throws IOException {
+    GpuStory story = GpuStory.nodeWithClaims().alternatives("either", "deviceClassName: gpu, " + first, "deviceClassName: gpu, " + second)
+        .queue("a", 2, 2, "").at("0s", me().gang(2));
+
+    assertThat(GpuOutcome.of(story, "1m", folder).starts("me")).hasSize(starts);
+  }
 }

@@ -145,7 +145,7 @@ final class QueuedWorkloadsTest {
       resourceClaimTemplateName: each | exactly: {deviceClassName: gpu, allocationMode: All}    | 3 | 1 | 2
       resourceClaimTemplateName: each | exactly: {deviceClassName: gpu, allocationMode: All}    | 6 | 2 | 6
       resourceClaimTemplateName: each | firstAvailable: [{name: a, deviceClassName: gpu, count: 4}] | 3 | 0 | 0
-      resourceClaimTemplateName: each | firstAvailable: [{name: a, deviceClassName: gpu}, {name: b, deviceClassName: gpu, count: 2}] |3|2|2
+      resourceClaimTemplateName: each | firstAvailable: [{name: a, deviceClassName: gpu}, {name: b, deviceClassName: gpu, count: 2}] |3|3|3
       """)
   void claimsAreChargedAsTheyAreAllocated(String claim, String request, String limit, int placed, String inUse) {
     JsonNode report = json(DEVICES.replace("CLAIM", claim).replace("REQUEST", request).replace("LIMIT", limit), "simulate",
