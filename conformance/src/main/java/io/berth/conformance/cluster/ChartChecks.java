@@ -355,8 +355,7 @@ public final class ChartChecks {
   /** The misspelled plugin would also take the rights on queues from the old replicas. */
   private void wrongUpgrade() throws IOException, InterruptedException {
     DeploymentSpec old = release.pods("scheduler").get(0).deployment().getSpec();
-    ReplicaSet running = client.resource(new ReplicaSetBuilder().withNewMetadata().withNamespace(NAMESPACE).withName("old").endMetadata()
-        .withNewSpec().withReplicas(2).withSelector(old.getSelector()).withTemplate(old.getTemplate()).endSpec().build()).create();
+    ReplicaSet running = createReplicaSet(old);
     release.helm("upgrade", chart, "--values", chart + "/examples/all-features.yaml", "--set-json",
         "config.profiles=[{\"schedulerName\": \"berth\", \"plugins\": {\"multiPoint\": {\"enabled\": [{\"name\": \"QueueCapacty\"}]}}}]");
     try (ChartPod wrong = release.start(client.apps().deployments().inNamespace(NAMESPACE).withName("berth-scheduler").require())) {
@@ -376,10 +375,25 @@ public final class ChartChecks {
         .getTemplate(), "the pods after the rollback");
   }
 
+  /** The chart keeps the rights of the replicas whose ReplicaSet it finds, and no Deployment controller runs here to create one. */
+  private ReplicaSet createReplicaSet(DeploymentSpec old) {
+    return client.resource(new ReplicaSetBuilder().withNewMetadata().withNamespace(NAMESPACE).withName("old").endMetadata()
+        .withNewSpec().withReplicas(2).withSelector(old.getSelector()).withTemplate(old.getTemplate()).endSpec().build()).create();
+  }
+
+  /** The second upgrade takes away the rights that only the old replicas needed, so that the new ones must do without them. */
   private void runGpuGuide() throws IOException, InterruptedException {
+    ReplicaSet running = createReplicaSet(release.pods("scheduler").get(0).deployment().getSpec());
+    upgradeToGpuCluster();
+    client.resource(running).delete();
+    release.stop("scheduler");
+    upgradeToGpuCluster();
+    workloads.runGpuGuide(Path.of(chart, "../../examples"));
+  }
+
+  private void upgradeToGpuCluster() throws IOException, InterruptedException {
     release.helm("upgrade", chart, "--values", chart + "/examples/gpu-cluster.yaml", "--set", "queues.policy=true");
     release.roll();
-    workloads.runGpuGuide(Path.of(chart, "../../examples"));
   }
 
   /** The controllers start only now, because the earlier checks do their work. Each has its service account, as in a real cluster. */
