@@ -24,6 +24,8 @@ public final class PendingJobs {
   private final ShortcutCheck check;
   private final Set<String> podKeys = new LinkedHashSet<>();
   private final Map<String, Entry> byPodKey = new HashMap<>();
+  /** The jobs of gangs, by the keys of their cores. A last missing member is also a job by itself, which must not hide that of the spares. */
+  private final Map<String, Entry> byCoreKey = new HashMap<>();
   private final Map<String, Set<String>> podKeysByClaim = new HashMap<>();
 
   /** The members of a gang share an entry. */
@@ -113,7 +115,7 @@ public final class PendingJobs {
 
   private Entry entryOf(PodInfo pod, @Nullable PodGroupState gang) {
     List<PodInfo> core = gang == null ? List.of() : gang.neededWith(pod);
-    Entry ofCore = core.isEmpty() ? null : byPodKey.get(core.get(0).key());
+    Entry ofCore = core.isEmpty() ? null : byCoreKey.get(core.get(0).key());
     return ofCore != null && ofCore.isCurrent(gang) ? ofCore : file(build(pod, gang));
   }
 
@@ -128,7 +130,9 @@ public final class PendingJobs {
   private Entry file(PendingJob job) {
     var entry = new Entry(job);
     for (QueuePod member : job.core().stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).toList()) {
-      byPodKey.put(member.key(), entry);
+      if (job.gang() != null) {
+        byCoreKey.put(member.key(), entry);
+      }
       member.claims().forEach(claim -> podKeysByClaim.computeIfAbsent(claim, unused -> new HashSet<>()).add(member.key()));
     }
     return entry;
@@ -146,7 +150,11 @@ public final class PendingJobs {
     } else {
       podKeys.add(key);
     }
-    Entry entry = byPodKey.remove(key);
+    outdate(byPodKey.remove(key));
+    outdate(byCoreKey.remove(key));
+  }
+
+  private static void outdate(@Nullable Entry entry) {
     if (entry != null) {
       entry.isOutdated = true;
     }
@@ -154,6 +162,7 @@ public final class PendingJobs {
 
   void allChanged() {
     byPodKey.clear();
+    byCoreKey.clear();
     podKeysByClaim.clear();
   }
 }

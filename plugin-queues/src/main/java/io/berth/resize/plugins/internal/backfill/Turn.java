@@ -18,6 +18,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.internal.QuotaStanding;
@@ -39,6 +40,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -266,9 +268,19 @@ final class Turn {
 
   /** Returns the job as it is now, or {@code null} if it no longer waits for room. */
   @Nullable WaitingJob job() {
-    return hold().placements().stream().map(RoomRequest.Placement::pod).flatMap(this::latest)
-        .flatMap(pod -> Stream.ofNullable(WaitingJob.of(pod, handle))).filter(job -> job.name().equals(hold().job())).findFirst()
-        .orElse(null);
+    List<PodInfo> held = hold().placements().stream().map(RoomRequest.Placement::pod).flatMap(this::latest).toList();
+    return jobAmong(held).or(() -> jobAmong(sparesBeside(held))).orElse(null);
+  }
+
+  private Optional<WaitingJob> jobAmong(List<PodInfo> pods) {
+    return pods.stream().flatMap(pod -> Stream.ofNullable(WaitingJob.of(pod, handle))).filter(job -> job.name().equals(hold().job()))
+        .findFirst();
+  }
+
+  /** A gang's last missing member is a job by itself. If a spare member has got the turn for it, only that one leads to the gang. */
+  private List<PodInfo> sparesBeside(List<PodInfo> held) {
+    PodGroupState gang = held.size() == 1 ? handle.podGroups().of(held.get(0)) : null;
+    return gang == null || gang.hasMinimum() ? List.of() : gang.pending();
   }
 
   /** Chooses the room anew. Returns why the turn must be given up, or {@code null} if it goes on. */
