@@ -143,4 +143,26 @@ class NewNodesScenarioTest {
 
     assertThat(List.of(outcome.starts("gang"), outcome.starts("other"))).containsExactlyInAnyOrder(List.of(5, 5), List.of());
   }
+
+  /** The gang is stale after minute 6. */
+  private static GpuStory replacingLostNode(String queue) {
+    return GpuStory.nodes(2).queue("research", 24).queue("students", 0).at("0s", job("gang", queue, 8).gang(2))
+        .step("1m", "delete: node/n0").at("2m", job("small", queue, 1)).registers("4m", "a", "");
+  }
+
+  @Test
+  void aBrokenGangKeepsItsWorkUntilItsNewNodeHasStarted() throws IOException {
+    GpuOutcome outcome = play(replacingLostNode("research").starts("8m", "a"));
+
+    assertThat(outcome.starts("gang")).containsExactly(0, 0, 8);
+    assertThat(outcome.minutes("preempted", "gang")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"research, 5m, 11", "research, 0s, 6", "students, 5m, 6"})
+  void aBrokenGangWaitsOnlyWithinItsQuotaAndForTheLengthOfTheHold(String queue, String hold, int evicted) throws IOException {
+    GpuStory story = replacingLostNode(queue).registers("10m", "b", "").withConfig("newNodeHold: 5m", "newNodeHold: " + hold);
+
+    assertThat(play(story).minutes("preempted", "gang")).containsExactly(evicted);
+  }
 }

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class BrokenGangs {
   private final Map<IndexedGroup, Outage> broken = new HashMap<>();
   private final Set<String> evicting = new HashSet<>();
   private @Nullable PodGroupIndex groups;
+  private BiPredicate<IndexedGroup, Duration> awaitsNodes = (gang, overdue) -> false;
 
   /** One gang's time below its minimum. */
   private static final class Outage {
@@ -83,6 +85,11 @@ public final class BrokenGangs {
   /** Lets the profile's gangs of every format be evicted, and sets the grace period of those that declare none. */
   public void setGracePeriod(String profile, Duration period) {
     periodByProfile.put(profile, period);
+  }
+
+  /** Sets the test for a gang that may still wait for starting nodes. It gets the time since the end of the grace period. */
+  public void spareWhile(BiPredicate<IndexedGroup, Duration> test) {
+    awaitsNodes = test;
   }
 
   /** Follows the groups of the scheduler's index. Each profile with gangs calls this with the same index. */
@@ -185,14 +192,17 @@ public final class BrokenGangs {
       after(Duration.between(limit, waitedOut), () -> evictOverdue(gang));
       return;
     }
-    // A gang for which room is being made is about to be whole again.
-    if (!handle.planning().isRunning() || gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null)) {
+    if (!handle.planning().isRunning() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))) {
       after(RETRY, () -> evictOverdue(gang));
       return;
     }
     String cause = "gang " + gang.root().name() + " has been below its minimum for " + outage.gracePeriod.toSeconds() + "s";
     record(due.get(0), "GangEvicted", cause + "; evicting " + podsInWords(due) + gang.stuckMembers());
     due.forEach(pod -> evict(pod, "Evicted because " + cause, () -> evictOverdue(gang)));
+  }
+
+  private boolean isAboutToBeWhole(IndexedGroup gang, Duration overdue) {
+    return gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null) || awaitsNodes.test(gang, overdue);
   }
 
   /** The pod is not tried again before its pause is over, nor before the watch has had time to show an accepted deletion. */

@@ -18,6 +18,7 @@ import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Judges whether a running gang that loses nodes can be whole again. Valid for one decision. */
 public final class GangOutlook {
@@ -52,6 +53,18 @@ public final class GangOutlook {
     return !hasPlacesWithout(lost, pod -> !queues.planned().isLeaving(pod) && !preemptible.contains(pod.uid()));
   }
 
+  /** Returns whether the gang's replacements exist, a node is starting for one of them, and all have room without evictions. */
+  public boolean awaitsStartingNodes() {
+    List<PodInfo> placed = gang.placed();
+    NodeInfo anchor = placed.isEmpty() || placed.stream().anyMatch(this::isLost) ? null : anchorAmong(placed);
+    if (anchor == null) {
+      return false;
+    }
+    var places = new MemberPlaces(queues, gang, anchor);
+    return gang.missingCore().stream().anyMatch(member -> places.startingNodesFor(List.of(member), Set.of()) != null)
+        && places.areEnoughFor(gang.missingCore(), snapshot.nodes(), pod -> !queues.planned().isLeaving(pod));
+  }
+
   /** An autoscaler may give a removal up, but a cloud does not. */
   private boolean isLost(PodInfo member) {
     NodeInfo node = snapshot.node(member.nodeName());
@@ -77,10 +90,14 @@ public final class GangOutlook {
 
   private boolean hasPlacesWithout(List<PodInfo> lost, Predicate<PodInfo> stays) {
     List<PodInfo> placed = gang.placed();
-    PodInfo largest = Collections.max(placed, Comparator.comparingDouble(queues.gpus()::countOf));
-    NodeInfo anchor = Stream.concat(Stream.of(largest), placed.stream()).flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nodeName())))
-        .findFirst().orElse(null);
+    NodeInfo anchor = anchorAmong(placed);
     return anchor == null || new MemberPlaces(queues, gang, anchor).areEnoughFor(replacementsFor(lost, placed), snapshot.nodes(), stays);
+  }
+
+  private @Nullable NodeInfo anchorAmong(List<PodInfo> placed) {
+    PodInfo largest = Collections.max(placed, Comparator.comparingDouble(queues.gpus()::countOf));
+    return Stream.concat(Stream.of(largest), placed.stream()).flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nodeName())))
+        .findFirst().orElse(null);
   }
 
   /** Returns a pod for each member that the minimum lacks. If one has gone without a trace, the smallest survivor stands in for it. */

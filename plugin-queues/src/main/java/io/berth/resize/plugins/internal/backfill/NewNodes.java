@@ -16,9 +16,12 @@ import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.BrokenGangs;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.internal.accounting.GangOutlook;
 import io.berth.resize.plugins.internal.accounting.MemberPlaces;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -107,9 +110,17 @@ final class NewNodes {
       forgetOldNodes();
       newUntil.put(node, handle.timers().now().plus(period));
     });
+    BrokenGangs.of(handle).spareWhile((gang, overdue) -> overdue.compareTo(period) < 0 && awaitsStartingNodes(gang));
     StoredState state = StoredState.of(handle);
     state.add("newNodes", Stored.class, this::save,
         entries -> entries.forEach(entry -> newUntil.put(entry.node, state.atMost(period, entry.until))));
+  }
+
+  /** A broken gang keeps its survivors for the same reason for which a waiting gang keeps its first new node. */
+  private boolean awaitsStartingNodes(IndexedGroup gang) {
+    PodInfo missing = gang.missingCore().stream().findFirst().orElse(null);
+    return missing != null && parts.lostMembers().serves(missing) && queues.standingOf(missing).isWithinOwnQuota()
+        && new GangOutlook(accounts, handle, gang, handle.planning().currentSnapshot()).awaitsStartingNodes();
   }
 
   private List<Stored> save() {
