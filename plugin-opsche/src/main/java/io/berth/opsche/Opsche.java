@@ -173,7 +173,8 @@ public final class Opsche
    * {@code scheduler.plugin(Opsche.class)}, and call this method on any thread.
    *
    * <p>The plan waits until a started scheduler has read the cluster, earlier plans have ended, and {@code maxEvictionsPerMinute} allows
-   * its evictions. Cancelling a future of the returned stage does <em>not</em> withdraw it; use {@link #submit(Map, Cancellation)} for that.
+   * its evictions. It is cancelled if that rate stays used up for three minutes, or if the scheduler cannot list a kind that it requires.
+   * Cancelling a future of the returned stage does <em>not</em> withdraw it; use {@link #submit(Map, Cancellation)} for that.
    *
    * <p>It is then validated like a solver's, and passes the same {@linkplain PlanState states}. Disruption budgets apply to it, and so do
    * the arguments {@code maxMoves}, {@code movable} and {@code protectServices}. The victim rules are asked with the plan's pending pods

@@ -166,7 +166,10 @@ final class Template {
   private List<Toleration> tolerations(@Nullable RuntimeClass runtimeClass) {
     var scheduling = runtimeClass == null ? null : runtimeClass.getScheduling();
     boolean hasUnknownClass = runtimeClass == null && isSet(running.getRuntimeClassName());
-    boolean allAdmitted = hasUnknownClass || (scheduling == null && unchanged && !Pods.wasEdited(pod));
+    // A selector that the template lacks may be the trace of rules that the class has lost since.
+    boolean mayBeOfClass =
+        scheduling != null || (runtimeClass != null && !wanted.getNodeSelector().keySet().containsAll(running.getNodeSelector().keySet()));
+    boolean allAdmitted = hasUnknownClass || (!mayBeOfClass && unchanged && !Pods.wasEdited(pod));
     List<Toleration> ofClass = scheduling == null ? List.of() : scheduling.getTolerations();
     List<Toleration> kept = running.getTolerations().stream().filter(toleration -> {
       String key = Objects.requireNonNullElse(toleration.getKey(), "");

@@ -18,6 +18,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.testkit.DeviceFixtures;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -168,6 +169,25 @@ class ReplacementNeedsScenarioTest {
     cluster.create(runtime().withNewScheduling().addToTolerations(new Toleration(null, key, "Exists", null, null)).endScheduling().build());
     cluster.create(node("n2").cpu("4").obj().edit().editOrNewSpec().addNewTaint("NoSchedule", "sandbox", null, null).endSpec().build());
     w.after(5).plugin.submit(Map.of("default/web-0", "n2"));
+
+    assertThat(w.after(1).states()).as(w::firstEnd).endsWith(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, EVICTING", "true, DISCARDED"})
+  void aTolerationIsAWebhooksUnlessASelectorShowsThatTheClassHasLostItsRules(boolean hasSelector, PlanState expected) {
+    InMemoryCluster cluster = start();
+    w.workload(pod("web").cpu("2").runtimeClassName("vm").terminationGracePeriodSeconds(0), "n1");
+    var admitted = cluster.pod("web-0").edit().editMetadata().withName("web-1").withUid(null).withResourceVersion(null).endMetadata()
+        .editSpec().addNewToleration(null, "sandbox", "Exists", null, null).withTerminationGracePeriodSeconds(30L)
+        .withNodeSelector(hasSelector ? Map.of("vm", "yes") : Map.of()).endSpec().build();
+    cluster.delete(cluster.pod("web-0"));
+    cluster.create(admitted);
+    cluster.update(cluster.get(ResourceKind.REPLICA_SETS, "default", "web").edit().editMetadata() // so its template cannot have changed
+        .addToOwnerReferences(new OwnerReference("apps/v1", null, true, "Deployment", "web", "1")).endMetadata().build());
+    cluster.create(node("n2").cpu("4").label("vm", "yes").obj().edit()
+        .editOrNewSpec().addNewTaint("NoSchedule", "sandbox", null, null).endSpec().build());
+    w.after(5).plugin.submit(Map.of("default/web-1", "n2"));
 
     assertThat(w.after(1).states()).as(w::firstEnd).endsWith(expected);
   }
