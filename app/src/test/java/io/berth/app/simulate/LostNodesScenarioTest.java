@@ -122,6 +122,33 @@ class LostNodesScenarioTest {
     assertThat(List.of("llm", "chat")).allMatch(service -> asksForNode(outcome, service));
   }
 
+  private static String groupsOfFourGpus(String name, int groups) {
+    return """
+        apply: {apiVersion: leaderworkerset.x-k8s.io/v1, kind: LeaderWorkerSet, metadata: {name: %s, labels: {kai.scheduler/queue: serving}},
+          spec: {replicas: %d, leaderWorkerTemplate: {size: 2, workerTemplate: {spec: {schedulerName: berth, priorityClassName: inference,
+          containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 2}}}]}}}}}""".formatted(name, groups);
+  }
+
+  @Test
+  void theQuotaOfALostGroupIsKeptOnlyOnce() throws IOException {
+    GpuStory story = nodes(false, 3).queue("serving", 16).queue("research", 8).step("0s", "cordon: n1")
+        .at("0s", job("train", "research", 8).priority("inference").deadline(7200).on("n2")).step("1m", groupsOfFourGpus("llm", 2))
+        .step("2m", "uncordon: n1").step("3m", groupsOfFourGpus("chat", 2)).step("10m", "drain: n0").step("680s", "delete: node/n1");
+    GpuOutcome outcome = play(story);
+
+    assertThat(outcome.report().get("timeline").findValuesAsString("text")).noneMatch(text -> text.contains("NonPreemptibleOverQuota"));
+    assertThat(List.of("llm", "chat")).allMatch(service -> asksForNode(outcome, service));
+  }
+
+  @Test
+  void aPodOnAFailedNodeDoesNotKeepTheNextDrainedReplicaFromItsQuota() throws IOException {
+    GpuOutcome outcome = play(nodes(false, 3).queue("serving", 4).step("0s", "cordon: n1").step("0s", "cordon: n2")
+        .at("1m", slowService("llm")).step("2m", "uncordon: n1").step("3m", "lose: n0").step("9m", "uncordon: n2")
+        .step("10m", "drain: n1"));
+
+    assertThat(outcome.starts("llm")).containsExactly(1, 8, 10);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"12m", "19m"})
   void anOrdinaryRolloutAsksForNoNode(String until) throws IOException {

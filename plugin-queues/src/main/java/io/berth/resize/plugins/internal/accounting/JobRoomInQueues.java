@@ -18,6 +18,7 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,7 @@ public final class JobRoomInQueues {
   /** The holds with a demand in each queue. */
   private final Map<String, HoldSamples> byQueue = new HashMap<>();
   private final UsageSums<JobRoom, Alike> kept = new UsageSums<>(this::keptBy);
+  private Function<PodInfo, Optional<JobRoom>> lostMembersOf = pod -> Optional.empty();
 
   /** The holds in a queue that share an audience, or only its rules. */
   private record Alike(String queue, Object trait) {}
@@ -58,6 +60,11 @@ public final class JobRoomInQueues {
     this.accounting = accounting;
     this.vacancies = vacancies;
     this.check = ShortcutCheck.of(handle);
+  }
+
+  /** Sets the function that returns the hold for the lost members of a pending pod's gang. */
+  public void findLostMembersWith(Function<PodInfo, Optional<JobRoom>> function) {
+    lostMembersOf = function;
   }
 
   /** Follows the store, and returns the queues in which another amount may be kept now. */
@@ -91,10 +98,13 @@ public final class JobRoomInQueues {
 
   private Sums read(JobRoom hold) {
     Map<String, QueueUsage> demand = new TreeMap<>();
+    Set<String> gone = hold.inQueues().gone().stream().map(PodInfo::key).collect(Collectors.toCollection(HashSet::new));
     QueueAmounts toCome = accounting.amountsOf(hold.inQueues().toCome());
     for (RoomRequest.Placement member : isBesideOwnTurn(hold) ? List.<RoomRequest.Placement>of() : hold.arriving()) {
       Vacancy vacancy = vacancies.leftBy(member.pod());
-      if (vacancy != null) {
+      if (vacancy != null && vacancy.holdsOnlyQuota() && hold.audience().owners().isEmpty()) { // its service keeps the quota, not its gang
+        gone.remove(member.pod().key());
+      } else if (vacancy != null) {
         add(demand, vacancy.membership, vacancy.room());
       } else if (accounting.rules().reads(member.pod().pod()) && !hasQuotaOfReplica(member)) {
         QueuePod pod = QueuePod.of(member.pod());
@@ -102,7 +112,7 @@ public final class JobRoomInQueues {
         toCome = QueueAmounts.ZERO;
       }
     }
-    return new Sums(demand, hold.inQueues().gone().stream().map(PodInfo::key).collect(Collectors.toSet()));
+    return new Sums(demand, gone);
   }
 
   /** The turn of a gang keeps room in its queues for all members, also for those that it holds new nodes for. */
@@ -172,7 +182,19 @@ public final class JobRoomInQueues {
   }
 
   private boolean isAgainst(JobRoom hold, PodInfo pod) {
-    return HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED && handle.room().reservationOf(pod) == null;
+    return isClosed(hold, pod) && handle.room().reservationOf(pod) == null && !repeatsLostMembers(hold, pod);
+  }
+
+  private boolean isClosed(JobRoom hold, PodInfo pod) {
+    return HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED;
+  }
+
+  /** Returns whether this is a turn of replacements, whose amounts the hold for the lost members keeps from the pod already. */
+  private boolean repeatsLostMembers(JobRoom hold, PodInfo pod) {
+    RoomRequest.Placement first = hold.arriving().get(0);
+    return !first.standIn()
+        && lostMembersOf.apply(first.pod()).filter(lost -> lost.arriving().size() >= hold.arriving().size() && isClosed(lost, pod))
+            .isPresent();
   }
 
   /** Returns the demand of a hold's pods in a queue, as it was when the hold or a queue last changed. */
@@ -201,10 +223,11 @@ public final class JobRoomInQueues {
   }
 
   private Map<String, QueueUsage> demandLessGone(JobRoom hold) {
-    Map<String, QueueUsage> rests = new HashMap<>(requireNonNull(byHold.get(hold)).demand);
+    Sums sums = requireNonNull(byHold.get(hold));
+    Map<String, QueueUsage> rests = new HashMap<>(sums.demand);
     for (PodInfo pod : hold.inQueues().gone()) {
       QueuePod counted = accounting.pod(pod.key());
-      if (counted != null && counted.placed() && counted.uid().equals(pod.uid())) {
+      if (counted != null && counted.placed() && counted.uid().equals(pod.uid()) && sums.gone.contains(pod.key())) {
         add(rests, accounting.membership(counted), QueueAmounts.ZERO.minus(accounting.demand(counted, counted.node())));
       }
     }

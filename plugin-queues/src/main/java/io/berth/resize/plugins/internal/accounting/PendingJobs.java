@@ -24,7 +24,7 @@ public final class PendingJobs {
   private final ShortcutCheck check;
   private final Set<String> podKeys = new LinkedHashSet<>();
   private final Map<String, Entry> byPodKey = new HashMap<>();
-  /** The jobs of gangs, by the keys of their cores. A last missing member is also a job by itself, which must not hide that of the spares. */
+  /** The jobs of gangs, by the keys of their cores. A last missing member has a job of its own beside that of the spares. */
   private final Map<String, Entry> byCoreKey = new HashMap<>();
   private final Map<String, Set<String>> podKeysByClaim = new HashMap<>();
 

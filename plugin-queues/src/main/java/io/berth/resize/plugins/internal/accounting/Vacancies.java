@@ -86,7 +86,7 @@ public final class Vacancies {
     if (byUid.putIfAbsent(vacancy.pod.uid(), vacancy) == null) {
       vacancy.number = nextNumber++;
       vacancy.predecessors = byHeirUid.getOrDefault(vacancy.pod.uid(), Set.of()).stream()
-          .flatMap(Vacancy::podAndPredecessors).filter(pod -> leftBy(pod) != null).toList();
+          .flatMap(Vacancy::podAndPredecessors).filter(pod -> leftBy(pod) != null && !queues.lost().isDead(pod)).toList();
       vacancy.podAndPredecessors().forEach(pod -> SetMaps.add(byPodKey, pod.key(), vacancy));
       SetMaps.add(byNode, vacancy.pod.nodeName(), vacancy);
       SetMaps.add(byQueue, vacancy.membership.queue(), vacancy);
@@ -365,7 +365,10 @@ public final class Vacancies {
     return new QueueUsage(QueueAmounts.ZERO, all ? used : PartialRoom.min(used, vacancy.filled()), QueueAmounts.ZERO);
   }
 
-  /** Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. */
+  /**
+   * Only one old pod of a replica passes its quota on at a time. Otherwise each quick rollout would add a pod above the quota. A pod on a
+   * lost node is no predecessor, since it uses nothing that others could have.
+   */
   private boolean isOldestOfItsReplica(Vacancy vacancy) {
     return vacancy.predecessors.stream().flatMap(pod -> Stream.ofNullable(leftBy(pod)))
         .allMatch(earlier -> quotaStillUsedBy(earlier).equals(QueueAmounts.ZERO));

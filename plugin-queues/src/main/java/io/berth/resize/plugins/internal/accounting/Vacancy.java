@@ -106,6 +106,10 @@ public final class Vacancy {
     return isHeld() && !isNodeGivenUp;
   }
 
+  public boolean holdsOnlyQuota() {
+    return isHeld() && isNodeGivenUp;
+  }
+
   public boolean hasHeir(PodInfo candidate) {
     return parts.containsKey(candidate.uid());
   }

@@ -179,6 +179,7 @@ final class LostMembers {
 
   /** Holds the room of the members that have begun to terminate before this scheduler could see it. Call it before the first cycle. */
   void takeOver() {
+    queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(Loss::entry));
     if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
       for (IndexedGroup gang : index.brokenGroups()) {
         List<PodInfo> leaving = gang.leaving().stream().filter(pod -> !pod.nodeName().isEmpty() && handle.room().isLeaving(pod)).toList();

@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -335,6 +336,12 @@ public final class OptionalQueues {
   void tellHeldPods(JobRoom hold) {
     if (queues != null && limits != null) {
       hold.arriving().stream().map(RoomRequest.Placement::pod).flatMap(queues::pathOf).distinct().sorted().forEach(limits.held()::retryAll);
+    }
+  }
+
+  void findLostMembersWith(Function<PodInfo, Optional<JobRoom>> function) {
+    if (queues != null) {
+      queues.jobRoom().findLostMembersWith(function);
     }
   }
 }

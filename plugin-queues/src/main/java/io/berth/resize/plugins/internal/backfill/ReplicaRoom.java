@@ -44,7 +44,7 @@ final class ReplicaRoom {
   private final LostMembers lostMembers;
   private final Map<String, Parts> partsByService = new HashMap<>();
   private final Map<String, JobRoom> byPart = new HashMap<>();
-  private final Map<QuotaKey, JobRoom> quotaByPart = new HashMap<>();
+  private final Map<String, JobRoom> quotaByPart = new HashMap<>();
   private final Batch changedParts;
 
   /** The nodes of a service's vacancies, in the order in which they got their first. */
@@ -60,9 +60,6 @@ final class ReplicaRoom {
       this.name = number == 1 ? service : service + " (part " + number + ")";
     }
   }
-
-  /** The places that gangs hold too have an entry of their own, since it applies to fewer pods. */
-  private record QuotaKey(String part, boolean besideGangs) {}
 
   ReplicaRoom(Handle handle, SchedulerQueues queues, LostMembers lostMembers) {
     this.handle = handle;
@@ -97,37 +94,31 @@ final class ReplicaRoom {
     List<Vacancy> all = part.nodes.stream().flatMap(node -> vacancies.on(node).stream())
         .filter(each -> each.replica.service().equals(part.service)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
-    held.stream().filter(each -> each.isNodeGivenUp).collect(Collectors.partitioningBy(each -> lostMembers.holdOf(each.pod).isPresent()))
-        .forEach((besideGangs, places) -> holdQuota(new QuotaKey(part.name, besideGangs), places));
+    holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
     holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
   }
 
-  private void holdQuota(QuotaKey key, List<Vacancy> held) {
+  /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */
+  private void holdQuota(String part, List<Vacancy> held) {
     List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
-    JobRoom earlier = quotaByPart.get(key);
-    if (pods.equals(earlier == null ? List.of() : earlier.view().awaited())) {
+    JobRoom earlier = quotaByPart.get(part);
+    List<PodInfo> before = earlier == null ? List.of() : earlier.view().awaited();
+    if (pods.equals(before)) {
       return;
     }
     if (earlier != null) {
-      quotaByPart.remove(key);
+      quotaByPart.remove(part);
       queues.holdInQueues(earlier, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = LostMembers.roomOf("a replica of " + key.part, pods, Map.of(), pod -> accessToQuota(pod, held));
-      if (!key.besideGangs) {
-        room.withAudience(vacancies.audienceOf(held));
-      }
-      quotaByPart.put(key, room);
+      JobRoom room = LostMembers.roomOf("a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held))
+          .withAudience(vacancies.audienceOf(held));
+      quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
+    Stream.concat(before.stream(), pods.stream()).flatMap(pod -> lostMembers.holdOf(pod).stream()).distinct()
+        .forEach(ofGang -> queues.holdInQueues(ofGang, true));
     StoredState.of(handle).changed();
-  }
-
-  /** A gang's hold keeps the quota from lower priorities already, but admits higher ones once the replica has given up its node. */
-  private JobRoom.Access accessToQuota(PodInfo pod, List<Vacancy> held) {
-    boolean isKeptByGangs = held.stream()
-        .allMatch(each -> lostMembers.holdOf(each.pod).filter(hold -> hold.accessOf(pod) == JobRoom.Access.CLOSED).isPresent());
-    return isKeptByGangs ? JobRoom.Access.OPEN : vacancies.accessOf(pod, held);
   }
 
   private void holdNodes(String part, List<Vacancy> all, List<Vacancy> held) {
