@@ -65,4 +65,10 @@ class RackPreferencesScenarioTest {
   void aProfileWithoutPackingIgnoresThePreferencesAsUpstreamDoes() throws IOException {
     assertThat(nodesOf(gang(2), racks(1, TAINTED).withConfig("          - name: GpuPacking\n", ""))).containsExactlyInAnyOrder("n4", "n5");
   }
+
+  @Test
+  void aRackDoesNotLoseForAFurtherNodeThatOnlyAnElasticMemberNeeds() throws IOException {
+    assertThat(nodesOf(gang(2).pods(4).preferring("n0", "n1", "n6", "n7", "n8"), racks(2, ""))).containsExactlyInAnyOrder("n6", "n7", "n8",
+        "n9");
+  }
 }

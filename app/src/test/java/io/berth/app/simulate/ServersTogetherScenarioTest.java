@@ -98,7 +98,7 @@ class ServersTogetherScenarioTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void preferencesComeFirst(boolean reclaims) throws IOException {
+  void serversAttractNoReplicaAgainstItsPreferences(boolean reclaims) throws IOException {
     String taint = "patch: node/n0, with: {spec: {taints: [{key: old, effect: PreferNoSchedule}]}}";
 
     assertThat(nodesOf(server("new").preferring("n1"), reclaims ? full() : besideJobs(false, 1))).containsExactly("n1");
@@ -110,5 +110,10 @@ class ServersTogetherScenarioTest {
   void theExplanationCountsTheOtherServers() throws IOException {
     assertThat(twoNodes(false).at("1m", server("new")).until("2m").simulate(folder, "--explain", "deployment/new"))
         .contains("servers and sessions hold 4 of the node's GPUs");
+  }
+
+  @Test
+  void aReplicaThatPrefersTheNodeOfTheOthersReclaimsThere() throws IOException {
+    assertThat(nodesOf(server("new").preferring("n0"), full())).containsExactly("n0");
   }
 }

@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.internal.ServerPacking;
@@ -12,7 +14,9 @@ import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.PricedUnit;
 import io.berth.resize.plugins.internal.search.VictimSearch;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Moves the reclaim of a server to the node where servers hold the most GPUs, unless that loses much more work. It starts with the cheapest
@@ -25,25 +29,30 @@ final class ServerNodes {
   private final ServerPacking packing;
   private final Snapshot snapshot;
   private final PodInfo pod;
+  private final Choice cheapest;
 
-  ServerNodes(ServerPacking packing, Snapshot snapshot, PodInfo pod) {
+  ServerNodes(ServerPacking packing, Snapshot snapshot, PodInfo pod, Choice cheapest) {
     this.packing = packing;
     this.snapshot = snapshot;
     this.pod = pod;
+    this.cheapest = cheapest;
   }
 
   /** Returns a choice among these units that is nearer to other servers, or else the cheapest choice. */
-  Choice insteadOf(Choice cheapest, List<PricedUnit> units, Function<List<PricedUnit>, VictimSearch.Result> search) {
-    if (cheapest.units().isEmpty() || packing.serverGpusOf(pod) == 0 || hasOwnPreferences()) {
+  Choice choose(List<PricedUnit> units, Function<List<PricedUnit>, VictimSearch.Result> search) {
+    if (cheapest.units().isEmpty() || packing.serverGpusOf(pod) == 0 || hasPreferencesAboutPods()) {
       return cheapest;
     }
     Choice best = cheapest;
     List<PricedUnit> candidates = units.stream().filter(unit -> isAffordable(unit.price(), cheapest.price())).toList();
+    Map<String, Long> attractions =
+        candidates.stream().flatMap(unit -> unit.nodes().stream()).distinct().collect(Collectors.toMap(node -> node, this::attractionOf));
     while (true) {
-      long reached = serverGpusAt(best);
-      candidates = candidates.stream().filter(unit -> unit.nodes().stream().anyMatch(node -> serverGpusOn(node) > reached)).toList();
+      long reached = attractionOf(nodeOf(best));
+      candidates =
+          candidates.stream().filter(unit -> unit.nodes().stream().anyMatch(node -> attractions.getOrDefault(node, 0L) > reached)).toList();
       Choice next = candidates.isEmpty() ? null : search.apply(candidates).choice();
-      if (next == null || serverGpusAt(next) <= reached || !isAffordable(next.price(), cheapest.price())) {
+      if (next == null || attractionOf(nodeOf(next)) <= reached || !isAffordable(next.price(), cheapest.price())) {
         return best;
       }
       best = next;
@@ -51,8 +60,8 @@ final class ServerNodes {
   }
 
   /** A search does not score nodes. So it could lose more work for a node that the pod would rather avoid. */
-  private boolean hasOwnPreferences() {
-    return !pod.preferredNodeAffinity().isEmpty() || !pod.preferredAffinityTerms().isEmpty() || !pod.preferredAntiAffinityTerms().isEmpty()
+  private boolean hasPreferencesAboutPods() {
+    return !pod.preferredAffinityTerms().isEmpty() || !pod.preferredAntiAffinityTerms().isEmpty()
         || pod.topologySpreadConstraints().stream().anyMatch(spread -> spread.whenUnsatisfiable().equals(SpreadConstraint.SCHEDULE_ANYWAY));
   }
 
@@ -61,14 +70,20 @@ final class ServerNodes {
         && !CheaperVictims.isMuchLess(cheapest.loss(), price.loss());
   }
 
-  private long serverGpusAt(Choice choice) {
-    return serverGpusOn(choice.placed().get(0).nodeName());
+  private static String nodeOf(Choice choice) {
+    return choice.placed().get(0).nodeName();
   }
 
-  /** The servers of a node with a {@code PreferNoSchedule} taint attract only pods that tolerate it. */
-  private long serverGpusOn(String name) {
+  /** Returns the GPUs of the node's servers, or 0 if a taint or the pod's preferred node affinity speaks against the node. */
+  private long attractionOf(String name) {
     NodeInfo node = snapshot.node(name);
-    return node == null || pod.tolerations().firstUntolerated(node.taints(), NodeTaint::discouragesScheduling) != null ? 0
-        : packing.serverGpusOn(node);
+    if (node == null || pod.tolerations().firstUntolerated(node.taints(), NodeTaint::discouragesScheduling) != null) {
+      return 0;
+    }
+    return affinityTo(node) < affinityTo(requireNonNull(snapshot.node(nodeOf(cheapest)))) ? 0 : packing.serverGpusOn(node);
+  }
+
+  private long affinityTo(NodeInfo node) {
+    return pod.preferredNodeAffinity().score(node.name(), node.labels());
   }
 }

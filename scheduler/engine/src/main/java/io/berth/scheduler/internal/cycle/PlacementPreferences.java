@@ -40,9 +40,13 @@ final class PlacementPreferences {
     domains.sort(Comparator.comparingDouble(domain -> -means.getOrDefault(domain, 0.0)));
   }
 
-  /** Returns the members' mean score on their nodes: 0 if each has one of its best nodes, and otherwise less. */
-  double meanOf(List<PodInfo> placed) {
-    return placed.stream().mapToLong(pod -> scoresOf(pod)[trial.snapshot().indexOf(pod.nodeName())]).average().orElse(0);
+  /**
+   * Returns the summed scores of a number of members, those with the best nodes. Placements are compared by equally many, so that a rack
+   * does not lose because it also has a tainted node for one more elastic member.
+   */
+  long ofBest(int count, List<PodInfo> placed) {
+    return placed.stream().mapToLong(pod -> scoresOf(pod)[trial.snapshot().indexOf(pod.nodeName())]).sorted().skip(placed.size() - count)
+        .sum();
   }
 
   private long[] scoresOf(PodInfo pod) {

@@ -63,6 +63,8 @@ final class PodGroupSearch {
   private Pass pass = Pass.CORES_FIRST;
   /** True once the passes run again with joins, which upstream does not have. */
   private boolean isRepeated;
+  /** False if the caller prices or ranks the nodes, as a preemption does. A preference must not cost more victims. */
+  private boolean comparesPreferences;
   private String rootPlacement = "";
 
   /** The number of domains among which the present one is tried. */
@@ -109,7 +111,7 @@ final class PodGroupSearch {
   }
 
   /** A feasible placement, in which the members use a number of preferred domains. */
-  private record Candidate(Domain domain, List<Seating.Seat> seats, long spread, double preference, long score) {}
+  private record Candidate(Domain domain, List<Seating.Seat> seats, long spread, long score) {}
 
   PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
     if (members.isEmpty()) {
@@ -122,6 +124,7 @@ final class PodGroupSearch {
     this.settings = settings;
     this.placements = new PlacementRunner(trial.runnerOf(members.get(0)).plugins());
     this.preferences = new PlacementPreferences(trial);
+    this.comparesPreferences = settings.nodeCost == null;
     this.seating = new Seating(trial, group, members, settings);
     this.backtracking = new Backtracking(trial, seating, placements, members.size());
   }
@@ -151,6 +154,7 @@ final class PodGroupSearch {
 
   PodGroupSearch rankedBy(Function<Set<String>, Comparator<String>> ranking) {
     seating.ranking = ranking;
+    comparesPreferences = false;
     return this;
   }
 
@@ -329,7 +333,9 @@ final class PodGroupSearch {
     List<Domain> inOrder = new ArrayList<>(domains);
     if (enough < domains.size()) {
       Collections.rotate(inOrder, -settings.random.nextInt(domains.size()));
-      preferences.sortBestFirst(inOrder, node.tree().flatMap(leaf -> seating.waiting(leaf).stream()).toList());
+      if (comparesPreferences) {
+        preferences.sortBestFirst(inOrder, node.tree().flatMap(leaf -> seating.waiting(leaf).stream()).toList());
+      }
     }
     List<Candidate> feasible = new ArrayList<>();
     for (int i = 0; i < domains.size() && feasible.size() < enough; i++) {
@@ -337,8 +343,8 @@ final class PodGroupSearch {
       if (attempt(node, domain, step)) {
         List<Seating.Seat> seats = seating.since(mark);
         feasible.add(byCost
-            ? new Candidate(domain, seats, 0, 0, -seating.costOf(seats))
-            : new Candidate(domain, seats, preferredDomainsInUse(node, domain), preferences.meanOf(pods(seats)),
+            ? new Candidate(domain, seats, 0, -seating.costOf(seats))
+            : new Candidate(domain, seats, preferredDomainsInUse(node, domain),
                 placements.score(node, domain, pods(seats), trial.snapshot())));
         seating.rollBackTo(mark);
       }
@@ -347,8 +353,10 @@ final class PodGroupSearch {
     long most = before + feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
     ToLongFunction<Candidate> total =
         it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * (before + it.seats.size()) / most);
+    int fewest = feasible.stream().mapToInt(candidate -> candidate.seats.size()).min().orElse(0);
+    ToLongFunction<Candidate> preference = it -> comparesPreferences ? preferences.ofBest(fewest, pods(it.seats)) : 0;
     Comparator<Candidate> bestFirst = Comparator.comparingLong(Candidate::spread)
-        .thenComparing(Comparator.comparingDouble(Candidate::preference).thenComparingLong(total).reversed());
+        .thenComparing(Comparator.comparingLong(preference).thenComparingLong(total).reversed());
     return feasible.stream().sorted(bestFirst).anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
   }
 
