@@ -139,9 +139,9 @@ class HelmHooksTest {
   @CsvSource({"shop/charts/db, 5", "shop/charts/db/charts/disk, 5", "other, 0", "other/charts/db, 0"})
   void aSubchartIsInstalledAfterTheHooksOfItsRelease(String chartOfClass, int status) throws IOException {
     chart.add(job("migrate", "pre-install", 1).replace("restartPolicy", "priorityClassName: needed, restartPolicy"))
-        .writeTo(Files.createDirectories(folder.resolve("shop/templates")));
+        .writeTo(Files.createDirectories(folder.resolve("charts/shop/templates")));
     new Sample().add("{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: needed}, value: 5}")
-        .writeTo(Files.createDirectories(folder.resolve(chartOfClass + "/templates")));
+        .writeTo(Files.createDirectories(folder.resolve("charts/" + chartOfClass + "/templates")));
 
     assertThat(cluster.simulate("--apply", folder.toString(), "--fail-on=no").status()).isEqualTo(status);
   }

@@ -18,8 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,10 +39,11 @@ public final class HelmStages {
 
   private static final Pattern IN_TEMPLATES = Pattern.compile("(^|[/\\\\])templates[/\\\\].*");
   /** Helm renders a subchart into {@code PARENT/charts/NAME}. */
-  private static final Pattern SUBCHARTS = Pattern.compile("(?<=[^./\\\\])([/\\\\]charts[/\\\\][^/\\\\]+)+$");
+  private static final Pattern SUBCHART = Pattern.compile("(^|[/\\\\])charts[/\\\\]");
 
   private final InMemoryCluster cluster;
   private final Problems problems;
+  private final Set<String> charts;
 
   /** For each chart, whether it is upgraded rather than installed. */
   private final Map<String, Boolean> upgrades = new HashMap<>();
@@ -50,15 +51,16 @@ public final class HelmStages {
   /** Manifests that are applied together: one hook whose end Helm waits for, or other objects. */
   public record Stage(List<Manifest> manifests, boolean isHook) {}
 
-  private HelmStages(InMemoryCluster cluster, Problems problems) {
+  private HelmStages(List<Manifest> manifests, InMemoryCluster cluster, Problems problems) {
     this.cluster = cluster;
     this.problems = problems;
+    this.charts = manifests.stream().map(HelmStages::ownChartOf).collect(Collectors.toSet());
   }
 
   /** Returns the stages for this cluster, and warns of the hooks that do not run. Without hooks, one stage has all manifests. */
   public static List<Stage> of(List<Manifest> manifests, InMemoryCluster cluster, Problems problems) {
     return manifests.stream().anyMatch(HelmStages::isHook)
-        ? new HelmStages(cluster, problems).stages(manifests)
+        ? new HelmStages(manifests, cluster, problems).stages(manifests)
         : List.of(new Stage(manifests, false));
   }
 
@@ -66,8 +68,8 @@ public final class HelmStages {
     List<Manifest> hooks =
         manifests.stream().filter(HelmStages::isHook).sorted(Comparator.comparing(Manifest::object, HOOK_ORDER)).toList();
     List<Manifest> others = manifests.stream().filter(each -> !isHook(each)).toList();
-    Map<String, List<Manifest>> othersByChart = others.stream().collect(Collectors.groupingBy(HelmStages::chartOf));
-    hooks.stream().collect(Collectors.groupingBy(HelmStages::chartOf, TreeMap::new, Collectors.toList()))
+    Map<String, List<Manifest>> othersByChart = others.stream().collect(Collectors.groupingBy(this::chartOf));
+    hooks.stream().collect(Collectors.groupingBy(this::chartOf, TreeMap::new, Collectors.toList()))
         .forEach((chart, own) -> upgrades.put(chart, showsUpgrade(own, othersByChart.getOrDefault(chart, others))));
     hooks.stream().filter(hook -> !runsBefore(hook) && !runsAfter(hook)).forEach(this::warnOfSkipped);
 
@@ -138,9 +140,14 @@ public final class HelmStages {
     return object instanceof Node || object instanceof ResourceSlice || object instanceof Namespace;
   }
 
-  private static String chartOf(Manifest manifest) {
-    Matcher inTemplates = IN_TEMPLATES.matcher(manifest.origin().file());
-    return inTemplates.find() ? SUBCHARTS.matcher(inTemplates.replaceFirst("")).replaceFirst("") : manifest.origin().file();
+  /** Returns the outermost chart that the manifest lies in. A folder {@code charts} of no such chart holds independent charts. */
+  private String chartOf(Manifest manifest) {
+    String own = ownChartOf(manifest);
+    return SUBCHART.matcher(own).results().map(match -> own.substring(0, match.start())).filter(charts::contains).findFirst().orElse(own);
+  }
+
+  private static String ownChartOf(Manifest manifest) {
+    return IN_TEMPLATES.matcher(manifest.origin().file()).replaceFirst("");
   }
 
   private static boolean isHook(Manifest manifest) {
