@@ -175,7 +175,7 @@ class AlternativesScenarioTest {
       count: 1 | count: 2, tolerations: [{operator: Exists}] | 0
       count: 2 | count: 1                                    | 0
       """)
-  void aLimitCountsOnlyTheAlternativesThatAClaimCanGet(String first, String second, int starts) throws IOException {
+  void aLimitCountsTheLargestAlternativeThatTheAllocatorMayChoose(String first, String second, int starts) throws IOException {
     GpuStory story = GpuStory.nodeWithClaims().alternatives("either", "deviceClassName: gpu, " + first, "deviceClassName: gpu, " + second)
         .queue("a", 2, 2, "").at("0s", me().gang(2));
 

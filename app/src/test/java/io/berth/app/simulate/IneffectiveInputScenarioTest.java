@@ -54,8 +54,10 @@ class IneffectiveInputScenarioTest {
     Sample input = new Sample().node("n1", "a").devices(ONE_DEVICE)
         .add("{apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: gpu}, spec: {devices: {" + ONE_DEVICE + "}}}");
 
-    Ran ran = (ofWorkload ? input.workload("Deployment", "pinned", "", 1, spec) : input.pod("pinned", 1, "", spec)).simulate();
+    Ran ran = (ofWorkload ? input.workload("Deployment", "pinned", "", 1, spec) : input.pod("pinned", 1, "", spec))
+        .simulate("--fail-on=no,pending,guesses");
 
+    assertThat(ran.status()).isEqualTo(5);
     assertThat(ran.out()).contains(ofWorkload ? "Incomplete workloads" : "Guessed or left out", "only a scheduler allocates its claim c",
         ": 0 placed");
   }

@@ -322,6 +322,7 @@ public final class EmptyCluster {
       return false;
     }
     Pod copy = pod.pod().edit().editSpec().withInitContainers(List.of()).withContainers(new Container()).withResources(null)
+        .withResourceClaims(List.of())
         .withOverhead(Map.<String, Quantity>of()).endSpec().build();
     Collection<Status> statuses = EMPTY.trial(handle, trial -> trial
         .fits(PodInfo.of(copy, handle.effectiveRequests()), trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).values());

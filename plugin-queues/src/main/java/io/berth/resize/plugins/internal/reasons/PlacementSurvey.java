@@ -16,6 +16,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -32,6 +33,7 @@ import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -77,6 +79,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   /** By the identity of a gang's core, since its members fail in a row. */
   private final IdentityHashMap<List<PodInfo>, Finding> gangs = new IdentityHashMap<>();
   private final IdentityHashMap<List<PodInfo>, Optional<Refusal>> heldAgainstGangs = new IdentityHashMap<>();
+  private final Map<List<?>, Boolean> unmetAffinities = new HashMap<>();
   private long snapshotVersion = -1;
   private Instant surveyedAt = Instant.MIN;
   private NodeAmounts amounts;
@@ -226,7 +229,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (!others.isEmpty() && !lacksRoom) {
       return PlacementRefusals.filtered(others);
     }
-    if (lacksRoom && hasUnmetAffinity(pod)) {
+    if (lacksRoom && hasUnmetAffinity(pod, snapshot)) {
       return PlacementRefusals.UNMET_AFFINITY;
     }
     Finding finding = find(pod, snapshot);
@@ -240,9 +243,20 @@ public final class PlacementSurvey implements Refusals.Survey {
     return others.isEmpty() ? Refusal.NOT_NEEDED : PlacementRefusals.filtered(others);
   }
 
-  /** A gang may meet the affinity of a member by itself. */
-  private boolean hasUnmetAffinity(PodInfo pod) {
-    PodGroupState gang = pod.requiredAffinityTerms().isEmpty() ? null : handle.podGroups().of(pod);
+  /** Equal pods share the answer, like a finding. The members of a gang fail in a row, and each answer costs a pass over all nodes. */
+  private boolean hasUnmetAffinity(PodInfo pod, Snapshot snapshot) {
+    List<AffinityTerm> terms = pod.requiredAffinityTerms();
+    if (terms.isEmpty()) {
+      return false;
+    }
+    dropOutdated(snapshot);
+    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    boolean selectsItself = terms.stream().allMatch(term -> term.selector().matches(pod.labels()));
+    return unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
+        unused -> isMetNeitherByGangNorByCluster(pod, gang));
+  }
+
+  private boolean isMetNeitherByGangNorByCluster(PodInfo pod, @Nullable PodGroupState gang) {
     boolean mayBeMetByGang = gang != null && gang.pending().stream()
         .anyMatch(member -> pod.requiredAffinityTerms().stream().allMatch(term -> term.selector().matches(member.labels())));
     return !mayBeMetByGang && emptyCluster.hasUnmetAffinity(pod);
@@ -257,6 +271,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     boolean expired = !now.isBefore(surveyedAt.plusSeconds(1));
     if (expired || snapshot.version() != snapshotVersion) {
       findings.values().removeIf(finding -> expired || !finding.isFull() || snapshot.nodes().size() < LARGE_CLUSTER);
+      if (expired || snapshot.nodes().size() < LARGE_CLUSTER) {
+        unmetAffinities.clear();
+      }
       gangs.clear();
       heldAgainstGangs.clear();
       snapshotVersion = snapshot.version();

@@ -50,7 +50,7 @@ final class KubeletAdmission {
     return reason == null ? null : "the kubelet of node " + name + " would refuse the pod: " + reason;
   }
 
-  /** A kubelet does not fail such a pod, but never starts it. */
+  /** A kubelet refuses to start such a pod, although it does not fail it. */
   private @Nullable String unallocatedClaim(Pod draft) {
     return PodStates.claimWithoutDevices(draft, cluster)
         .map(claim -> "only a scheduler allocates its claim " + claim + " (use a nodeSelector instead of nodeName)").orElse(null);
