@@ -61,7 +61,7 @@ final class MovedReplicas implements RoomListener {
       Instant now = handle.timers().now();
       byWorkload.values().forEach(evictions -> evictions.removeIf(each -> !each.restsUntil().isAfter(now)));
       byWorkload.values().removeIf(List::isEmpty);
-      add(new Eviction(RoomService.workloadOf(victim.pod()), now, LeavingPods.dueAt(victim.pod(), now).minus(LeavingPods.OVERRUN)));
+      add(new Eviction(RoomService.workloadOf(victim.pod()), now, LeavingPods.endOfGrace(victim.pod(), now)));
       StoredState.of(handle).changed();
     }
   }

@@ -1,15 +1,13 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,9 +16,7 @@ import java.util.stream.Stream;
  */
 final class OrderedSets {
   /** The ordinal of a pod whose name has none, or that is in no ordered set. */
-  static final int NONE = -1;
-
-  private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
+  static final int NONE = ReplicaNames.NO_ORDINAL;
 
   private final Owners owners;
   private final PodFacts.Cache facts;
@@ -35,13 +31,7 @@ final class OrderedSets {
   }
 
   static int ordinal(PodInfo pod) {
-    Matcher name = ORDINAL.matcher(pod.name());
-    return name.matches() ? Integer.parseInt(name.group(1)) : NONE;
-  }
-
-  static int start(StatefulSet set) {
-    var ordinals = set.getSpec() == null ? null : set.getSpec().getOrdinals();
-    return ordinals == null ? 0 : Objects.requireNonNullElse(ordinals.getStart(), 0);
+    return ReplicaNames.ordinalOf(pod.name());
   }
 
   /** Returns the pod's ordinal in an ordered set, or {@link #NONE}. */
@@ -59,7 +49,7 @@ final class OrderedSets {
   boolean waitsForLowerMember(PodInfo pod) {
     NavigableMap<Integer, Boolean> members = position(pod) == NONE ? null : readiness.get(Pods.workload(pod));
     return members != null && ordinal(pod) > firstUnready.computeIfAbsent(Pods.workload(pod), workload -> {
-      int ordinal = owners.of(pod) instanceof StatefulSet set ? start(set) : members.firstKey();
+      int ordinal = owners.of(pod) instanceof StatefulSet set ? ReplicaNames.firstOrdinalOf(set.getSpec()) : members.firstKey();
       while (members.getOrDefault(ordinal, false)) {
         ordinal++;
       }

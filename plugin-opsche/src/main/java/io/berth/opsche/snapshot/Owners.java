@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -149,7 +150,7 @@ final class Owners {
       return false;
     }
     if (owner instanceof StatefulSet set && set.getSpec() != null) {
-      return OrderedSets.ordinal(pod) - OrderedSets.start(set) < Objects.requireNonNullElse(set.getSpec().getReplicas(), 1);
+      return ReplicaNames.isWantedBy(set.getSpec(), pod.name());
     }
     return !(owner instanceof Job job && job.getSpec() != null && Objects.equals(job.getSpec().getSuspend(), true));
   }
@@ -167,7 +168,7 @@ final class Owners {
     if (owner instanceof StatefulSet set && set.getSpec() != null) {
       var strategy = set.getSpec().getUpdateStrategy();
       Integer partition = strategy == null || strategy.getRollingUpdate() == null ? null : strategy.getRollingUpdate().getPartition();
-      boolean keepsOldRevision = partition != null && OrderedSets.ordinal(pod) - OrderedSets.start(set) < partition;
+      boolean keepsOldRevision = partition != null && OrderedSets.ordinal(pod) - ReplicaNames.firstOrdinalOf(set.getSpec()) < partition;
       return keepsOldRevision && !isUnchanged(set, pod) ? null : set.getSpec().getTemplate();
     }
     return null;

@@ -3,6 +3,7 @@ package io.berth.opsche.snapshot;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -180,10 +181,8 @@ public final class Pods {
    */
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public static String rootWorkload(PodInfo pod) {
-    String owner = Objects.requireNonNullElse(workload(pod), pod.key());
-    String suffix = "-" + pod.labels().get("pod-template-hash");
-    return owner.startsWith("ReplicaSet/") && owner.endsWith(suffix)
-        ? "Deployment" + owner.substring("ReplicaSet".length(), owner.length() - suffix.length())
-        : owner;
+    String kind = pod.labels().containsKey(ReplicaNames.ARGO_HASH) ? "Rollout" : "Deployment";
+    return ReplicaNames.deploymentOf(pod).map(name -> kind + "/" + pod.namespace() + "/" + name)
+        .orElseGet(() -> Objects.requireNonNullElse(workload(pod), pod.key()));
   }
 }

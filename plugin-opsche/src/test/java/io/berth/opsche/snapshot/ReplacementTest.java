@@ -173,7 +173,7 @@ class ReplacementTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
     "replicas: 3 | ordered-set", "replicas: 3, podManagementPolicy: 'Parallel' |", "replicas: 3, ordinals: {start: 1} |",
-    "replicas: 1, podManagementPolicy: 'Parallel' | not-replaced"})
+    "replicas: 1, podManagementPolicy: 'Parallel' | not-replaced", "replicas: 3, ordinals: {start: 2} | not-replaced"})
   void aMissingLowerMemberPinsThePodsOfAnOrderedSet(String spec, String expected) {
     cluster.handle.objects(ResourceKind.STATEFUL_SETS)
         .add(JSON.readValue("{metadata: {namespace: 'default', name: 'db'}, spec: {" + spec + "}}", StatefulSet.class));

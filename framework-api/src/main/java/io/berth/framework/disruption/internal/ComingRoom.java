@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The one answer to which room is coming free, and for whom. Queues, plans and preemption ask here before they evict, each with the time
- * that it is willing to wait.
+ * Tells plans and preemption which room is coming free, and for whom, before they evict. Queues take only the {@linkplain #leavingBy list
+ * of pods} from here, before a preemption or a plan. Their reclaims count on all leaving pods.
  *
  * <p>Room is coming free if its pod is {@linkplain RoomTracker#isLeaving leaving} and its grace period ends in that time, or if its pod is
  * gone and {@linkplain UnreleasedPods about to release it}. The jobs of queues hold such room as soon as they count on it, so no other job
@@ -83,10 +83,6 @@ public final class ComingRoom {
     Instant now = handle.timers().now();
     RoomTracker room = RoomTracker.of(handle);
     return room.victims.dueBy(deadline.plus(LeavingPods.OVERRUN), now).filter(room::isLeaving).toList();
-  }
-
-  private static Instant endOfGrace(PodInfo pod, Instant now) {
-    return LeavingPods.dueAt(pod, now).minus(LeavingPods.OVERRUN);
   }
 
   /**
@@ -159,7 +155,7 @@ public final class ComingRoom {
   }
 
   private static Instant lastEndOfGrace(List<PodInfo> pods, Instant now) {
-    return pods.stream().map(pod -> endOfGrace(pod, now)).filter(now::isBefore).max(Comparator.naturalOrder()).orElse(now);
+    return pods.stream().map(pod -> LeavingPods.endOfGrace(pod, now)).filter(now::isBefore).max(Comparator.naturalOrder()).orElse(now);
   }
 
   /** Returns false if the job has run out of patience. After a pause, in which it could have evicted, its patience begins anew. */

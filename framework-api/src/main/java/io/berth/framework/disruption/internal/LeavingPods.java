@@ -80,6 +80,11 @@ public final class LeavingPods {
     return PodAges.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
   }
 
+  /** Returns the same for a leaving pod, whose grace period begins now if it has not begun. */
+  public static Instant endOfGrace(PodInfo pod, Instant now) {
+    return dueAt(pod, now).minus(OVERRUN);
+  }
+
   /** Returns when a terminating pod is overdue by the API server's clock. Decisions use {@link RoomTracker#hangsAt} instead. */
   public static Instant overdueAt(PodInfo pod) {
     return pod.terminating() ? endOfGrace(pod).map(end -> end.plus(OVERRUN)).orElse(Instant.MAX) : Instant.MAX;

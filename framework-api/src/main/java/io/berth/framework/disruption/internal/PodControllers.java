@@ -13,6 +13,7 @@ import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -33,8 +34,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,6 @@ public final class PodControllers {
   public static final Set<ResourceKind<?>> KINDS = Set.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
 
   private static final String GROUP_INDEX_LABEL = "leaderworkerset.sigs.k8s.io/group-index";
-  private static final Pattern ORDINAL = Pattern.compile(".*-(\\d{1,9})");
   /** A rollback gives an old ReplicaSet the highest revision. One that is written by hand has none. */
   private static final Comparator<ReplicaSet> OLDEST_FIRST =
       Comparator.comparingLong(PodControllers::revisionOf).thenComparing(PodControllers::creationOf);
@@ -149,15 +147,10 @@ public final class PodControllers {
     return Optional.ofNullable(OwnerReferences.controllerOf(set)).map(owner -> set.getMetadata().getNamespace() + "/" + owner.getName());
   }
 
-  /** The watch may show a pod before its ReplicaSet. The name of that set is the name of its Deployment and the hash of its template. */
-  private Optional<String> deploymentOf(PodInfo pod, OwnerReference owner) {
+  /** The watch may show a pod before its ReplicaSet. */
+  private Optional<String> deploymentOf(PodInfo pod) {
     ReplicaSet set = replicaSetOf(pod);
-    if (set != null) {
-      return deploymentOf(set);
-    }
-    String hash = "-" + pod.labels().getOrDefault("rollouts-pod-template-hash", pod.labels().get("pod-template-hash"));
-    return Optional.of(pod.namespace() + "/" + owner.getName()).filter(name -> name.endsWith(hash))
-        .map(name -> name.substring(0, name.length() - hash.length()));
+    return set != null ? deploymentOf(set) : ReplicaNames.deploymentOf(pod).map(name -> pod.namespace() + "/" + name);
   }
 
   /** Returns the identity of a pod of a StatefulSet, Deployment or LeaderWorkerSet, or else {@code null}. */
@@ -165,7 +158,7 @@ public final class PodControllers {
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
     Replica replica = owner == null ? null : switch (String.valueOf(owner.getKind())) {
       case "StatefulSet" -> new Replica("StatefulSet " + pod.namespace() + "/" + owner.getName(), pod.name());
-      case "ReplicaSet" -> deploymentOf(pod, owner).map(name -> new Replica("Deployment " + name, name)).orElse(null);
+      case "ReplicaSet" -> deploymentOf(pod).map(name -> new Replica("Deployment " + name, name)).orElse(null);
       default -> null;
     };
     String parent = pod.labels().get(LEADER_WORKER_SET_LABEL);
@@ -272,7 +265,7 @@ public final class PodControllers {
     }
     String prefix = requireNonNull(OwnerReferences.controllerOf(pod.pod())).getName() + "-";
     return IntStream.range(0, requireNonNullElse(set.getReplicas(), 1))
-        .mapToObj(index -> new Replica(replica.service, prefix + (firstOrdinalOf(set) + index)));
+        .mapToObj(index -> new Replica(replica.service, prefix + (ReplicaNames.firstOrdinalOf(set) + index)));
   }
 
   private Optional<StatefulSet> plainStatefulSetOf(PodInfo pod) {
@@ -281,14 +274,10 @@ public final class PodControllers {
         .map(owner -> statefulSets.get(pod.namespace(), owner.getName())).filter(set -> !set.isMarkedForDeletion());
   }
 
-  private static int firstOrdinalOf(StatefulSetSpec set) {
-    return set.getOrdinals() == null ? 0 : requireNonNullElse(set.getOrdinals().getStart(), 0);
-  }
-
   /** Returns whether the pending pod is one more than its Deployment wants, and the rollout has deleted no old pod for it. */
   public boolean isSurge(PodInfo pod) {
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    String deployment = owner == null || !"ReplicaSet".equals(owner.getKind()) ? null : deploymentOf(pod, owner).orElse(null);
+    String deployment = owner == null || !"ReplicaSet".equals(owner.getKind()) ? null : deploymentOf(pod).orElse(null);
     if (owner == null || deployment == null || laterRevisionOf(pod).isPresent()) {
       return false;
     }
@@ -351,9 +340,7 @@ public final class PodControllers {
     if (set == null || set.getSpec() == null) {
       return !statefulSets.isAvailable();
     }
-    Matcher name = ORDINAL.matcher(podName);
-    int position = name.matches() ? Integer.parseInt(name.group(1)) - firstOrdinalOf(set.getSpec()) : -1;
-    return !set.isMarkedForDeletion() && position >= 0 && position < requireNonNullElse(set.getSpec().getReplicas(), 1);
+    return !set.isMarkedForDeletion() && ReplicaNames.isWantedBy(set.getSpec(), podName);
   }
 
   /** The strategy {@code Recreate} scales all ReplicaSets of a Deployment to zero, and waits for their pods. */

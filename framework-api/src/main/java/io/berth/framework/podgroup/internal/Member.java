@@ -3,9 +3,8 @@ package io.berth.framework.podgroup.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,13 +49,9 @@ final class Member {
     this.pod = pod;
   }
 
-  /** Returns the name of the pod's Deployment, which its ReplicaSet has before the hash of the template; or the empty string. */
+  /** Returns the name of the pod's Deployment, or the empty string. */
   String deployment() {
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    String suffix = "-" + pod.labels().get("pod-template-hash");
-    return owner != null && "ReplicaSet".equals(owner.getKind()) && owner.getName().endsWith(suffix)
-        ? owner.getName().substring(0, owner.getName().length() - suffix.length())
-        : "";
+    return ReplicaNames.deploymentOf(pod).orElse("");
   }
 
   boolean isPlaced() {

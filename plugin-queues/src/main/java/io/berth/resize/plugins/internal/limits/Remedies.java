@@ -185,7 +185,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   private List<PodInfo> leavingBeside(PodInfo pod) {
-    return ComingRoom.leavingBy(handle, handle.timers().now().plus(SOON)).stream()
+    return leavingSoon(handle).stream()
         .filter(other -> other.nodeName().equals(pod.nodeName()) && !other.uid().equals(pod.uid())).toList();
   }
 
@@ -229,12 +229,12 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Returns the leaving pods that are worth a wait. Otherwise one team's long grace periods would delay the urgent jobs of all. */
   static List<PodInfo> leavingSoon(Handle handle) {
-    return ComingRoom.leavingBy(handle, handle.timers().now().plus(SOON).minus(LeavingPods.OVERRUN));
+    return ComingRoom.leavingBy(handle, handle.timers().now().plus(SOON));
   }
 
   /** Returns whether the grace period of a leaving replica ends soon enough for its replacement to wait. */
   public static boolean endsSoon(PodInfo pod, Instant now) {
-    return !LeavingPods.dueAt(pod, now).minus(LeavingPods.OVERRUN).isAfter(now.plus(SOON));
+    return !LeavingPods.endOfGrace(pod, now).isAfter(now.plus(SOON));
   }
 
   /** A guess that saves most checks. A gang's preemption counts on all leaving pods anyway. */
