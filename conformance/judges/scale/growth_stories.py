@@ -1,4 +1,5 @@
 """Stories in which many objects change at once. Each takes a size, and returns a world and a function that lists the faults of its report."""
+import math
 from collections import defaultdict
 from functools import partial
 from pathlib import Path
@@ -81,7 +82,7 @@ def gate_rollout(nodes, each=None):
     add_other_services(world, 6)
     world.options.append(GATE)
     world.until = 180
-    return world, rolled_out(2 * nodes, may_evict=nodes // 2)
+    return world, rolled_out(2 * nodes, may_evict=math.ceil(2 * nodes / 4))  # a surge is rounded up
 
 
 def plans(nodes):
