@@ -160,7 +160,7 @@ def nodes_leave(action, until, nodes):
     for node in world.nodes[:nodes // 10]:
         world.step(START, **{action: node})
     world.until = until
-    return world, started('svc', 4 * (nodes // 10), may_evict=4 * (nodes // 10))
+    return world, started('svc', 4 * (nodes // 10), may_evict=nodes // 10)
 
 
 def gang_loses_nodes(nodes):
@@ -224,6 +224,9 @@ STORIES = {
     'fewest-nodes': (300, partial(question, 'plan --fewest-nodes', 'emptiedNodes')),
     'gang': (120, joint_gang),
     'gang-reclaims': (120, partial(joint_gang, reclaim=True)),
+}
+# Each pod that these move searches all nodes, so their cost is quadratic. By default they run only at the whole size.
+MASS_EVENTS = {
     'rack-lost': (1000, partial(nodes_leave, 'lose', 500)),
     'pool-drained': (1000, partial(nodes_leave, 'drain', 200)),
     'gang-loses-nodes': (1000, gang_loses_nodes),
@@ -231,3 +234,4 @@ STORIES = {
     'quotas-edited': (1000, quotas_edited),
     'namespace-deleted': (1000, namespace_deleted),
 }
+STORIES.update(MASS_EVENTS)

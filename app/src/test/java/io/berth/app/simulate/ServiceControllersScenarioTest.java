@@ -95,6 +95,17 @@ class ServiceControllersScenarioTest {
     assertThat(undisturbedStarts(story)).hasSize(20).allMatch(minute -> minute <= 12);
   }
 
+  @Test
+  void aReplacementThatHasWaitedOnlyForItsLimitGetsTheNodeThatItPrefers() throws IOException {
+    String prefersNewPool = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: "
+        + "[{weight: 100, preference: {matchExpressions: [{key: pool, operator: Exists}]}}]}}";
+    GpuStory story = new GpuStory().node(4, "").node(4, "pool: new").queue("serving", 4, 4, "").step("0s", "cordon: n1")
+        .at("1s", llm(Style.NO_SURGE, 1, 4, 30)).step("1m", "uncordon: n1")
+        .apply("10m", llm(Style.NO_SURGE, 1, 4, 30).spec(prefersNewPool));
+
+    assertThat(story.simulate(folder, "--timeline")).containsPattern("10m30s.*llm.* bound to n1");
+  }
+
   private static GpuStory withRefusedClaim() {
     return full(true, llm(Style.DEFAULT, 2, 4, 180)).step("10m", "delete: pod/llm-*, graceful: true").add("""
         {apiVersion: v1, kind: ResourceQuota, metadata: {name: gpus}, spec: {hard: {gpu.deviceclass.resource.k8s.io/devices: 10}}}""");

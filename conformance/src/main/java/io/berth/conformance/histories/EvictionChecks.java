@@ -161,14 +161,18 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return latestRequestOf(uid) >= 0 && latestRequestOf(uid) < latestRequestOf(otherUid);
   }
 
-  /** Returns whether a pod has won the node of the other before it, and one of their requests has no victims. */
+  /** Returns whether a pod has won the other's node earlier or awaits the same pods, and one of their requests has no victims. */
   boolean hasWaitedBefore(String uid, PodInfo other) {
-    if (!hasWonBefore(uid, other.uid())) {
+    if (latestRequestOf(uid) < 0 || latestRequestOf(other.uid()) < 0) {
       return false;
     }
-    Room own = promises.get(latestRequestOf(uid)).room;
-    return own.winners().get(0).nodeName().equals(other.nodeName())
-        && (own.victims().isEmpty() || promises.get(latestRequestOf(other.uid())).room.victims().isEmpty());
+    List<Promise> both = List.of(promises.get(latestRequestOf(uid)), promises.get(latestRequestOf(other.uid())));
+    PodInfo own = both.get(0).room.winners().get(0);
+    boolean waitAlike = own.priority() == other.priority()
+        && both.stream().map(each -> each.reservation.request().awaited().stream().map(PodInfo::uid).sorted().distinct().toList())
+            .distinct().count() == 1;
+    return (hasWonBefore(uid, other.uid()) || waitAlike) && own.nodeName().equals(other.nodeName())
+        && both.stream().anyMatch(each -> each.room.victims().isEmpty());
   }
 
   private int latestRequestOf(String uid) {

@@ -29,7 +29,7 @@ final class ShortcutCoverageTest {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
         play(seed, THEMES.get(seed % THEMES.size()));
       }
-      if (unreached.stream().anyMatch(place -> place.contains("SharedForecast"))) { // only pods without a queue use it
+      if (unreached.stream().anyMatch(place -> place.contains("Forecast"))) { // only pods without a queue use one
         play(seed, "preemption,waits,workloads");
       }
     }

@@ -8,6 +8,7 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
+import io.berth.framework.resource.ResourceName;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class RejectionKinds {
   private final Map<String, PreFilterPlugin> spreadByProfile = new HashMap<>();
   private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
   private final Set<String> profilesWithOtherRemedies = new HashSet<>();
+  private final Set<String> profilesIgnoringResources = new HashSet<>();
 
   private RejectionKinds() {}
 
@@ -79,6 +81,16 @@ public final class RejectionKinds {
   /** Returns whether the pod's profile has a filter of this kind. */
   public boolean isChecked(RejectionKind kind, PodInfo pod) {
     return filtersByProfile.getOrDefault(pod.schedulerName(), Set.of()).contains(kind);
+  }
+
+  /** Records that a profile does not check some extended resources. */
+  public void noteIgnoredResources(String profile) {
+    profilesIgnoringResources.add(profile);
+  }
+
+  /** Returns whether the pod's profile surely rejects a node that lists this resource and has too little of it. */
+  public boolean checksAmountOf(ResourceName name, PodInfo pod) {
+    return isChecked(RejectionKind.RESOURCES, pod) && !(name.isExtended() && profilesIgnoringResources.contains(pod.schedulerName()));
   }
 
   /** Returns whether the pod's profile answers a rejection with a plan, or with a user's PostFilter. */

@@ -92,17 +92,22 @@ class TerminationWaitScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"9, 1", "99, 3"})
-  void aLaterWaiterDoesNotKeepAPodFromItsRoom(int priority, String cpus) {
+  @CsvSource({"9, 1, false", "99, 3, false", "9, 3, true"})
+  void aLaterWaiterDoesNotKeepAPodFromItsRoom(int priority, String cpus, boolean restarts) {
     Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("4")).strict().gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
         .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
         .running(old("low", "4", 30).on("n2"), old("quick", "1", 30).priority(99).on("n1"), old("slow", "3", 80).priority(99).on("n1"))
         .when("the quick pod is deleted", stage -> stage.delete("quick")).arrives(pod("first").cpu("1").priority(9)).after(MOMENT)
-        .when("the slow pod is deleted", stage -> stage.delete("slow")).arrives(pod("second").cpu(cpus).priority(priority))
+        .when("the slow pod is deleted", stage -> stage.delete("slow")).arrives(pod("another").cpu(cpus).priority(priority)).after(MOMENT)
+        .when("the scheduler may restart", stage -> {
+          if (restarts) {
+            stage.crashScheduler().startScheduler();
+          }
+        })
         .after(Duration.ofSeconds(32))
         .then(stage -> assertThat(stage.pod("first")).isOn("n1"))
         .after(Duration.ofSeconds(55))
-        .then(stage -> assertThat(stage.pod("second")).isOn("n1").evictsNobody())
+        .then(stage -> assertThat(stage.pod("another")).isOn("n1").evictsNobody())
         .run();
   }
 

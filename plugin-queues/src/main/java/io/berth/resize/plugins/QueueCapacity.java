@@ -328,6 +328,9 @@ public final class QueueCapacity
   @Override
   public @Nullable String whyNoNodeIsNeeded(PodInfo pod) {
     boolean hasRoom = queues.vacancies().awaitsPredecessor(pod);
+    if (hasRoom && !held.contains(pod)) {
+      queues.vacancies().foundNoNode(pod);
+    }
     if (!hasRoom && handle.nominator().nominatedNode(pod.uid()) == null) {
       return limits.nodeDemand().failed(pod);
     }

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -319,10 +320,20 @@ public final class HeldRoom {
   public boolean waitsBefore(PodInfo nominated, PodInfo pod, String node) {
     OpenReservation.Slot own = room.slotOf(pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(nominated);
-    if (own == null || later == null || !own.placement.node().equals(node) || !goesFirst(own, later)) {
+    if (own == null || later == null || !own.placement.node().equals(node)) {
       return false;
     }
-    return onlyWaits(later) || (onlyWaits(own) && nominated.priority() <= pod.priority());
+    return (goesFirst(own, later) || waitAlike(own, later))
+        && (onlyWaits(later) || (onlyWaits(own) && nominated.priority() <= pod.priority()));
+  }
+
+  /** Equals that await the same pods, as after a restart, have no order. Each starts as soon as it fits. */
+  private boolean waitAlike(OpenReservation.Slot one, OpenReservation.Slot other) {
+    return one.pod().priority() == other.pod().priority() && onlyWaits(one) && onlyWaits(other) && awaitedBy(one).equals(awaitedBy(other));
+  }
+
+  private static Set<String> awaitedBy(OpenReservation.Slot slot) {
+    return slot.reservation.request().awaited().stream().map(PodInfo::uid).collect(Collectors.toSet());
   }
 
   private boolean onlyWaits(OpenReservation.Slot slot) {

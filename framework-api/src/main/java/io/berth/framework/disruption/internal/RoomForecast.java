@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
+import io.berth.framework.Status;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
@@ -187,12 +188,17 @@ final class RoomForecast {
   /** Mostly the fullest node that has the resources fits, and the others need not be filtered. */
   private boolean seatOnFullestNode(Trial trial, Job job) {
     Snapshot cluster = trial.snapshot();
-    Stream<NodeInfo> nodes =
-        job.role == Role.RIVAL ? freedNodes.stream().map(cluster::node).filter(Objects::nonNull) : cluster.nodes().stream();
+    List<NodeInfo> nodes =
+        job.role == Role.RIVAL ? freedNodes.stream().map(cluster::node).filter(Objects::nonNull).toList() : cluster.nodes();
     Resources requests = job.head().resources().incoming();
     List<ResourceName> names = requests.names();
-    List<String> fullestFirst = nodes.filter(spare.mayFit(job.head())).map(node -> Map.entry(node.name(), fillWith(requests, names, node)))
-        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).map(Map.Entry::getKey).toList();
+    List<String> fullestFirst =
+        nodes.stream().filter(spare.mayFit(job.head())).map(node -> Map.entry(node.name(), fillWith(requests, names, node)))
+            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).map(Map.Entry::getKey).toList();
+    ShortcutCheck.of(handle).expectSame("that a pod fits a node without the resources for it", false, () -> {
+      List<String> skipped = nodes.stream().map(NodeInfo::name).filter(node -> !fullestFirst.contains(node)).toList();
+      return trial.fits(job.head(), skipped).values().stream().anyMatch(Status::isSuccess);
+    });
     if (fullestFirst.isEmpty()) {
       return false;
     }

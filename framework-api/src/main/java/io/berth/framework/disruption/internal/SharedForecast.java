@@ -8,6 +8,7 @@ import io.berth.framework.resource.Resources;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ final class SharedForecast {
   private final Handle handle;
   /** As {@link RoomForecast#outcomes}. */
   private Map<String, PodInfo> known = Map.of();
+  private List<PodInfo> countedOn = List.of();
   private Instant expiry = Instant.MIN;
 
   SharedForecast(Handle handle) {
@@ -46,7 +48,7 @@ final class SharedForecast {
   Optional<PodInfo> seatOf(PodInfo pod, List<PodInfo> gone, Supplier<List<PodInfo>> comingBack) {
     Function<Map<String, PodInfo>, RoomForecast> forecastFrom =
         seats -> new RoomForecast(handle, gone, comingBack.get(), List.of(pod), seats);
-    if (handle.timers().now().isBefore(expiry)) {
+    if (handle.timers().now().isBefore(expiry) && countsOnlyOn(gone)) {
       Optional<PodInfo> confirmed = knownSeatOf(pod).filter(placed -> fitsWithoutNeighbours(placed, gone));
       if (confirmed.isPresent()) {
         return confirmed;
@@ -55,14 +57,29 @@ final class SharedForecast {
         ShortcutCheck.of(handle).expectSame("the seat of pod " + pod.key(), Optional.empty(), () -> seatIn(forecastFrom.apply(known), pod));
         return Optional.empty();
       }
-      Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(known), pod);
+      Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(known), pod, gone);
       if (seat.isEmpty() || before(pod).noneMatch(other -> other.nodeName().isEmpty())) {
         return seat;
       }
     }
-    Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(Map.of()), pod);
+    Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(Map.of()), pod, gone);
     expiry = handle.timers().now().plus(KEPT_FOR);
     return seat;
+  }
+
+  /** An earlier preemptor with slower victims may have counted on pods that this one does not wait for. */
+  private boolean countsOnlyOn(List<PodInfo> gone) {
+    Iterator<PodInfo> present = gone.iterator(); // both lists are in the order in which the pods began to leave
+    for (PodInfo earlier : countedOn) {
+      boolean isFound = RoomTracker.latest(handle, earlier) == null;
+      while (!isFound && present.hasNext()) {
+        isFound = present.next().uid().equals(earlier.uid());
+      }
+      if (!isFound) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Optional<PodInfo> knownSeatOf(PodInfo pod) {
@@ -71,8 +88,9 @@ final class SharedForecast {
 
   private boolean fitsWithoutNeighbours(PodInfo placed, List<PodInfo> gone) {
     List<PodInfo> near = gone.stream().filter(pod -> pod.nodeName().equals(placed.nodeName())).toList();
-    return !near.isEmpty()
-        && RoomForecast.VIEW.without(near).trial(handle, trial -> trial.fits(placed.withNodeName(""), placed.nodeName())).isSuccess();
+    List<PodInfo> ahead = before(placed).filter(other -> other.nodeName().equals(placed.nodeName()) && needsItsSeat(other)).toList();
+    TrialView view = RoomForecast.VIEW.without(near).withStarted(ahead);
+    return !near.isEmpty() && view.trial(handle, trial -> trial.fits(placed.withNodeName(""), placed.nodeName())).isSuccess();
   }
 
   /** Returns whether no node has room for the pod, nor for an earlier pod that it could shift. */
@@ -98,9 +116,10 @@ final class SharedForecast {
     return known.values().stream().takeWhile(other -> !other.uid().equals(pod.uid()));
   }
 
-  private Optional<PodInfo> runAndKeep(RoomForecast forecast, PodInfo pod) {
+  private Optional<PodInfo> runAndKeep(RoomForecast forecast, PodInfo pod, List<PodInfo> gone) {
     Optional<PodInfo> seat = seatIn(forecast, pod);
     known = forecast.outcomes();
+    countedOn = gone;
     return seat;
   }
 

@@ -1,7 +1,6 @@
 package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
-import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -39,11 +38,11 @@ final class SpareResources {
 
   /** Returns a test for the nodes on which the pod may fit. No room is held against a system-critical pod. */
   Predicate<NodeInfo> mayFit(PodInfo pod) {
-    if (pod.isSystemCritical() || !kinds.isChecked(RejectionKind.RESOURCES, pod)) {
+    if (pod.isSystemCritical()) {
       return node -> true;
     }
     Resources wanted = pod.resources().incoming();
-    List<ResourceName> names = wanted.names();
+    List<ResourceName> names = wanted.names().stream().filter(name -> kinds.checksAmountOf(name, pod)).toList();
     return node -> hasRoom(node, wanted, names);
   }
 

@@ -21,6 +21,7 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.RejectionKind;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -72,6 +73,9 @@ public final class NodeResourcesFit
   public NodeResourcesFit(Handle handle, NodeResourcesFitArgs args) {
     DeviceClassResolver classes = DeviceClassResolver.of(handle);
     requests = new FitRequests(args.ignoredResources(), args.ignoredResourceGroups(), classes);
+    if (!args.ignoredResources().isEmpty() || !args.ignoredResourceGroups().isEmpty()) {
+      RejectionKinds.of(handle).noteIgnoredResources(handle.profileName());
+    }
     scorer = AllocationScorer.of(args.scoringStrategy(), classes);
     defaultStrategy = args.scoringStrategy().equals(ScoringStrategy.DEFAULT);
     hints = new FitHints(classes);

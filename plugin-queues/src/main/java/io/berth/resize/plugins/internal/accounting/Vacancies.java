@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -240,6 +241,11 @@ public final class Vacancies {
    */
   public boolean awaitsPredecessor(PodInfo pod) {
     return claimedBy(pod) != null;
+  }
+
+  /** Records that all nodes have rejected a claimant. */
+  public void foundNoNode(PodInfo claimant) {
+    Optional.ofNullable(claimedBy(claimant)).ifPresent(place -> place.isOnlyRoom = true);
   }
 
   /** Returns the place whose {@link Vacancy#claimant} the pod is. */

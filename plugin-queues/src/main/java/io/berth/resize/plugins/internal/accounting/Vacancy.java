@@ -40,6 +40,8 @@ public final class Vacancy {
   public State state = State.NEEDLESS;
   /** Set if the replacement cannot use the node. It still needs the quota, to start elsewhere. */
   public boolean isNodeGivenUp;
+  /** Set once a claimant has found no other node. */
+  public boolean isOnlyRoom;
   /** The position in the order of addition. */
   public long number;
   /** The earlier pods of this replica that still had vacancies when this one began. */

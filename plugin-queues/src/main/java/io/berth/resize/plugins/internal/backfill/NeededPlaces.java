@@ -210,7 +210,9 @@ final class NeededPlaces {
   /** A smaller pod shares the place with its siblings, and a gang shares all its places. A new pod shows no GPUs until its claim exists. */
   private boolean needsWhole(Vacancy place, PodInfo claimant) {
     BigDecimal size = queues.demandOf(List.of(claimant)).get(place.measure());
-    return (size.signum() == 0 || size.compareTo(place.room().get(place.measure())) >= 0) && claimant.schedulingGates().isEmpty()
+    boolean isAsLarge = size.signum() > 0 ? size.compareTo(place.room().get(place.measure())) >= 0
+        : claimant.pod().getSpec().getResourceClaims().equals(place.pod.pod().getSpec().getResourceClaims());
+    return isAsLarge && claimant.schedulingGates().isEmpty()
         && handle.podGroups().canBePlacedAlone(claimant);
   }
 

@@ -138,10 +138,10 @@ public final class OptionalQueues {
     return queues != null && queues.vacancies().awaitsPredecessor(pod);
   }
 
-  /** Returns the node of the place that the pod has claimed, if its old pod has gone; or the empty string. */
+  /** Returns the node of the place that the pod has claimed, if that has come free and no other node had room; or the empty string. */
   String nodeOfPredecessor(PodInfo pod) {
     Vacancy place = queues == null ? null : queues.vacancies().claimedBy(pod);
-    return place != null && requireNonNull(queues).vacancies().isGone(place) ? place.pod.nodeName() : "";
+    return place != null && place.isOnlyRoom && requireNonNull(queues).vacancies().isGone(place) ? place.pod.nodeName() : "";
   }
 
   boolean replacesReplica(PodInfo pod) {

@@ -40,8 +40,9 @@ final class ReplicaHeirs {
     List<Vacancy> occupied =
         vacancies.on(heir.nodeName()).stream().filter(place -> vacancies.mayFill(heir, place) && occupies(heir, place)).toList();
     Vacancy best = vacancies.filledBy(heir).isEmpty() ? bestOf(occupied, heir) : null;
-    if (best != null && !best.isPartlyFilled() && best.room().equals(sizes.demandOf(heir))) {
-      vacancies.fill(best, heir, best.room());
+    QueueAmounts demand = best == null ? QueueAmounts.ZERO : sizes.demandOf(heir);
+    if (best != null && !best.isPartlyFilled() && best.room().get(best.measure()).compareTo(demand.get(best.measure())) == 0) {
+      vacancies.fill(best, heir, demand);
     } else {
       fill(heir, place -> true);
     }

@@ -47,7 +47,7 @@ final class ReplicaRoom {
   private final Map<String, JobRoom> quotaByPart = new HashMap<>();
   private final Batch changedParts;
 
-  /** The nodes of a service's vacancies, in the order in which they got their first. */
+  /** The parts of one service. A node stays in its part as long as the service has a vacancy there. */
   private record Parts(Map<String, Part> byNode, List<Part> all) {}
 
   private static final class Part {
@@ -73,26 +73,38 @@ final class ReplicaRoom {
   void update(Collection<Vacancy> places) {
     List<Part> parts = places.stream().map(this::partOf).distinct().toList();
     parts.forEach(this::updatePart);
-    parts.stream().filter(part -> vacancies.of(part.service).isEmpty()).forEach(part -> partsByService.remove(part.service));
+    parts.forEach(this::dropUnusedNodes);
+  }
+
+  private void dropUnusedNodes(Part part) {
+    List<String> unused = part.nodes.stream().filter(node -> placesOn(node, part).findAny().isEmpty()).toList();
+    part.nodes.removeAll(unused);
+    partsByService.computeIfPresent(part.service, (service, parts) -> {
+      unused.forEach(parts.byNode::remove);
+      return parts.byNode.isEmpty() ? null : parts;
+    });
+  }
+
+  private Stream<Vacancy> placesOn(String node, Part part) {
+    return vacancies.on(node).stream().filter(each -> each.replica.service().equals(part.service));
   }
 
   private Part partOf(Vacancy place) {
     String service = place.replica.service();
     Parts parts = partsByService.computeIfAbsent(service, unused -> new Parts(new HashMap<>(), new ArrayList<>()));
     return parts.byNode.computeIfAbsent(place.pod.nodeName(), node -> {
-      if (parts.byNode.size() % NODES_IN_A_PART == 0) {
+      if (parts.byNode.size() == NODES_IN_A_PART * parts.all.size()) {
         parts.all.add(new Part(service, parts.all.size() + 1));
       }
-      Part last = parts.all.get(parts.all.size() - 1);
-      last.nodes.add(node);
-      return last;
+      Part part = parts.all.stream().filter(each -> each.nodes.size() < NODES_IN_A_PART).findFirst().orElseThrow();
+      part.nodes.add(node);
+      return part;
     });
   }
 
   /** Leaves out the room that a gang holds already, or queues would count it twice. */
   private void updatePart(Part part) {
-    List<Vacancy> all = part.nodes.stream().flatMap(node -> vacancies.on(node).stream())
-        .filter(each -> each.replica.service().equals(part.service)).sorted(Vacancy.OLDEST_FIRST).toList();
+    List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
     holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());

@@ -322,7 +322,7 @@ final class ReclaimAttempt {
     Instant now = job.handle().timers().now();
     return leaving.stream().filter(pod -> {
       Vacancy place = vacancies.leftBy(pod);
-      return place == null || Remedies.endsSoon(pod, now) || !(isOwn.test(place) || hasWaitingHeir(place));
+      return place == null || !(isOwn.test(place) || hasWaitingHeir(place)) || Remedies.endsSoon(pod, now);
     }).toList();
   }
 
