@@ -28,11 +28,13 @@ final class Batch {
     this.out = out;
   }
 
-  /** How many failed. */
-  long run() {
+  /** Returns how many seeds failed without being listed so, or passed although they are listed. */
+  long run(Map<Long, ExpectedFailures.Listed> expected) {
     long start = System.nanoTime();
     TreeMap<Long, HistoryRun.Result> failures = runAll();
     double seconds = (System.nanoTime() - start) / 1e9;
+    long outdated = expected.keySet().stream().filter(seed -> !failures.containsKey(seed)).count();
+    int excused = removeExpected(failures, expected);
     int told = 0;
     for (var failure : failures.entrySet()) {
       if (told < TOLD) {
@@ -45,8 +47,25 @@ final class Batch {
     }
     counts.forEach((name, count) -> out.printf("%8d %s%n", count, name));
     out.printf("%d histories, %d events, %.1f s, %.1f histories a second%n", command.count(), events.get(), seconds, command.count() / seconds);
-    out.println((command.count() - failures.size()) + " passed, " + failures.size() + " failed");
-    return failures.size();
+    long failed = failures.size() + outdated;
+    out.println((command.count() - failed - excused) + " passed, " + failed + " failed"
+        + (excused == 0 ? "" : ", " + excused + " failed as expected"));
+    return failed;
+  }
+
+  /** Returns the number of failures that it has removed. */
+  private int removeExpected(Map<Long, HistoryRun.Result> failures, Map<Long, ExpectedFailures.Listed> expected) {
+    int before = failures.size();
+    expected.forEach((seed, listed) -> {
+      HistoryRun.Result result = failures.get(seed);
+      if (result == null) {
+        out.println("seed " + seed + " is in expected-failures.txt, but passes; remove its line");
+      } else if (listed.rule().equals(result.rule())) {
+        out.println("seed " + seed + " fails as expected: " + listed.cause());
+        failures.remove(seed);
+      }
+    });
+    return before - failures.size();
   }
 
   private TreeMap<Long, HistoryRun.Result> runAll() {

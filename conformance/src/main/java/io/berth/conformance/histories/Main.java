@@ -54,7 +54,7 @@ public final class Main {
       print(HistoryGenerator.of(command.seed(), command.options()), out);
       return 0;
     }
-    return new Batch(command, out).run() == 0 ? 0 : 1;
+    return new Batch(command, out).run(ExpectedFailures.of(command)) == 0 ? 0 : 1;
   }
 
   private static void save(CommandLine command, Path file, PrintStream out) throws IOException {

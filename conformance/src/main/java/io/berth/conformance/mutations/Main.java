@@ -1,5 +1,6 @@
 package io.berth.conformance.mutations;
 
+import io.berth.conformance.histories.FailureSearch;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.LongFunction;
 
 /** The command behind {@code conformance/mutations}. */
 public final class Main {
@@ -18,7 +20,8 @@ public final class Main {
       usage: conformance/mutations [--count N] [--seed S] [--threads N] [--list] [NAME...]
 
       Puts small faults into the source, one at a time, and looks whether random histories find each: all mutations
-      of conformance/mutants, or those that are named. The sources themselves are not touched.
+      of conformance/mutants, or those that are named. The sources themselves are not touched. A history counts only
+      if it passes on the unchanged source.
 
         --count N       how many histories are run until a mutation counts as missed (1000)
         --seed S        the first one's seed; the others follow (1)
@@ -123,8 +126,8 @@ public final class Main {
   private boolean isFound(Mutation mutation, ExecutorService pool, int threads) throws IOException {
     Path scratch = root.resolve("conformance/target/mutants").resolve(mutation.name());
     try (Mutant mutant = Mutant.of(mutation, root, scratch)) {
-      Search.Found found =
-          Search.first(mutant.search(mutation.themes()), number("--seed"), number("--count"), pool, threads);
+      LongFunction<String> question = Search.onlyIn(mutant.search(mutation.themes()), new FailureSearch(mutation.themes()));
+      Search.Found found = Search.first(question, number("--seed"), number("--count"), pool, threads);
       String line =
           found == null
               ? "MISSED " + mutation.name() + ": " + number("--count") + " histories hold although " + mutation.what()

@@ -31,6 +31,14 @@ final class Search {
     this.count = count;
   }
 
+  /** Returns the failures of a mutant for the seeds that pass on the unchanged source. */
+  static LongFunction<String> onlyIn(LongFunction<String> mutant, LongFunction<String> unchanged) {
+    return seed -> {
+      String failure = mutant.apply(seed);
+      return failure.isEmpty() || unchanged.apply(seed).isEmpty() ? failure : "";
+    };
+  }
+
   /** Asks for the seeds from {@code first} on; the answer is the same however many threads there are. */
   static @Nullable Found first(LongFunction<String> question, long first, long count, ExecutorService pool, int threads) {
     Search search = new Search(question, count);

@@ -25,4 +25,12 @@ class SearchTest {
   void nothingIsFoundWhereEverythingHolds() {
     assertThat(Search.first(seed -> "", 1, 50, pool, 3)).isNull();
   }
+
+  @Test
+  void aSeedThatFailsWithoutTheMutationFindsNothing() {
+    var question = Search.onlyIn(seed -> "fails", seed -> seed == 465 ? "fails anyway" : "");
+
+    assertThat(question.apply(465)).isEmpty();
+    assertThat(question.apply(466)).isEqualTo("fails");
+  }
 }

@@ -1,0 +1,49 @@
+"""Compares the failures of a judge's seeds with ../expected-failures.txt."""
+import re
+import sys
+from pathlib import Path
+
+HOME = Path(__file__).resolve().parent.parent
+LIST = HOME / 'expected-failures.txt'
+NEUTRAL = {'seed', 'count', 'keep', 'reuse', 'show', 'shrink', 'tolerate'}  # options that change neither a world nor its verdict
+
+
+def rows():
+    """Yields the check, options, seed, kinds and cause of each line."""
+    for line in LIST.read_text().splitlines():
+        if line.strip() and not line.startswith('#'):
+            yield [field.strip() for field in line.split('|', 4)]
+
+
+def deciding(options):
+    parts = (tuple(re.split('[ =]+', part.strip())) for part in f' {options}'.split(' --')[1:])
+    return {part for part in parts if part[0] not in NEUTRAL}
+
+
+class ExpectedFailures:
+    """The lines for the running judge and its options."""
+
+    def __init__(self, berth):
+        own = Path(sys.argv[0]).resolve()
+        given = deciding(' '.join(word for word in sys.argv[1:] if word != berth))
+        self.listed = {int(seed): (set(kinds.split()), cause) for check, options, seed, kinds, cause in rows()
+                       if HOME / check == own and deciding(options) == given}
+        self.met, self.is_outdated = 0, False
+
+    def excuses(self, seed, kinds):
+        """Returns whether the seed has failed as listed. Call it for a seed that has passed too."""
+        if seed not in self.listed:
+            return False
+        listed, cause = self.listed[seed]
+        if set(kinds) == listed:
+            self.met += 1
+            print(f'seed {seed} fails as expected: {cause}', flush=True)
+            return True
+        self.is_outdated = True
+        print(f'FAIL seed {seed} is in {LIST.name} with {" ".join(sorted(listed))}, but '
+              + ('fails in another way' if kinds else 'passes; remove its line'), flush=True)
+        return False
+
+    def last_line(self, count, failed):
+        return (f'{count - failed - self.met} passed, {failed} failed' + f', {self.met} failed as expected' * bool(self.met)
+                + f', and {LIST.name} is outdated' * self.is_outdated)
