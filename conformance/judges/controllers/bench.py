@@ -6,6 +6,7 @@ import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import lws
 from kubelets import Kubelets
 from plane import Refused, free_port, wait
 from play import SHARED, Play, Stuck
@@ -13,13 +14,13 @@ from stories import STORIES
 
 ROOT = Path(__file__).resolve().parents[3]
 # The examples that each configuration combines. All but "shipped" have a sixth of their durations.
-EXAMPLES = {"gpu": ["gpu-cluster"], "shipped": ["gpu-cluster"], "opsche": ["opsche"], "both": ["gpu-cluster", "opsche"]}
+EXAMPLES = {"gpu": ["gpu-cluster"], "shipped": ["gpu-cluster"], "lws": ["gpu-cluster"], "opsche": ["opsche"], "both": ["gpu-cluster", "opsche"]}
 SHORTER = {"FairShare": {"defaultReclaimMinRuntime": "20s", "defaultPreemptMinRuntime": "20s"},
            "Backfill": {"replicaHold": "20s", "holdAfter": "50s", "lostMemberHold": "20s"},
            "StaleGangEviction": {"stalenessGracePeriod": "50s"},
            "OPSche": {"minPendingTime": "10s", "periodicInterval": "2s"}}
 INTERRUPTIONS = ["handover", "restart", "crash"]
-GROUPS = ["gpu", *INTERRUPTIONS, "opsche", "both", "shipped"]
+GROUPS = ["gpu", *INTERRUPTIONS, "opsche", "both", "lws", "shipped"]
 AT_ONCE = int(os.environ.get("AT_ONCE", 7))
 
 
@@ -38,6 +39,8 @@ class Bench:
         for other in (each["profiles"][0] for each in others):
             profile["plugins"]["multiPoint"]["enabled"] += other["plugins"]["multiPoint"]["enabled"]
             profile["pluginConfig"] += other["pluginConfig"]
+        if user == "lws":
+            profile["plugins"]["multiPoint"]["enabled"].append({"name": "VolcanoPodGroups"})
         if user != "shipped":
             for plugin in profile["pluginConfig"]:
                 plugin["args"].update(SHORTER.get(plugin["name"], {}))
@@ -86,6 +89,8 @@ class Bench:
         if user != self.user:
             while self.running:
                 self.stop()
+            if user == "lws":
+                lws.install(self.plane)
             self.install(user)
         while len(self.running) < (2 if group == "handover" else 1):
             self.start()
