@@ -215,6 +215,19 @@ class ServiceControllersScenarioTest {
   }
 
   @Test
+  void aReclaimHoldsTheDevicesOfItsVictimAndNotThoseOfATerminatingReplica() throws IOException {
+    GpuStory story = GpuStory.nodeWithClaims().queue("serving", 4).queue("research", 4).queue("students", 0)
+        .at("0s", llm(Style.STATEFUL, 1, 4, 300)).at("1m", job("guest", "students", 4))
+        .apply("10m", llm(Style.STATEFUL, 1, 4, 300).spec(NEW_VERSION)).at("11m", job("owner", "research", 4));
+    GpuOutcome outcome = play(story);
+
+    assertThat(story.simulate(folder, "--timeline")).contains("allocated to claim default/guest").doesNotContain("to claim default/llm");
+    assertThat(outcome.starts("owner")).containsExactly(11);
+    assertThat(outcome.starts("llm")).containsExactly(0, 15);
+    assertThat(outcome.starts("guest")).containsExactly(1);
+  }
+
+  @Test
   void aSmallerReplicaFreesTheRestOfTheQuotaWhenTheOldPodHasGone() throws IOException {
     GpuOutcome outcome = play(new GpuStory().node(16, "").queue("serving", 4).at("0s", llm(Style.NO_SURGE, 1, 4, 300))
         .apply("10m", llm(Style.NO_SURGE, 1, 1, 300)).at("11m", notebook("book", "serving", 3)));

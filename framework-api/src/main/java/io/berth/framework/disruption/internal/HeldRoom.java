@@ -295,10 +295,14 @@ public final class HeldRoom {
         : here.stream().filter(job -> (!node.equals(ownNode(pod)) || appliesOnOwnNode(job, pod)) && isAgainst(job, pod)).toList();
   }
 
-  /** Returns whether a hold applies to a winner even on its {@linkplain #ownNode own node}. */
+  /**
+   * Returns whether a hold applies to a winner even on its {@linkplain #ownNode own node}. That of a replica does while the winner's devices
+   * are chosen, as it did in the search. Otherwise the winner could hold the replica's devices, and leave its victims' to a third pod.
+   */
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
     OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
-    return slot != null && slot.reservation.owner == Owner.SERVICE && !hasVictims(slot.reservation.request());
+    return slot != null && slot.reservation.owner == Owner.SERVICE
+        && (!hasVictims(slot.reservation.request()) || room.isOpeningFor(winner));
   }
 
   /** A resumed request may name no victims, and await them instead. A takeover keeps a request open only after evictions. */
