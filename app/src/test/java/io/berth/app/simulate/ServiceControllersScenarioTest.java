@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -214,14 +215,28 @@ class ServiceControllersScenarioTest {
     assertThat(undisturbedStarts(story)).containsExactly(11, 14, 17, 20);
   }
 
-  @Test
-  void aReclaimHoldsTheDevicesOfItsVictimAndNotThoseOfATerminatingReplica() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"RECREATED_SET, 4, 2, 12", "RECREATED_SET, 4, 2, 18", "NO_SURGE, 2, 4, 12", "STATEFUL, 2, 4, 14"})
+  void aRestartInAChangeOfSizeLosesNoRoom(Style style, int oldSize, int newSize, int minute) throws IOException {
+    GpuStory story = full(false, llm(style, 8 / oldSize, oldSize, 60)).apply("10m", llm(style, 8 / newSize, newSize, 60).availableAfter(180));
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofMinutes(minute), story, "60m", folder);
+
+    assertThat(outcome.starts("llm")).hasSize(8 / oldSize + 8 / newSize);
+    assertThat(outcome.starts("guest")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {300, 680})
+  void aReclaimHoldsTheDevicesOfItsVictimAndNotThoseOfATerminatingReplica(int secondOfRestart) throws IOException {
     GpuStory story = GpuStory.nodeWithClaims().queue("serving", 4).queue("research", 4).queue("students", 0)
         .at("0s", llm(Style.STATEFUL, 1, 4, 300)).at("1m", job("guest", "students", 4))
-        .apply("10m", llm(Style.STATEFUL, 1, 4, 300).spec(NEW_VERSION)).at("11m", job("owner", "research", 4));
-    GpuOutcome outcome = play(story);
+        .apply("10m", llm(Style.STATEFUL, 1, 4, 300).spec(NEW_VERSION)).at("11m", job("owner", "research", 4))
+        .queue("vision", 4).at("685s", job("third", "vision", 4));
 
-    assertThat(story.simulate(folder, "--timeline")).contains("allocated to claim default/guest").doesNotContain("to claim default/llm");
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofSeconds(secondOfRestart), story, "60m", folder);
+
+    assertThat(outcome.starts("third")).isEmpty();
     assertThat(outcome.starts("owner")).containsExactly(11);
     assertThat(outcome.starts("llm")).containsExactly(0, 15);
     assertThat(outcome.starts("guest")).containsExactly(1);

@@ -302,7 +302,7 @@ public final class HeldRoom {
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
     OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
     return slot != null && slot.reservation.owner == Owner.SERVICE
-        && (!hasVictims(slot.reservation.request()) || room.isOpeningFor(winner));
+        && (!hasVictims(slot.reservation.request()) || room.isBeingNominated(slot));
   }
 
   /** A resumed request may name no victims, and await them instead. A takeover keeps a request open only after evictions. */

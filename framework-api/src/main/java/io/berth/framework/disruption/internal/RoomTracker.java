@@ -471,7 +471,12 @@ public final class RoomTracker implements RoomService {
   /** Returns whether the pod is being nominated for a new request of a search outside its cycle. No pod has been evicted for it yet. */
   public boolean isOpeningFor(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
-    return slot != null && !open.contains(slot.reservation) && !slot.reservation.request().isResumed();
+    return slot != null && isBeingNominated(slot) && !slot.reservation.request().isResumed();
+  }
+
+  /** Returns whether the slot's request, new or resumed, is not open yet. */
+  boolean isBeingNominated(OpenReservation.Slot slot) {
+    return !open.contains(slot.reservation);
   }
 
   OpenReservation.@Nullable Slot slotOf(PodInfo pod) {

@@ -29,6 +29,7 @@ import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
@@ -319,6 +320,32 @@ final class LostReplicasScenarioTest {
     cluster.update(queue("owner", "", 4).withLimit("gpu", 7));
 
     assertThat(settledReasonsOfOwner()).contains("OverLimit");
+  }
+
+  @Test
+  void anOldPodThatHangsBeyondTheHoldCountsAgainstTheQuotaAgain() {
+    mayReadOwners = false;
+    begin(node("n2").resource(GPU, "16").obj(), wholeQuota("llm-v1-a").on("n2").obj());
+    cluster.delete(requireNonNull(cluster.pod("llm-v1-a")));
+    add(wholeQuota("llm-v1-b").obj());
+
+    time.advance(Duration.ofMinutes(13));
+
+    assertThat(settledReasonsOfOwner()).contains("NonPreemptibleOverQuota");
+  }
+
+  @Test
+  void theRestOfAPlaceIsNotEnlargedByTheStatusOfItsOldPod() {
+    mayReadOwners = false;
+    Map<String, Quantity> whole = Map.of(GPU, new Quantity("4"));
+    begin(node("n2").hostname().resource(GPU, "5").obj(), wholeQuota("llm-v1-a").on("n2").obj().edit().editOrNewStatus()
+        .withAllocatedResources(whole).withNewResources().withRequests(whole).endResources().endStatus().build());
+    end("llm-v1-a");
+    add(wholeQuota("llm-v1-b").request(GPU, "3").obj());
+
+    Stream.of("first", "second").forEach(name -> add(in("guest", name, 1).nodeSelector("kubernetes.io/hostname", "n2").obj()));
+
+    assertThat(bound()).containsExactlyInAnyOrder("guest", "llm-v1-b", "first");
   }
 
   private List<String> settledReasonsOfOwner() {

@@ -30,7 +30,7 @@ final class PartialRoom {
         .plusGpus(least.apply(QueueResource.GPU));
   }
 
-  /** Returns a copy of the old pod that requests only the rest of its room. */
+  /** Returns a copy of the old pod that requests only the rest of its room. Its status must not show the former amounts either. */
   static PodInfo standInFor(Vacancy place, EffectiveRequests rule) {
     Map<String, Quantity> requests = new TreeMap<>();
     for (ResourceName name : place.pod.resources().onNode().names()) {
@@ -38,7 +38,8 @@ final class PartialRoom {
     }
     Container container = new ContainerBuilder().withName("rest").withNewResources().withRequests(requests).endResources().build();
     Pod copy = place.pod.pod().edit().editSpec().withContainers(container).withInitContainers(List.of()).withOverhead(Map.of())
-        .withResources(null).endSpec().build();
+        .withResources(null).endSpec().editOrNewStatus().withAllocatedResources(Map.of()).withResources(null)
+        .withContainerStatuses(List.of()).withInitContainerStatuses(List.of()).withConditions(List.of()).withResize(null).endStatus().build();
     return PodInfo.of(copy, rule).withNodeName(place.pod.nodeName());
   }
 

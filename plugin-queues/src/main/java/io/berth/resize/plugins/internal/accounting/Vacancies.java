@@ -106,6 +106,9 @@ public final class Vacancies {
     vacancy.podAndPredecessors().forEach(pod -> SetMaps.remove(byPodKey, pod.key(), vacancy));
     byService.computeIfPresent(vacancy.replica.service(), (unused, all) -> all.remove(vacancy) && all.isEmpty() ? null : all);
     allSums.forEach(sums -> sums.remove(vacancy));
+    if (!isGone(vacancy)) { // a pod that hangs counts in full again
+      queues.accounting().tree().path(vacancy.membership.queue()).forEach(queue -> queues.publisher().usageChanged(queue.name()));
+    }
     podChanged(vacancy.pod.key());
     listener.accept(vacancy);
   }

@@ -103,7 +103,7 @@ final class LostReplicas {
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
-        () -> vacancies.all().filter(Vacancy::isHeld).map(StoredVacancy::of).toList(),
+        () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
         entries -> entries.forEach(entry -> add(entry.restore(handle))));
   }
 

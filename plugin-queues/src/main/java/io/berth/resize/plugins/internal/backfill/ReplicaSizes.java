@@ -17,6 +17,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -46,7 +47,7 @@ final class ReplicaSizes {
       return List.of();
     }
     Vacancy first = unwanted.first();
-    BigDecimal lacking = lackingBeside(first, queues.vacancies().of(first.replica.service()));
+    BigDecimal lacking = lackingBeside(first, Vacancy::isHeld);
     List<Vacancy> needed = new ArrayList<>();
     for (Vacancy place = first; place != null && lacking.signum() > 0; place = unwanted.higher(place)) {
       needed.add(place);
@@ -55,16 +56,17 @@ final class ReplicaSizes {
     return needed;
   }
 
-  /** Returns what the service will need, less what its pods have and what is held for them. */
-  private BigDecimal lackingBeside(Vacancy old, List<Vacancy> places) {
+  /** Returns what the service will need, less what its pods have and the room of the places that count. */
+  private BigDecimal lackingBeside(Vacancy old, Predicate<Vacancy> counts) {
     PodSpec next = controllers.nextPodOf(old.replica, old.pod);
     if (next == null) {
       return BigDecimal.ZERO;
     }
+    List<Vacancy> places = queues.vacancies().of(old.replica.service());
     QueueResource measure = old.measure();
     BigDecimal size = sizeOf(next, old, places).get(measure);
     Stream<QueueAmounts> ofPods = podsBeside(old).filter(this::hasRoom).map(this::demandOf);
-    QueueAmounts has = Stream.concat(ofPods, places.stream().filter(Vacancy::isHeld).map(Vacancy::room))
+    QueueAmounts has = Stream.concat(ofPods, places.stream().filter(counts).map(Vacancy::room))
         .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
     return size.multiply(BigDecimal.valueOf(controllers.wantedBeside(old.replica, old.pod).count())).subtract(has.get(measure));
   }
@@ -87,17 +89,21 @@ final class ReplicaSizes {
     return controllers.wantedBeside(old.replica, old.pod).distinct().flatMap(position -> pods.charges(position).stream()).map(Charge::pod);
   }
 
-  /** Returns whether the open places in a new pod's position are enough for that pod, and for the missing ones if they have its size. */
+  /** Returns whether the open places are enough for a new pod and all later ones. Without a new template, those have its size. */
   boolean hasRoomToSpareFor(PodInfo pod) {
     List<Vacancy> places = queues.vacancies().openTo(pod).toList();
     if (places.isEmpty()) {
       return false;
     }
     Vacancy old = places.get(0);
+    BigDecimal size = demandOf(pod).get(old.measure());
+    if (controllers.nextPodOf(old.replica, old.pod) != null) {
+      return lackingBeside(old, each -> each.heir == null).add(size).signum() <= 0;
+    }
     long present = pods.charges(old.replica).stream().map(Charge::pod).filter(this::hasRoom).count();
     long missing = controllers.wantedIn(old.replica, old.pod) - present;
     BigDecimal room = places.stream().map(each -> each.room().get(old.measure())).reduce(BigDecimal.ZERO, BigDecimal::add);
-    return missing <= 0 || room.compareTo(demandOf(pod).get(old.measure()).multiply(BigDecimal.valueOf(missing + 1))) >= 0;
+    return missing <= 0 || room.compareTo(size.multiply(BigDecimal.valueOf(missing + 1))) >= 0;
   }
 
   private boolean hasRoom(PodInfo pod) {

@@ -13,18 +13,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A {@link Vacancy} in the stored state. Of a place that is partly filled, only the rest is stored.
+ * A {@link Vacancy} in the stored state. Of a place that is partly filled, only the rest is stored once its old pod has gone.
+ * Until then, the next scheduler must fill it again, or it would count that pod and its heirs twice.
  *
  * @param loss the service, the old pod, its devices, when the replacement could be created, and when it is due
  */
 record StoredVacancy(StoredLoss loss, String position, String node, String queue, String podGroup, boolean preemptible, int priority,
     long milliCpus, long bytes, BigDecimal gpus) {
-  static StoredVacancy of(Vacancy vacancy) {
+  static StoredVacancy of(Vacancy vacancy, boolean isGone) {
     String node = vacancy.pod.nodeName();
     Membership member = vacancy.membership;
-    QueueAmounts charge = vacancy.room();
-    StoredLoss loss = StoredLoss.of(vacancy.replica.service(), List.of(vacancy.standIn()), Map.of(node, vacancy.devices),
-        vacancy.creatable, vacancy.due);
+    QueueAmounts charge = isGone ? vacancy.room() : vacancy.charge;
+    PodInfo pod = isGone ? vacancy.standIn() : vacancy.pod;
+    StoredLoss loss = StoredLoss.of(vacancy.replica.service(), List.of(pod), Map.of(node, vacancy.devices), vacancy.creatable, vacancy.due);
     return new StoredVacancy(loss, vacancy.replica.position(), node, member.queue(), member.podGroup(), member.preemptible(),
         vacancy.priority, charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(),
         charge.get(QueueResource.GPU));
