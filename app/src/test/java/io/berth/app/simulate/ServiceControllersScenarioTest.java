@@ -218,7 +218,8 @@ class ServiceControllersScenarioTest {
   @ParameterizedTest
   @CsvSource({"RECREATED_SET, 4, 2, 12", "RECREATED_SET, 4, 2, 18", "NO_SURGE, 2, 4, 12", "STATEFUL, 2, 4, 14"})
   void aRestartInAChangeOfSizeLosesNoRoom(Style style, int oldSize, int newSize, int minute) throws IOException {
-    GpuStory story = full(false, llm(style, 8 / oldSize, oldSize, 60)).apply("10m", llm(style, 8 / newSize, newSize, 60).availableAfter(180));
+    GpuStory story =
+        full(false, llm(style, 8 / oldSize, oldSize, 60)).apply("10m", llm(style, 8 / newSize, newSize, 60).availableAfter(180));
 
     GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofMinutes(minute), story, "60m", folder);
 

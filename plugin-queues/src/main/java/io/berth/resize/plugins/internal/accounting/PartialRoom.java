@@ -39,7 +39,8 @@ final class PartialRoom {
     Container container = new ContainerBuilder().withName("rest").withNewResources().withRequests(requests).endResources().build();
     Pod copy = place.pod.pod().edit().editSpec().withContainers(container).withInitContainers(List.of()).withOverhead(Map.of())
         .withResources(null).endSpec().editOrNewStatus().withAllocatedResources(Map.of()).withResources(null)
-        .withContainerStatuses(List.of()).withInitContainerStatuses(List.of()).withConditions(List.of()).withResize(null).endStatus().build();
+        .withContainerStatuses(List.of()).withInitContainerStatuses(List.of()).withConditions(List.of()).withResize(null).endStatus()
+        .build();
     return PodInfo.of(copy, rule).withNodeName(place.pod.nodeName());
   }
 
