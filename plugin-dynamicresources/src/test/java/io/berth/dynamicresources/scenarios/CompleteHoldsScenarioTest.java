@@ -15,6 +15,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
@@ -50,6 +51,27 @@ final class CompleteHoldsScenarioTest {
 
   private static PodInfo info(Stage stage, String pod) {
     return PodInfo.of(DevicePreemptions.podOf(stage, pod), EffectiveRequests.upstream());
+  }
+
+  @Test
+  void aRefusedRequestReportsNothingWhenItsPodStartsLater() {
+    List<String> released = new ArrayList<>();
+    RoomListener listener = new RoomListener() {
+      @Override
+      public void released(Reservation reservation, RoomRequest.Placement placement, boolean bound) {
+        released.add(placement.pod().name());
+      }
+    };
+    nodeWith("d1", "d2").with(claim("both", "gpu", 2)).arrives(user("old", 0, "both").terminationGracePeriodSeconds(30))
+        .arrives(user("a", 0, "a"), user("b", 0, "b"), user("c", 0, "c"))
+        .when("one device is reclaimed", stage -> requestRoom(stage, "a", "old")).after(ofSeconds(5))
+        .when("two pods request the other", stage -> {
+          RoomRequest request =
+              RoomRequest.builder("Test", EvictionCause.RECLAIM).place(info(stage, "b"), "n").place(info(stage, "c"), "n").build();
+          stage.world().time().executor().execute(() -> stage.world().scheduler().room().open(request, listener));
+        }).after(ofSeconds(500)).then(evicted("old")).run();
+
+    assertThat(released).isEmpty();
   }
 
   @Test

@@ -414,6 +414,12 @@ final class OpenReservation implements Reservation {
     room.retry(excluded);
   }
 
+  /** Ends a request that was refused before it was opened, so that no later review reports it to listeners. */
+  void discard() {
+    end = State.ABANDONED;
+    alarm.cancel();
+  }
+
   private void endIfEmpty() {
     if (isOpen() && slots.isEmpty()) {
       end = reason.isEmpty() ? State.BOUND : State.ABANDONED;

@@ -254,6 +254,7 @@ public final class RoomTracker implements RoomService {
     if (!nominated.isSuccess()) {
       reservation.slots().forEach(held::remove);
       reservation.slots().forEach(slot -> reservation.withdrawNomination(slot.pod()));
+      reservation.discard();
       return new Opening.Refused(nominated, null);
     }
     if (limited) {
