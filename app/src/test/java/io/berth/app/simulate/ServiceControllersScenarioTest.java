@@ -243,6 +243,20 @@ class ServiceControllersScenarioTest {
     assertThat(outcome.starts("guest")).containsExactly(1);
   }
 
+  /** The replica has gone, and the end of another job wakes the owner while its victim still terminates. */
+  @Test
+  void aWinnerWaitsForItsVictimInsteadOfTakingTheFreeDevicesOfAReplica() throws IOException {
+    Work service = llm(Style.STATEFUL, 1, 4, 0);
+    GpuStory story = GpuStory.nodeWithClaims().node(1, "").queue("serving", 4).queue("research", 5).queue("students", 0).at("0s", service)
+        .at("1m", job("guest", "students", 4).spec("terminationGracePeriodSeconds: 90"), job("short", "research", 1).on("n1").runs("570s"))
+        .apply("10m", llm(Style.STATEFUL, 1, 4, 0).spec("schedulingGates: [{name: example.com/later}]"))
+        .at("605s", job("owner", "research", 4));
+    GpuOutcome outcome = GpuOutcome.of(story, "710s", folder);
+
+    assertThat(outcome.starts("owner")).containsExactly(11);
+    assertThat(outcome.starts("guest")).containsExactly(1);
+  }
+
   @Test
   void aSmallerReplicaFreesTheRestOfTheQuotaWhenTheOldPodHasGone() throws IOException {
     GpuOutcome outcome = play(new GpuStory().node(16, "").queue("serving", 4).at("0s", llm(Style.NO_SURGE, 1, 4, 300))

@@ -297,12 +297,13 @@ public final class HeldRoom {
 
   /**
    * Returns whether a hold applies to a winner even on its {@linkplain #ownNode own node}. That of a replica does while the winner's devices
-   * are chosen, as it did in the search. Otherwise the winner could hold the replica's devices, and leave its victims' to a third pod.
+   * are chosen, as it did in the search, and until the victims' room is free. Otherwise the winner could take the replica's devices, and
+   * leave its victims' to a third pod.
    */
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
     OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
     return slot != null && slot.reservation.owner == Owner.SERVICE
-        && (!hasVictims(slot.reservation.request()) || room.isBeingNominated(slot));
+        && (!hasVictims(slot.reservation.request()) || room.isBeingNominated(slot) || !slot.reservation.awaited().isEmpty());
   }
 
   /** A resumed request may name no victims, and await them instead. A takeover keeps a request open only after evictions. */
