@@ -192,9 +192,12 @@ public final class JobRoomInQueues {
   /** Returns whether this is a turn of replacements, whose amounts the hold for the lost members keeps from the pod already. */
   private boolean repeatsLostMembers(JobRoom hold, PodInfo pod) {
     RoomRequest.Placement first = hold.arriving().get(0);
-    return !first.standIn()
-        && lostMembersOf.apply(first.pod()).filter(lost -> lost.arriving().size() >= hold.arriving().size() && isClosed(lost, pod))
-            .isPresent();
+    return !first.standIn() && lostMembersOf.apply(first.pod()).filter(lost -> covers(lost, hold) && isClosed(lost, pod)).isPresent();
+  }
+
+  private boolean covers(JobRoom hold, JobRoom other) {
+    return queuesOf(other).stream()
+        .allMatch(queue -> positivePart(demandOf(other, queue).minus(demandOf(hold, queue))).equals(QueueAmounts.ZERO));
   }
 
   /** Returns the demand of a hold's pods in a queue, as it was when the hold or a queue last changed. */
