@@ -8,11 +8,13 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.Reservation;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.Groups;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.internal.gpus.GpuUse;
@@ -204,8 +206,14 @@ public final class Inventory {
   /** Returns the room of a request's winners that have no node yet. */
   List<PodRoom> roomOfWinners(Reservation reservation) {
     return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
-        .map(winner -> winner.pod().withNodeName(winner.node())).filter(HeldRoom.of(handle)::needsItsRoom)
+        .map(this::asItIsNow).filter(HeldRoom.of(handle)::needsItsRoom)
         .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed)).map(this::roomOf).toList());
+  }
+
+  /** A pending pod can be resized after it has won its room. */
+  private PodInfo asItIsNow(RoomRequest.Placement winner) {
+    PodInfo latest = winner.standIn() ? null : RoomTracker.latest(handle, winner.pod());
+    return (latest == null ? winner.pod() : latest).withNodeName(winner.node());
   }
 
   private PodRoom roomOf(PodInfo pod) {
