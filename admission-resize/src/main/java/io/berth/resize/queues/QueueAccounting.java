@@ -393,7 +393,7 @@ public final class QueueAccounting {
    *
    * @hidden not API
    */
-  @SuppressWarnings("InvalidBlockTag")
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public List<Finding> lastingQueueFindings(String name, Set<QueueResource> counted) {
     QueueAmounts terminating = terminatingByQueue.keys().stream()
         .filter(leaf -> tree.path(leaf).stream().anyMatch(level -> level.name().equals(name)))
