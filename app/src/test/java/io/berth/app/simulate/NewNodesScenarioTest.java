@@ -165,4 +165,40 @@ class NewNodesScenarioTest {
 
     assertThat(play(story).minutes("preempted", "gang")).containsExactly(evicted);
   }
+
+  /** The only node is busy since {@code victimStart}. At minute 10 a node registers, and {@code asker} arrives. */
+  private static GpuStory besideVictim(boolean claims, String queueOfVictim, String victimStart, Work asker) {
+    return (claims ? GpuStory.withClaims() : new GpuStory()).node(8, "").queue("research", 16).queue("students", 0)
+        .at(victimStart, job("victim", queueOfVictim, 8)).registers("10m", "new", "").at("10m", asker.priority("urgent"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, students, false", "true, students, true", "false, research, true", "true, research, false"})
+  void aJobWaitsUpToTwoMinutesForAStartingNodeInsteadOfDestroyingMuchWork(boolean claims, String queueOfVictim, boolean isGang)
+      throws IOException {
+    Work asker = isGang ? job("asker", "research", 4).gang(2) : job("asker", "research", 8);
+    GpuOutcome inTime = play(besideVictim(claims, queueOfVictim, "0s", asker).starts("11m", "new"));
+    GpuOutcome late = play(besideVictim(claims, queueOfVictim, "0s", asker).registers("11m", "next", ""));
+
+    assertThat(inTime.starts("asker")).containsOnly(11);
+    assertThat(inTime.minutes("preempted", "victim")).isEmpty();
+    assertThat(late.minutes("preempted", "victim")).containsExactly(12);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"students", "research"})
+  void thatJobIsToldOfTheNode(String queueOfVictim) throws IOException {
+    assertThat(GpuOutcome.of(besideVictim(false, queueOfVictim, "0s", job("asker", "research", 8)), "11m", folder).message("asker"))
+        .contains("it waits for node new to start. If it has no room at");
+  }
+
+  @Test
+  void nobodyWaitsForALittleLossOrAUselessNodeAndNoServerDoes() throws IOException {
+    assertThat(List.of(
+        besideVictim(false, "students", "7m", job("asker", "research", 8)),
+        besideVictim(false, "students", "0s", job("asker", "research", 8).on("n0")),
+        besideVictim(false, "students", "0s", GpuStory.deployment("asker", "research", 8)),
+        besideVictim(false, "students", "0s", job("asker", "research", 8)).withConfig("newNodeHold: 5m", "")))
+        .allSatisfy(story -> assertThat(play(story).minutes("preempted", "victim")).containsExactly(10));
+  }
 }

@@ -38,10 +38,10 @@ public final class MemberPlaces {
 
   private record Size(NodeNeeds needs, Resources requests, double gpus) {}
 
-  /** Prepares the count for a gang that runs, or is to run, on this node. */
-  public MemberPlaces(SchedulerQueues queues, PodGroupState gang, NodeInfo anchor) {
+  /** Prepares the count for a gang or single pod that runs, or is to run, on this node. */
+  public MemberPlaces(SchedulerQueues queues, @Nullable PodGroupState gang, NodeInfo anchor) {
     this.queues = queues;
-    this.topology = gang.root().requiredKeys();
+    this.topology = gang == null ? List.of() : gang.root().requiredKeys();
     this.anchor = anchor;
   }
 

@@ -48,7 +48,7 @@ public final class PodGpus {
   }
 
   /** Returns the sum of {@link #usesOf(PodInfo)}. */
-  double countOf(PodInfo pod) {
+  public double countOf(PodInfo pod) {
     return usesOf(pod).stream().mapToDouble(GpuUse::amount).sum();
   }
 

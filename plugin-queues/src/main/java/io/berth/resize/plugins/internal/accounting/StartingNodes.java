@@ -20,6 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An index of the young nodes, with how far each has started. A node first becomes ready and loses its startup taints, and offers its GPUs
@@ -35,7 +36,7 @@ public final class StartingNodes {
   private final Handle handle;
   private final QueueAccounting accounting;
   private final Map<String, Entry> young = new TreeMap<>();
-  private Consumer<String> onStart = node -> {};
+  private @Nullable Consumer<String> onStart;
 
   private enum Stage { REGISTERED, OPEN, OFFERS_GPUS }
 
@@ -54,9 +55,14 @@ public final class StartingNodes {
     this.accounting = accounting;
   }
 
-  /** Sets the callback for a node that has just begun to take pods, or to offer GPUs. */
-  public void onStart(Consumer<String> callback) {
+  /** Lets jobs wait for starting nodes. The callback is for a node that has just begun to take pods, or to offer GPUs. */
+  public void await(Consumer<String> callback) {
     onStart = callback;
+  }
+
+  /** Returns whether jobs wait for starting nodes, and any node may be starting. */
+  public boolean areAnyAwaited() {
+    return onStart != null && unfinished().findAny().isPresent();
   }
 
   void nodeChanged(Node node, boolean exists) {
@@ -68,7 +74,7 @@ public final class StartingNodes {
     Stage before = known == null ? Stage.REGISTERED : known.stage;
     Stage reached = Collections.max(List.of(before, stageOf(node)));
     young.put(name, new Entry(node, Type.of(NodeInfo.of(node)), reached));
-    if (reached != before && handle.planning().isSynced()) {
+    if (onStart != null && reached != before && handle.planning().isSynced()) {
       onStart.accept(name);
     }
   }

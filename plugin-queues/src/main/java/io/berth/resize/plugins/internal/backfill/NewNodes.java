@@ -106,7 +106,7 @@ final class NewNodes {
     this.waiting = waiting;
     this.hasTurn = hasTurn;
     Duration period = parts.args().newNodeHold();
-    accounts.starting().onStart(node -> {
+    accounts.starting().await(node -> {
       forgetOldNodes();
       newUntil.put(node, handle.timers().now().plus(period));
     });

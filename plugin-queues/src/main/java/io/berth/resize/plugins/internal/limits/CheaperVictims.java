@@ -1,18 +1,28 @@
 package io.berth.resize.plugins.internal.limits;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.MemberPlaces;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a team has run a gang for 20 hours, and has borrowed one more node 110 seconds ago. The node's owner could evict the gang
  * now. It waits for ten seconds, and evicts the borrower.
+ *
+ * <p>With {@code newNodeHold}, a job waits in the same way if starting nodes may spare it all victims.
  *
  * @param deadline the end of the wait
  */
@@ -49,6 +61,23 @@ public record CheaperVictims(Instant deadline) {
     Optional<Choice> later = isMuchLess(Loss.NONE, now.loss()) ? search.apply(deadline) : Optional.empty();
     return later.filter(other -> !other.units().isEmpty() && other.price().isBelow(now) && isMuchLess(other.price().loss(), now.loss()))
         .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
+  }
+
+  /** Returns why the job waits for starting nodes instead, or {@code null}. Servers and sessions do not, since people wait for them. */
+  public @Nullable Refusal startingNodesInsteadOf(Choice choice, SchedulerQueues queues, Handle handle) {
+    if (!isMuchLess(Loss.NONE, choice.price().loss()) || !queues.starting().areAnyAwaited()) {
+      return null;
+    }
+    Set<String> cleared = choice.victims().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    List<PodInfo> members = choice.placed().stream().filter(pod -> cleared.contains(pod.nodeName())).toList();
+    if (members.isEmpty() || members.stream().anyMatch(pod -> LongRunning.restartsAlways(pod) || LongRunning.isSession(pod))) {
+      return null;
+    }
+    PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
+    NodeInfo anchor = requireNonNull(handle.planning().currentSnapshot().node(largest.nodeName()));
+    List<String> nodes = new MemberPlaces(queues, handle.podGroups().of(largest), anchor)
+        .startingNodesFor(members.stream().map(pod -> pod.withNodeName("")).toList(), Set.of());
+    return nodes == null ? null : PreemptionRefusals.startingNodes(nodes, deadline);
   }
 
   /** Returns whether the first loss is under half of the second, and the difference matters. */

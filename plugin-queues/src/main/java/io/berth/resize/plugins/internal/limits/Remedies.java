@@ -288,6 +288,9 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     } else {
       uncleared.add(key);
       refusals.record(pod, Remedy.PREEMPTION_CHECK, objection);
+      if (PreemptionRefusals.awaitsCheaperVictims(objection)) {
+        startOverAt(requireNonNull(objection.until()), pod);
+      }
     }
     if (isFirstAnswer || objection == null) {
       handle.activate(pod);
@@ -332,10 +335,16 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */
   private @Nullable Refusal objectionToPreemption(WaitingJob job, PodInfo member, StepBudget steps) {
-    boolean mayObject = mayOwnerObject(member) || mayNeedEndedPods(member) || waitForMoreVictims(member, steps).isPresent();
+    Optional<CheaperVictims> waitForNodes = CheaperVictims.of(member, queues, handle).filter(rule -> queues.starting().areAnyAwaited());
+    boolean mayObject =
+        mayOwnerObject(member) || mayNeedEndedPods(member) || waitForNodes.isPresent() || waitForMoreVictims(member, steps).isPresent();
     Choice found = mayObject ? searchInQueue(job, member, steps).orElse(null) : null;
     if (found == null) {
       return null;
+    }
+    Refusal wait = waitForNodes.map(rule -> rule.startingNodesInsteadOf(found, queues, handle)).orElse(null);
+    if (wait != null) {
+      return wait;
     }
     // The dry run of a preemption would see these devices as taken.
     return !mayNeedEndedPods(member) || queues.ended().onNodesOf(found.placed()).isEmpty()
@@ -393,6 +402,10 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       membersOfJob(pod).forEach(member -> refusals.record(member, Remedy.PREEMPTION, refusal));
     }
     ProtectionEnds.of(handle).reportProtection(time);
+    startOverAt(time, pod);
+  }
+
+  private void startOverAt(Instant time, PodInfo pod) {
     alarms.computeIfAbsent(pod.key(), key -> new Alarm(handle, () -> {
       alarms.remove(key);
       searchBegins(pod);

@@ -57,6 +57,12 @@ public final class PreemptionRefusals {
         .withClause("it waits for victims that lose less work");
   }
 
+  public static Refusal startingNodes(List<String> nodes, Instant until) {
+    String clause = "it waits for " + Figures.nodes(nodes, NAMED_NODES) + " to start";
+    return new Refusal(RefusalKind.EVICTIONS_DELAYED, Obstacle.POLICY, until, "No node has room for the job, so " + clause
+        + ". If it has no room at " + Figures.time(until) + ", it evicts other jobs. You need not do anything.", clause);
+  }
+
   /** Returns whether this is the answer of a search that has found victims, and only waits for {@linkplain #cheaperVictims cheaper ones}. */
   public static boolean awaitsCheaperVictims(Refusal refusal) {
     return refusal.kind() == RefusalKind.EVICTIONS_DELAYED && refusal.subject().equals(Obstacle.POLICY);

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** One pass over the waiting jobs in queue order, right after a division. Each reclaim counts for the jobs after it. */
@@ -163,7 +164,7 @@ final class ReclaimRound {
       refusals.accept(job.head(), ReclaimRefusals.ENDS_FIRST);
       return true;
     }
-    return found.metProtection() && awaitsCheaperVictims(attempt, job, found.choice());
+    return awaitsCheaperVictims(attempt, job, found);
   }
 
   /** Equal pods share a refusal, unless it is one that each of them must get for itself before it may ask. */
@@ -210,10 +211,13 @@ final class ReclaimRound {
   }
 
   /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
-  private boolean awaitsCheaperVictims(ReclaimAttempt attempt, AskingJob job, Choice choice) {
-    Refusal wait = CheaperVictims.of(job.members().get(0), shared.queues, handle)
-        .map(rule -> rule.insteadOf(choice, horizon -> attempt.lookingAheadTo(horizon).run() instanceof ReclaimAttempt.Found later
-            ? Optional.of(later.choice()) : Optional.empty()))
+  private boolean awaitsCheaperVictims(ReclaimAttempt attempt, AskingJob job, ReclaimAttempt.Found found) {
+    Optional<CheaperVictims> mayWait = CheaperVictims.of(job.members().get(0), shared.queues, handle);
+    Function<Instant, Optional<Choice>> search = horizon -> attempt.lookingAheadTo(horizon).run() instanceof ReclaimAttempt.Found later
+        ? Optional.of(later.choice()) : Optional.empty();
+    Refusal wait = mayWait.filter(rule -> !job.isResize() && !job.heldByOwnQueue())
+        .map(rule -> rule.startingNodesInsteadOf(found.choice(), shared.queues, job.handle()))
+        .or(() -> mayWait.filter(rule -> found.metProtection()).map(rule -> rule.insteadOf(found.choice(), search)))
         .orElse(null);
     if (wait != null) {
       starting.charge(job);
