@@ -141,6 +141,37 @@ class LostNodesScenarioTest {
   }
 
   @Test
+  void aLostGroupThatHasWonRoomLeavesAnotherServiceItsQuota() throws IOException {
+    GpuStory story = nodes(false, 3).queue("serving", 8).step("0s", "cordon: n2")
+        .at("0s", job("slow", "students", 8).on("n1").spec("terminationGracePeriodSeconds: 300")).step("1m", groupsOfFourGpus("llm", 1))
+        .step("10m", "drain: n0")
+        .step("640s", "patch: node/n2, with: {spec: {unschedulable: null, taints: [{key: chat, effect: NoSchedule}]}}")
+        .at("11m", deployment("chat", "serving", 4).priority("inference").spec("tolerations: [{key: chat, operator: Exists}]"));
+
+    assertThat(play(story).starts("chat")).containsExactly(11);
+  }
+
+  @Test
+  void aPlanMovesNoPodIntoHeldRoomForAJobThatTheHoldKeepsOut() throws IOException {
+    GpuOutcome outcome = play(nodes(false, 3).queue("serving", 8).withPlans().step("0s", "cordon: n2")
+        .at("0s", job("long", "students", 8).on("n0").deadline(7200)).at("10s", deployment("web", "serving", 8))
+        .at("1m", job("gang", "students", 8).gang(2)).step("7m", "uncordon: n2").at("8m", job("later", "students", 4)));
+
+    assertThat(outcome.starts("web")).containsExactly(0);
+    assertThat(outcome.starts("later")).isEmpty();
+  }
+
+  @Test
+  void theTimelineKeepsTheTurnOfAGangThatGivesUpTheOtherPlacesOfItsReclaim() throws IOException {
+    GpuOutcome outcome = play(nodes(false, 3).queue("research", 16).queue("vision", 8)
+        .at("0s", job("safe", "vision", 8).on("n2").deadline(7200), job("victim", "students", 8).on("n1"))
+        .at("10m", job("gang", "research", 8).gang(2).annotated("kai.scheduler/preemption-delay: 6m")).step("970s", "lose: n0"));
+
+    assertThat(outcome.report().get("timeline").findValuesAsString("text")).filteredOn(text -> text.matches("room is .*held for gang.*"))
+        .anyMatch(text -> text.endsWith("has found no further node")).last().asString().doesNotContain("no longer");
+  }
+
+  @Test
   void aPodOnAFailedNodeDoesNotKeepTheNextDrainedReplicaFromItsQuota() throws IOException {
     GpuOutcome outcome = play(nodes(false, 3).queue("serving", 4).step("0s", "cordon: n1").step("0s", "cordon: n2")
         .at("1m", slowService("llm")).step("2m", "uncordon: n1").step("3m", "lose: n0").step("9m", "uncordon: n2")
@@ -213,9 +244,29 @@ class LostNodesScenarioTest {
   }
 
   @Test
+  void aGangThatOnlyItsReplacementMakesABorrowerIsTheCheapestVictimToo() throws IOException {
+    GpuOutcome outcome = play(nodes(false, 4).queue("research", 8).queue("vision", 16)
+        .at("0s", job("gang", "research", 8).gang(2)).at("1m", job("safe", "vision", 8))
+        .at("2m", job("minor", "research", 1).priority("best-effort"), job("healthy", "students", 7))
+        .step("10m", "delete: node/n0").at("11m", job("owner", "vision", 4)));
+
+    assertThat(outcome.starts("owner")).containsExactly(11);
+    assertThat(outcome.minutes("preempted", "healthy")).isEmpty();
+  }
+
+  @Test
+  void aReplicaTakesThatGangInsteadOfAJobBesideOtherReplicas() throws IOException {
+    GpuOutcome outcome = play(nodes(false, 3).queue("serving", 8)
+        .at("0s", deployment("old", "serving", 6).on("n2"), job("healthy", "students", 2).on("n2"))
+        .at("1m", job("gang", "students", 8).gang(2)).step("10m", "delete: node/n0").at("11m", deployment("new", "serving", 2)));
+
+    assertThat(outcome.nodes("new")).containsExactly("n1");
+  }
+
+  @Test
   void itKeepsItsPriceWhileANodeIsStartingForIt() throws IOException {
     GpuOutcome outcome = play(withBorrowingGang(false).registers("10m", "new", "").step("10m", "delete: node/n0")
-        .at("11m", job("owner", "vision", 8)).starts("13m", "new"));
+        .at("11m", deployment("owner", "vision", 8)).starts("13m", "new"));
 
     assertThat(outcome.minutes("preempted", "gang")).isEmpty();
   }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ final class HeldNodes {
 
   /** Returns the given nodes without those that are closed to the pod. Both sets are {@code null} for all nodes. */
   @Nullable Set<String> openAmong(@Nullable Set<String> given, SnapshotPod pod) {
-    List<JobRoom> against = holds.jobsAgainst(pod.arriving());
+    List<JobRoom> against = holdsAgainst(pod);
     if (against.isEmpty()) {
       return given;
     }
@@ -44,6 +45,12 @@ final class HeldNodes {
       return given;
     }
     return given == null ? open : given.stream().filter(open::contains).collect(Collectors.toSet());
+  }
+
+  /** A running pod needs no last resort. If it moved into held room, a plan could give its old place to the pods that the hold keeps out. */
+  private List<JobRoom> holdsAgainst(SnapshotPod pod) {
+    Supplier<List<JobRoom>> against = () -> holds.jobsAgainst(pod.arriving());
+    return pod.info().nodeName().isEmpty() ? against.get() : holds.withoutLastResort(against);
   }
 
   private static boolean isOpen(SnapshotNode node, Need need) {

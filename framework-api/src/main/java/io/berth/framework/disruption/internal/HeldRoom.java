@@ -191,8 +191,17 @@ public final class HeldRoom {
   public void end(JobRoom hold, String reason) {
     remove(hold);
     room.notify(listener -> listener.holdEnded(hold.view(), reason));
+    announceOtherHoldOfJob(hold);
     if (hold.arriving().stream().map(RoomRequest.Placement::pod).noneMatch(pod -> room.isPlaced(pod) || slotOf(pod.uid()) != null)) {
       givenUp(hold);
+    }
+  }
+
+  /** Listeners know one hold for each job, but a gang may have its turn beside its {@link KeptPlaces}. */
+  private void announceOtherHoldOfJob(JobRoom ended) {
+    if (ended.isKeptAfterLoss || !room.keptPlaces.isEmpty()) {
+      jobs.stream().filter(other -> other.isKeptAfterLoss != ended.isKeptAfterLoss && other.view().job().equals(ended.view().job()))
+          .forEach(other -> room.notify(listener -> listener.holdChosen(other.view())));
     }
   }
 

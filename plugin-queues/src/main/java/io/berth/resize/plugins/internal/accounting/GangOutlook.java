@@ -10,6 +10,7 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueuePod;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class GangOutlook {
     List<PodInfo> placed = gang.placed();
     List<PodInfo> lost = placed.stream().filter(this::isLost).toList();
     boolean isBelowMinimum = lost.isEmpty() ? gang.isBroken() && gang.isIncomplete() : !gang.hasMinimumWithout(this::isLost);
-    if (!isBelowMinimum || !borrows(placed.get(0)) || gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null)) {
+    if (!isBelowMinimum || !borrows(placed, lost) || gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null)) {
       return false;
     }
     Set<String> preemptible = queues.ranks().lowerInQueueOf(placed.get(0)).stream().map(PodInfo::uid).collect(Collectors.toSet());
@@ -72,15 +73,23 @@ public final class GangOutlook {
         || (node != null && !node.taints().isEmpty() && NodeRemoval.of(node.node()).orElse(null) == NodeRemoval.BY_CLOUD);
   }
 
-  /** Its team's lower priorities do not count, since the gang could preempt them and then reclaim. */
-  private boolean borrows(PodInfo member) {
+  /** The gang counts with its replacements. Its team's lower priorities do not, since the gang could preempt them and then reclaim. */
+  private boolean borrows(List<PodInfo> placed, List<PodInfo> lost) {
+    PodInfo member = placed.get(0);
     QueueInfo queue = queues.accounting().tree().queue(queues.job(member).membership().queue());
     if (queue == null) {
       return false;
     }
     QueueAmounts lower = queues.placed().chargesBelow(queue.name(), queues.priority(member));
-    ShareAmounts used = ShareAmounts.of(queues.planned().of(queue.name()).allocated().minus(lower));
+    List<PodInfo> stillCounted = lost.stream().filter(pod -> !queues.lost().isDead(pod)).toList();
+    QueueAmounts added = demandOf(replacementsFor(lost, placed)).minus(demandOf(stillCounted));
+    ShareAmounts used = ShareAmounts.of(queues.planned().of(queue.name()).allocated().plus(added).minus(lower));
     return QuotaStanding.borrowedBy(queue, used, used) != null;
+  }
+
+  private QueueAmounts demandOf(List<PodInfo> pods) {
+    return pods.stream().map(pod -> queues.accounting().demand(QueuePod.of(pod), pod.nodeName()))
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Returns whether enough nodes remain to replace these members and the missing ones, if all other jobs made room. */

@@ -102,7 +102,7 @@ public final class JobRoomInQueues {
     QueueAmounts toCome = accounting.amountsOf(hold.inQueues().toCome());
     for (RoomRequest.Placement member : isBesideOwnTurn(hold) ? List.<RoomRequest.Placement>of() : hold.arriving()) {
       Vacancy vacancy = vacancies.leftBy(member.pod());
-      if (vacancy != null && vacancy.holdsOnlyQuota() && hold.audience().owners().isEmpty()) { // its service keeps the quota, not its gang
+      if (vacancy != null && hasPassedOnQuota(hold, vacancy)) {
         gone.remove(member.pod().key());
       } else if (vacancy != null) {
         add(demand, vacancy.membership, vacancy.room());
@@ -113,6 +113,11 @@ public final class JobRoomInQueues {
       }
     }
     return new Sums(demand, gone);
+  }
+
+  /** The hold of a gang, which names no owners, keeps no quota that the replica's service keeps or that its heir has. */
+  private static boolean hasPassedOnQuota(JobRoom hold, Vacancy vacancy) {
+    return hold.audience().owners().isEmpty() && (vacancy.holdsOnlyQuota() || vacancy.heir != null);
   }
 
   /** The turn of a gang keeps room in its queues for all members, also for those that it holds new nodes for. */

@@ -102,12 +102,13 @@ final class ReplicaRoom {
     });
   }
 
-  /** Leaves out the room that a gang holds already, or queues would count it twice. */
+  /** Leaves out the room that a gang holds already, or queues would count it twice. The quota of such a hold follows its places. */
   private void updatePart(Part part) {
     List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
     holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
+    all.stream().flatMap(each -> lostMembers.holdOf(each.pod).stream()).distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
   }
 
   /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */
@@ -128,8 +129,6 @@ final class ReplicaRoom {
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
-    Stream.concat(before.stream(), pods.stream()).flatMap(pod -> lostMembers.holdOf(pod).stream()).distinct()
-        .forEach(ofGang -> queues.holdInQueues(ofGang, true));
     StoredState.of(handle).changed();
   }
 

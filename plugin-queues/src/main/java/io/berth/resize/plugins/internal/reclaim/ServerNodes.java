@@ -38,9 +38,9 @@ final class ServerNodes {
     this.cheapest = cheapest;
   }
 
-  /** Returns a choice among these units that is nearer to other servers, or else the cheapest choice. */
+  /** Returns a choice among these units that is nearer to other servers, or else the cheapest choice. One that loses nothing stays. */
   Choice choose(List<PricedUnit> units, Function<List<PricedUnit>, VictimSearch.Result> search) {
-    if (cheapest.units().isEmpty() || packing.serverGpusOf(pod) == 0 || hasPreferencesAboutPods()) {
+    if (cheapest.price().loss().gpuSeconds() == 0 || packing.serverGpusOf(pod) == 0 || hasPreferencesAboutPods()) {
       return cheapest;
     }
     Choice best = cheapest;
