@@ -3,6 +3,7 @@ package io.berth.framework.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The age by which waiting pods are ordered. It counts from a pod's creation, unless the pod has inherited that of an evicted pod. */
 public final class PodAges {
+  /** How long a pod is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
+  public static final Duration GRACE_OVERRUN = Duration.ofSeconds(30);
+
   private final Handle handle;
   private @Nullable Function<PodInfo, @Nullable Instant> inherited;
   private Consumer<List<PodInfo>> onChange = pods -> {};

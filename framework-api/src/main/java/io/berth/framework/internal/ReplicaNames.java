@@ -2,9 +2,10 @@ package io.berth.framework.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -20,9 +21,10 @@ public final class ReplicaNames {
   private ReplicaNames() {}
 
   /** Returns the name of the pod's Deployment or Argo Rollout, which its ReplicaSet has before the hash of the template. */
-  public static Optional<String> deploymentOf(PodInfo pod) {
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    String suffix = "-" + pod.labels().getOrDefault(ARGO_HASH, pod.labels().get("pod-template-hash"));
+  public static Optional<String> deploymentOf(Pod pod) {
+    OwnerReference owner = OwnerReferences.controllerOf(pod);
+    Map<String, String> labels = requireNonNullElse(pod.getMetadata().getLabels(), Map.of());
+    String suffix = "-" + labels.getOrDefault(ARGO_HASH, labels.get("pod-template-hash"));
     return owner != null && "ReplicaSet".equals(owner.getKind()) && owner.getName().endsWith(suffix)
         ? Optional.of(owner.getName().substring(0, owner.getName().length() - suffix.length()))
         : Optional.empty();

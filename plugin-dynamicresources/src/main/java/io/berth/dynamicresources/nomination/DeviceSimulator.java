@@ -25,10 +25,10 @@ final class DeviceSimulator implements PreFilterExtensions {
 
   private final Handle handle;
   private final ClaimRelease release;
-  private final Holds holds;
+  private final NominatedDevices holds;
   private final VictimClaims victims;
 
-  DeviceSimulator(Handle handle, ClaimRelease release, Holds holds, VictimClaims victims) {
+  DeviceSimulator(Handle handle, ClaimRelease release, NominatedDevices holds, VictimClaims victims) {
     this.handle = handle;
     this.release = release;
     this.holds = holds;
@@ -91,8 +91,8 @@ final class DeviceSimulator implements PreFilterExtensions {
   private boolean mayNeedDevicesOf(PodInfo winner, PodInfo other, String node) {
     Reservation room = handle.room().reservationOf(winner);
     return room != null && room.request().cause().isPlan() && !room.equals(handle.room().reservationOf(other))
-        && ClaimRelease.mayNeedDevices(winner) && !Holds.hasDevices(holds.find(winner.uid(), node))
-        && !Holds.hasDevices(holds.find(other.uid(), node));
+        && ClaimRelease.mayNeedDevices(winner) && !NominatedDevices.hasDevices(holds.find(winner.uid(), node))
+        && !NominatedDevices.hasDevices(holds.find(other.uid(), node));
   }
 
   private void addNominatedPod(Simulation simulation, PodInfo pod, String node) {
@@ -107,7 +107,7 @@ final class DeviceSimulator implements PreFilterExtensions {
 
   /** Returns whether devices are held for each claim that the pod names. A claim for extended resources would be the last. */
   private static boolean coversAllClaims(@Nullable ClaimNomination hold) {
-    if (hold == null || !Holds.hasDevices(hold) || !ClaimRelease.hasClaims(hold.pod())) {
+    if (hold == null || !NominatedDevices.hasDevices(hold) || !ClaimRelease.hasClaims(hold.pod())) {
       return false;
     }
     int named = hold.pod().pod().getSpec().getResourceClaims().size();

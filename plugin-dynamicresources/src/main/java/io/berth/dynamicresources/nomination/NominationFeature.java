@@ -20,7 +20,7 @@ public final class NominationFeature {
 
   /** Creates the feature for all profiles of a scheduler. */
   public static DevicePreemption create(Handle handle, DeviceState devices) {
-    Holds holds = new Holds(handle.nodeChanges());
+    NominatedDevices holds = new NominatedDevices(handle.nodeChanges());
     VictimClaims victims = new VictimClaims(devices.release()::isSettling, handle.nodeChanges());
     WakeUps wakeUps = new WakeUps(handle, devices, holds, victims);
     PendingReleases releases = new PendingReleases(handle, devices, victims);
@@ -34,14 +34,14 @@ public final class NominationFeature {
     return new ClaimPreemption(devices, lifecycle, wide, simulator, releases, wakeUps);
   }
 
-  private static void measure(Holds holds, SchedulerMetrics metrics) {
+  private static void measure(NominatedDevices holds, SchedulerMetrics metrics) {
     Gauge current = metrics.gauge("berth_claim_nominations", "Nominated pods for which devices are held.");
-    Counter ended = metrics.counter("berth_claim_nominations_ended_total", "Holds of devices that have ended.", "result");
+    Counter ended = metrics.counter("berth_claim_nominations_ended_total", "NominatedDevices of devices that have ended.", "result");
     current.set(0);
     holds.addListener(
         (before, after, reason) -> {
           current.set(holds.withDevices());
-          if (Holds.hasDevices(before) && !Holds.hasDevices(after)) {
+          if (NominatedDevices.hasDevices(before) && !NominatedDevices.hasDevices(after)) {
             ended.increment(result(reason == null ? NominationLoss.REPLACED : reason));
           }
         });

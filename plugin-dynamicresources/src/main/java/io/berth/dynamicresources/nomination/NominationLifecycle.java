@@ -59,7 +59,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
 
   private final Handle handle;
   private final DeviceState devices;
-  private final Holds holds;
+  private final NominatedDevices holds;
   private final WideHolds wide;
   private final VictimClaims victimClaims;
   private final DeviceSimulator simulator;
@@ -70,7 +70,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   private @Nullable CycleState preparedCycle;
 
   NominationLifecycle(
-      Handle handle, DeviceState devices, Holds holds, WideHolds wide, VictimClaims victimClaims, DeviceSimulator simulator,
+      Handle handle, DeviceState devices, NominatedDevices holds, WideHolds wide, VictimClaims victimClaims, DeviceSimulator simulator,
       PendingReleases releases, WakeUps wakeUps) {
     this.handle = handle;
     this.devices = devices;
@@ -121,7 +121,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     Reservation request = handle.room().reservationOf(hold.pod());
     return request != null && request.request().cause().isPlan() && request.placements().stream()
         .flatMap(sibling -> Stream.ofNullable(holds.find(sibling.pod().uid(), hold.node())))
-        .anyMatch(other -> Holds.hasDevices(other) && !specsOf(other).equals(specsOf(hold)));
+        .anyMatch(other -> NominatedDevices.hasDevices(other) && !specsOf(other).equals(specsOf(hold)));
   }
 
   private static List<ResourceClaimSpec> specsOf(ClaimNomination hold) {
@@ -174,7 +174,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
         .sorted(Comparator.comparing(rules::rankOf, VictimRank.MOST_IMPORTANT_FIRST.reversed())).toList();
     for (int count = 0; count <= candidates.size(); count++) {
       List<PodInfo> taken = candidates.subList(0, count);
-      if (Holds.hasDevices(computeHold(start, pod, node, Stream.concat(victims.stream(), taken.stream()).toList()).hold)) {
+      if (NominatedDevices.hasDevices(computeHold(start, pod, node, Stream.concat(victims.stream(), taken.stream()).toList()).hold)) {
         return taken;
       }
     }
@@ -237,7 +237,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     PodInfo pod = lacking.pod();
     List<ClaimNomination> members = nominated.stream()
         .filter(other -> wide.areSiblings(other, pod) && GangMembers.startTogether(handle.podGroups(), pod, other))
-        .map(other -> holds.find(other.uid(), node.name())).filter(Holds::hasDevices).toList();
+        .map(other -> holds.find(other.uid(), node.name())).filter(NominatedDevices::hasDevices).toList();
     if (members.isEmpty()) {
       return new Prepared(lacking, Set.of());
     }
@@ -360,7 +360,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     List<PodInfo> leaving = RoomTracker.of(handle).leavingFor(pod).stream()
         .filter(other -> other.nodeName().equals(node) && !staying.contains(other.uid())).toList();
     Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
-    if (Holds.hasDevices(prepared.hold)) {
+    if (NominatedDevices.hasDevices(prepared.hold)) {
       addNomination(pod, node, prepared);
     }
   }

@@ -57,7 +57,7 @@ public final class Nominations implements ClaimListener {
     void mayPreempt(List<PodInfo> preemptors);
   }
 
-  private final Holds holds;
+  private final NominatedDevices holds;
   private final VictimClaims victims;
   private final Map<String, ClaimNomination> reserving = new LinkedHashMap<>();
   private final Map<String, Set<String>> expectedByNode = new HashMap<>();
@@ -65,7 +65,7 @@ public final class Nominations implements ClaimListener {
 
   /** Creates empty records. */
   public Nominations(Knowledge knowledge, NodeChanges changes, News news) {
-    holds = new Holds(changes);
+    holds = new NominatedDevices(changes);
     victims = new VictimClaims((claim, node, pods) -> knowledge.isBooked(claim) && knowledge.isLeftByAll(claim, node, pods), changes);
     victims.onRemoval((claim, node, preemptor) -> {
       if (knowledge.isBooked(claim)) {

@@ -115,7 +115,7 @@ final class Simulation implements StateData<Simulation> {
       return;
     }
     preemptedClaims = settlingClaims;
-    if (demand.search() != null && Holds.hasDevices(hold)) {
+    if (demand.search() != null && NominatedDevices.hasDevices(hold)) {
       settlingClaims.forEach(this::releaseSettling);
       for (TakenDevices devices : hold.taken()) {
         if (!WideHold.isWide(devices, demand.search().pools())) { // PreFilter has counted the others

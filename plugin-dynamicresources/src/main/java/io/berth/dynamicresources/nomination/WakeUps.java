@@ -44,12 +44,12 @@ final class WakeUps {
 
   private final Handle handle;
   private final DeviceState devices;
-  private final Holds holds;
+  private final NominatedDevices holds;
   private final VictimClaims victims;
   /** The hold whose release is being published. */
   private @Nullable ClaimNomination releasing;
 
-  WakeUps(Handle handle, DeviceState devices, Holds holds, VictimClaims victims) {
+  WakeUps(Handle handle, DeviceState devices, NominatedDevices holds, VictimClaims victims) {
     this.handle = handle;
     this.devices = devices;
     this.holds = holds;
@@ -58,7 +58,7 @@ final class WakeUps {
 
   /** Retries pods of equal or lower priority, the holder included, unless the holder keeps exactly the held devices. */
   void holdEnded(ClaimNomination hold, List<TakenDevices> kept) {
-    if (Holds.hasDevices(hold) && !usage(hold.taken()).equals(usage(kept))) {
+    if (NominatedDevices.hasDevices(hold) && !usage(hold.taken()).equals(usage(kept))) {
       handle.schedulingExecutor().execute(() -> publishRelease(hold));
     }
   }

@@ -29,7 +29,7 @@ final class WideHolds {
   private @Nullable Reservation lastRequest;
   private List<PodInfo> lastVictims = List.of();
 
-  WideHolds(Handle handle, DeviceState devices, Holds holds) {
+  WideHolds(Handle handle, DeviceState devices, NominatedDevices holds) {
     this.handle = handle;
     this.devices = devices;
     holds.addListener((before, after, reason) -> Optional.ofNullable(before).ifPresent(hold -> byHolder.remove(hold.pod().uid())));

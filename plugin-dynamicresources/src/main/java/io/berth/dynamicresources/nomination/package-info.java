@@ -22,8 +22,8 @@
  *
  * <p>A pod is placed from any state once it is assumed or bound on any node.
  *
- * <p>The states are not stored. They follow from two records: {@code Holds}, by pod, and {@code VictimClaims}, by node. Victims' claims
- * outlive a lost nomination. Both records are in memory only.
+ * <p>The states are not stored. They follow from two records: {@code NominatedDevices}, by pod, and {@code VictimClaims}, by node. Victims'
+ * claims outlive a lost nomination. Both records are in memory only.
  *
  * <ul>
  *   <li>{@code NominationLifecycle} makes the transitions above.

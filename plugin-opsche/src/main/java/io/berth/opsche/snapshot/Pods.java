@@ -182,7 +182,7 @@ public final class Pods {
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public static String rootWorkload(PodInfo pod) {
     String kind = pod.labels().containsKey(ReplicaNames.ARGO_HASH) ? "Rollout" : "Deployment";
-    return ReplicaNames.deploymentOf(pod).map(name -> kind + "/" + pod.namespace() + "/" + name)
+    return ReplicaNames.deploymentOf(pod.pod()).map(name -> kind + "/" + pod.namespace() + "/" + name)
         .orElseGet(() -> Objects.requireNonNullElse(workload(pod), pod.key()));
   }
 }

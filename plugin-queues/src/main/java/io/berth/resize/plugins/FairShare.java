@@ -271,7 +271,7 @@ public final class FairShare
   /** Keeps a borrower off a node for up to a second, while a job within its quota waits for its first round of reclaims. */
   @Override
   public Status reserve(CycleState state, PodInfo pod, String nodeName) {
-    return shared.newOwners.ownerBefore(pod, nodeName)
+    return shared.newReclaimers.ownerBefore(pod, nodeName)
         .map(queue -> Status.unschedulable("queue " + queue + " is about to reclaim its quota"))
         .orElse(Status.SUCCESS);
   }

@@ -249,7 +249,7 @@ final class Engine {
     if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS) || parts.room().held().turnGiver().isPresent()) {
       followers.enableFrom(Followers.LONG_QUEUE);
     }
-    queue.formCohortsFrom(followers.fewestQueuedPods());
+    queue.formClassesFrom(followers.fewestQueuedPods());
     followers.connect(queue.view()::leaderOf);
   }
 

@@ -19,7 +19,7 @@ import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.Health;
 import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.events.Stores;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.BlockedPods;
 import io.berth.scheduler.internal.planning.UsageFeed;
 import io.berth.scheduler.internal.queue.Nominator;
 import io.berth.scheduler.internal.runtime.FailureLog;
@@ -69,7 +69,7 @@ record EngineParts(
     WaitingPods waitingPods,
     PreBindPods preBindPods,
     Duration preBindTimeout,
-    Holds holds,
+    BlockedPods holds,
     Refusals refusals,
     AwaitedEvents awaitedEvents,
     Guards guards,
@@ -156,7 +156,7 @@ record EngineParts(
         new WaitingPods(timers, thread),
         new PreBindPods(),
         builder.preBindTimeout,
-        new Holds(timers, thread, observer),
+        new BlockedPods(timers, thread, observer),
         refusals,
         awaitedEvents,
         new Guards(builder.strict, thread.confinement()),

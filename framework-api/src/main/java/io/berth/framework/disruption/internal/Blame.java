@@ -69,12 +69,12 @@ final class Blame {
   }
 
   boolean hasBrake() {
-    return reservation.owner != Owner.PLUGIN && !isUpstreamsPreemptor();
+    return reservation.manager != Manager.PLUGIN && !isUpstreamsPreemptor();
   }
 
   /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
   private boolean isUpstreamsPreemptor() {
-    return reservation.owner == Owner.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
+    return reservation.manager == Manager.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
         && !room.avoidsHangingPods(request.placements().get(0).pod());
   }
 

@@ -49,7 +49,7 @@ public final class FurtherLosses {
       return;
     }
     pending.stream().flatMap(pod -> Stream.ofNullable(room.slotOf(pod))).map(slot -> slot.reservation).distinct()
-        .filter(request -> request.owner != Owner.PLUGIN).toList().forEach(this::keepPlacesOf);
+        .filter(request -> request.manager != Manager.PLUGIN).toList().forEach(this::keepPlacesOf);
   }
 
   private void keepPlacesOf(OpenReservation request) {

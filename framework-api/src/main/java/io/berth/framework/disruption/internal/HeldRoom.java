@@ -311,7 +311,7 @@ public final class HeldRoom {
    */
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
     OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
-    return slot != null && slot.reservation.owner == Owner.SERVICE
+    return slot != null && slot.reservation.manager == Manager.SERVICE
         && (!hasVictims(slot.reservation.request()) || room.isBeingNominated(slot) || !slot.reservation.awaited().isEmpty());
   }
 
@@ -394,7 +394,8 @@ public final class HeldRoom {
    */
   public void retryAfterFirmHolds(PodInfo pod) {
     Stream.concat(exclusive.stream(), raised.stream())
-        .filter(slot -> (slot.reservation.owner == Owner.PLUGIN || slot.pod().priority() < pod.priority()) && excludes(slot, pod, false))
+        .filter(slot -> slot.reservation.manager == Manager.PLUGIN || slot.pod().priority() < pod.priority())
+        .filter(slot -> excludes(slot, pod, false))
         .forEach(slot -> slot.retryLater(pod));
   }
 

@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class LeavingPods {
-  /** How long a victim is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
-  public static final Duration OVERRUN = OpenReservation.PATIENCE;
+  public static final Duration OVERRUN = PodAges.GRACE_OVERRUN;
 
   /** How far this process's clock may be ahead of the API server's, for a deletion that it has not asked for. */
   private static final Duration SKEW = Duration.ofMinutes(2);

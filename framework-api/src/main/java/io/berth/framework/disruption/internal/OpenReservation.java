@@ -44,7 +44,7 @@ final class OpenReservation implements Reservation {
   /** The pods that only this reservation keeps off a node, to be retried when room is released. */
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
-  final Owner owner;
+  final Manager manager;
   final AwayNodes awayNodes;
   final Blame blame;
   /** The highest priority against which a preemptor's room is held. */
@@ -110,7 +110,7 @@ final class OpenReservation implements Reservation {
 
     @Override
     public boolean isOfSinglePreemptor() {
-      return reservation.owner == Owner.POD;
+      return reservation.manager == Manager.POD;
     }
 
     @Override
@@ -124,8 +124,8 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, Owner owner, long number) {
-    this.owner = owner;
+  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, Manager manager, long number) {
+    this.manager = manager;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
     this.room = room;
     this.request = request;
@@ -151,7 +151,7 @@ final class OpenReservation implements Reservation {
 
   @Override
   public boolean expires() {
-    return owner == Owner.SERVICE;
+    return manager == Manager.SERVICE;
   }
 
   Collection<Slot> slots() {
@@ -205,7 +205,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether further evictions serve a winner. A plan goes on for the sake of its order. */
   boolean needsRoom() {
-    return isOpen() && (owner == Owner.PLUGIN || slots.values().stream().anyMatch(this::isWaiting));
+    return isOpen() && (manager == Manager.PLUGIN || slots.values().stream().anyMatch(this::isWaiting));
   }
 
   boolean isWaiting(Slot slot) {
@@ -239,7 +239,7 @@ final class OpenReservation implements Reservation {
   /** A preemptor chooses again in its next cycle. A gang that has evicted keeps its other places meanwhile. */
   void loseNode(AwayNodes.Absence absence) {
     String why = "node " + absence.slot().placement.node() + " cannot take the pod any more: " + absence.cause();
-    if (owner == Owner.POD) {
+    if (manager == Manager.POD) {
       if (!blame.isExcused()) {
         blame.excuse();
         handle.activator().activate(waitingWinners());
@@ -305,7 +305,7 @@ final class OpenReservation implements Reservation {
   Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-        .filter(pod -> room.isVictim(pod) && (owner == Owner.PLUGIN || room.hangsAt(pod).isAfter(now)));
+        .filter(pod -> room.isVictim(pod) && (manager == Manager.PLUGIN || room.hangsAt(pod).isAfter(now)));
   }
 
   @Override
@@ -330,7 +330,7 @@ final class OpenReservation implements Reservation {
     }
     slot.pinned = false;
     Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
-    slot.pinned = owner != Owner.POD && status.isSuccess();
+    slot.pinned = manager != Manager.POD && status.isSuccess();
     slot.wasAssumed = false;
     if (status.isError()) {
       SearchFailures.of(handle).nominationFailed(pod, status.message());
@@ -359,7 +359,7 @@ final class OpenReservation implements Reservation {
 
   private void withdraw(Slot slot) {
     slot.pinned = false;
-    if (owner != Owner.POD && !slot.placement.standIn() && !slot.isResize()) {
+    if (manager != Manager.POD && !slot.placement.standIn() && !slot.isResize()) {
       List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.victims.hasLeft(pod)).toList();
       handle.planning().withdraw(slot.pod(), slot.placement.node(), staying);
     }
@@ -381,7 +381,7 @@ final class OpenReservation implements Reservation {
   @Override
   public void abandon(String why) {
     if (isOpen()) {
-      if (owner == Owner.PLUGIN) {
+      if (manager == Manager.PLUGIN) {
         blame.reportHangingVictim();
       }
       reason = why;
@@ -470,7 +470,7 @@ final class OpenReservation implements Reservation {
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
     List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
-    for (RoomRequest.Placement winner : owner == Owner.POD ? request.placements() : placements()) {
+    for (RoomRequest.Placement winner : manager == Manager.POD ? request.placements() : placements()) {
       if (!pods.isEmpty() && winner.pod().nodeName().isEmpty() && !winner.standIn()) {
         handle.runner().runNominationExtensionsVictimsSpared(winner.pod(), winner.node(), pods);
       }
@@ -488,7 +488,7 @@ final class OpenReservation implements Reservation {
     waitingWinners().stream().limit(1).filter(winner -> !followsUpstream()).forEach(
         winner -> handle.eventRecorder().event(winner, null,
             EventNote.warning("FailedEviction", "Evicting", cause, winner.schedulerName())));
-    if (owner == Owner.POD) {
+    if (manager == Manager.POD) {
       return;
     }
     if (leaving.values().stream().anyMatch(pod -> evicts(pod) && room.victims.hasLeft(pod)) && hasEvicted) {
@@ -500,7 +500,7 @@ final class OpenReservation implements Reservation {
   }
 
   boolean followsUpstream() {
-    return owner == Owner.POD && room.followsUpstream(request.placements().get(0).pod());
+    return manager == Manager.POD && room.followsUpstream(request.placements().get(0).pod());
   }
 
   /** Reviews in a task of its own, because changes are reported while the queue or the cache is changing. */
@@ -519,7 +519,7 @@ final class OpenReservation implements Reservation {
       }
     }
     endIfEmpty();
-    if (isOpen() && run.isOver() && owner != Owner.PLUGIN && !followsUpstream() && !handle.planning().isClosed()) {
+    if (isOpen() && run.isOver() && manager != Manager.PLUGIN && !followsUpstream() && !handle.planning().isClosed()) {
       wait.review(handle.timers().now());
     }
   }
@@ -528,7 +528,7 @@ final class OpenReservation implements Reservation {
     if (pod != null && (slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty())) {
       remove(slot, pod.nodeName());
     } else if (pod == null || pod.terminating()) {
-      if (owner != Owner.PLUGIN) { // a plan may give the room to another replacement
+      if (manager != Manager.PLUGIN) { // a plan may give the room to another replacement
         room.brake.excuse(this);
         release(slot.pod(), "pod " + slot.pod().key() + " was deleted");
       }
@@ -536,7 +536,7 @@ final class OpenReservation implements Reservation {
       slot.attempted = false;
       if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
         nominate(pod);
-      } else if (owner == Owner.POD && hasLostRoom(slot)) {
+      } else if (manager == Manager.POD && hasLostRoom(slot)) {
         abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
       }
     }

@@ -150,7 +150,7 @@ public final class PodControllers {
   /** The watch may show a pod before its ReplicaSet. */
   private Optional<String> deploymentOf(PodInfo pod) {
     ReplicaSet set = replicaSetOf(pod);
-    return set != null ? deploymentOf(set) : ReplicaNames.deploymentOf(pod).map(name -> pod.namespace() + "/" + name);
+    return set != null ? deploymentOf(set) : ReplicaNames.deploymentOf(pod.pod()).map(name -> pod.namespace() + "/" + name);
   }
 
   /** Returns the identity of a pod of a StatefulSet, Deployment or LeaderWorkerSet, or else {@code null}. */

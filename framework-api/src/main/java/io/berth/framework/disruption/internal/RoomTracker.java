@@ -213,7 +213,7 @@ public final class RoomTracker implements RoomService {
     }
     return protectionIn(request)
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
-        .orElseGet(() -> open(request, listener, Owner.of(request)));
+        .orElseGet(() -> open(request, listener, Manager.of(request)));
   }
 
   /** Returns why the victim rules protect one of the request's victims from all its winners. */
@@ -221,7 +221,7 @@ public final class RoomTracker implements RoomService {
     return request.victims().stream().flatMap(victim -> PluginRules.protection(this, victim, request).stream()).findFirst();
   }
 
-  Opening open(RoomRequest request, RoomListener listener, Owner owner) {
+  Opening open(RoomRequest request, RoomListener listener, Manager manager) {
     for (RoomRequest.Placement placement : request.placements()) {
       if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
@@ -240,10 +240,10 @@ public final class RoomTracker implements RoomService {
       return new Opening.Refused(FITS_BESIDE_PLAN, null);
     }
     Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
-    var reservation = new OpenReservation(this, request, listener, handle, owner, nextNumber++);
+    var reservation = new OpenReservation(this, request, listener, handle, manager, nextNumber++);
     Snapshot snapshot = handle.planning().currentSnapshot();
     reservation.blame.noteNeighbours(snapshot);
-    if (owner == Owner.SERVICE) {
+    if (manager == Manager.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(this::isLeaving).forEach(reservation::alsoAwait);
     }
@@ -307,7 +307,7 @@ public final class RoomTracker implements RoomService {
     supersede(pod);
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
     long number = earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
-    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Owner.POD, number);
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Manager.POD, number);
     reservation.blame.noteNeighbours(handle.snapshot());
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {
@@ -466,7 +466,7 @@ public final class RoomTracker implements RoomService {
   /** Returns whether the pod has room that no other search may replace. */
   public boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
-    return slot != null && slot.reservation.owner != Owner.POD;
+    return slot != null && slot.reservation.manager != Manager.POD;
   }
 
   /** Returns whether the pod is being nominated for a new request of a search outside its cycle. No pod has been evicted for it yet. */
@@ -633,7 +633,7 @@ public final class RoomTracker implements RoomService {
   /** Ends a request whose room a job with a better right needs. That does not count for the brake. */
   public void revoke(Reservation reservation, String why) {
     var own = (OpenReservation) reservation;
-    List<RoomRequest.Placement> nominatedByCycles = own.owner == Owner.POD ? own.placements() : List.of();
+    List<RoomRequest.Placement> nominatedByCycles = own.manager == Manager.POD ? own.placements() : List.of();
     own.blame.excuse();
     own.abandon(why);
     for (RoomRequest.Placement preemptor : nominatedByCycles) {

@@ -112,7 +112,7 @@ public final class Takeover {
         RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(job.size() > 1);
         job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
         awaited.forEach(request::await);
-        room.open(request.build(), RoomTracker.NO_LISTENER, Owner.SERVICE);
+        room.open(request.build(), RoomTracker.NO_LISTENER, Manager.SERVICE);
       }
     }
   }
@@ -175,7 +175,7 @@ public final class Takeover {
     boolean kept =
         fits && (evictedByService || gangWaits || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);
-    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Owner.SERVICE : Owner.POD);
+    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Manager.SERVICE : Manager.POD);
   }
 
   /** Preemption clears the nomination of a pod whose node is unresolvable, as every node is at a queue's limit. */

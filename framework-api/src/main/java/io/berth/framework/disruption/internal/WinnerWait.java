@@ -57,7 +57,7 @@ final class WinnerWait {
     if (awaitsNode(now)) {
       return;
     }
-    if (reservation.blame.reportHangingVictim() && reservation.owner == Owner.POD) {
+    if (reservation.blame.reportHangingVictim() && reservation.manager == Manager.POD) {
       handle.activator().activate(reservation.waitingWinners());
     }
     Optional<Instant> overdue = reservation.present().map(room::hangsAt).min(Comparator.naturalOrder());

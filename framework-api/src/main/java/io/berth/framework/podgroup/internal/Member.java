@@ -51,7 +51,7 @@ final class Member {
 
   /** Returns the name of the pod's Deployment, or the empty string. */
   String deployment() {
-    return ReplicaNames.deploymentOf(pod).orElse("");
+    return ReplicaNames.deploymentOf(pod.pod()).orElse("");
   }
 
   boolean isPlaced() {

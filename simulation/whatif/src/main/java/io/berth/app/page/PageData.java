@@ -5,7 +5,7 @@ import io.berth.app.timeline.History;
 import io.berth.app.timeline.Moment;
 import io.berth.app.timeline.NodeState;
 import io.berth.app.timeline.PodFacts;
-import io.berth.app.timeline.internal.Hold;
+import io.berth.app.timeline.internal.HeldPlaces;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Timeline;
 import io.berth.framework.internal.gpus.GpuNames;
@@ -126,7 +126,7 @@ final class PageData {
   private void holds() {
     json.key("holds").open('[');
     for (int i = 0; i < timeline.notes().size(); i++) {
-      Hold hold = timeline.notes().get(i).note().hold();
+      HeldPlaces hold = timeline.notes().get(i).note().hold();
       if (hold != null) {
         json.open('[').number(i).number(texts.of(hold.id())).open('[');
         hold.places().forEach(place -> json.open('[').number(texts.of(place.pod())).number(nodes.getOrDefault(place.node(), -1))

@@ -296,12 +296,12 @@ public final class OptionalQueues {
   Optional<PodInfo> firstToReclaim(List<PodInfo> job, List<PodInfo> gone, Predicate<PodInfo> among) {
     SharedFairShare shares = fairShare;
     TrialView view = TrialView.REAL.assuming(Assumption.NO_TURNS, Assumption.NO_PAUSES).without(gone);
-    return shares == null ? Optional.empty() : shares.owners.firstToReclaim(job, job, List.of(), view, among, newBudget());
+    return shares == null ? Optional.empty() : shares.reclaimers.firstToReclaim(job, job, List.of(), view, among, newBudget());
   }
 
   /** Returns whether the first pod still waits for victims, and the job of the second would still borrow. */
   boolean mayReclaim(PodInfo owner, PodInfo borrower) {
-    return fairShare != null && fairShare.owners.contains(owner) && fairShare.owners.mayObjectTo(borrower);
+    return fairShare != null && fairShare.reclaimers.contains(owner) && fairShare.reclaimers.mayObjectTo(borrower);
   }
 
   /** Returns the queues that bound the pod, from its own up. */

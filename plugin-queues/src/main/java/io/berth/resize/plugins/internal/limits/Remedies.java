@@ -82,7 +82,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   private final Map<String, PreemptionEligibility> answersOfCycle = new HashMap<>();
   private final Map<String, Alarm> alarms = new HashMap<>();
   private @Nullable Reclaiming reclaiming;
-  private @Nullable Owners owners;
+  private @Nullable Reclaimers reclaimers;
   private @Nullable DisruptionBudgets budgets;
 
   /** The rounds of reclaims. */
@@ -106,7 +106,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   /** The waiting pods that could reclaim what a winner gets. */
-  public interface Owners {
+  public interface Reclaimers {
     /** A guess without a trial. */
     boolean mayObjectTo(PodInfo winner);
 
@@ -126,9 +126,9 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     queues.ended().onRelease(this::checkAllAgain);
   }
 
-  public void reclaimWith(Reclaiming rounds, Owners waiting) {
+  public void reclaimWith(Reclaiming rounds, Reclaimers waiting) {
     reclaiming = rounds;
-    owners = waiting;
+    reclaimers = waiting;
   }
 
   /** Only the plugins that search for victims have the right to read budgets. */
@@ -224,7 +224,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   private boolean mayOwnerObject(PodInfo pod) {
-    return owners != null && owners.mayObjectTo(pod);
+    return reclaimers != null && reclaimers.mayObjectTo(pod);
   }
 
   /** Returns the leaving pods that are worth a wait. Otherwise one team's long grace periods would delay the urgent jobs of all. */
@@ -378,7 +378,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   @Nullable Refusal objectionToVictims(WaitingJob job, PodInfo member, Choice found, StepBudget steps) {
     Refusal wait = waitForMoreVictims(member, steps)
         .map(rule -> rule.insteadOf(found, horizon -> preemption.find(job, member, horizon, budgets, steps))).orElse(null);
-    return wait != null || owners == null ? wait : owners.objectionTo(found.placed(), found.placed(), found.victims(), steps);
+    return wait != null || reclaimers == null ? wait : reclaimers.objectionTo(found.placed(), found.placed(), found.victims(), steps);
   }
 
   /** Holds the room and evicts the victims, if the job would then start. */
@@ -449,7 +449,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     WaitingJob waiting = queues.counted(first) == null || !handle.planning().isRunning() ? null : WaitingJob.of(first, handle);
     StepBudget steps = StepBudget.ofTask(queues);
     if (waiting == null || !needsOnlyRoomComingFree(waiting, steps)) {
-      Refusal objection = owners == null ? null : owners.objectionTo(job, arriving, victims, steps);
+      Refusal objection = reclaimers == null ? null : reclaimers.objectionTo(job, arriving, victims, steps);
       return objection == null ? null : objection.clause();
     }
     refusals.ask(first, Remedy.PREEMPTION_CHECK);

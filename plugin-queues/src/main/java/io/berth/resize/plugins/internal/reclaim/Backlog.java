@@ -97,7 +97,7 @@ public final class Backlog implements Remedies.Reclaiming {
     Entry entry = entry(pod);
     Refusal answer = answerTo(pod);
     if (answer == null && shared.args.reclaim() && !awaitsRoom(pod)) {
-      shared.newOwners.asks(pod);
+      shared.newReclaimers.asks(pod);
     }
     if (answer == null || (entry.refusedWhileHeld && !shared.limits.held().contains(pod))) {
       ask(pod);
@@ -210,7 +210,7 @@ public final class Backlog implements Remedies.Reclaiming {
     addLastTried();
     shared.limits.held().heldByAncestors().forEach(this::entry);
     if (served.isEmpty()) {
-      shared.owners.clear();
+      shared.reclaimers.clear();
     }
     boolean complete = runRound();
     if (complete) {
@@ -265,7 +265,7 @@ public final class Backlog implements Remedies.Reclaiming {
       if (job == null) {
         open.add(entry);
       } else if (queues.placed().hasBelow(job.membership().queue(), job.priority())) {
-        shared.owners.add(job.membership().queue(), entry.pod);
+        shared.reclaimers.add(job.membership().queue(), entry.pod);
       }
     }
     if (!standing.awaitsRelease()) {

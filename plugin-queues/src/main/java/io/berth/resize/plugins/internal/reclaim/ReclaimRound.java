@@ -223,7 +223,7 @@ final class ReclaimRound {
       starting.charge(job);
       shared.ticker.requestAt(requireNonNull(wait.until()));
       job.members().forEach(member -> refusals.accept(member, wait));
-      shared.owners.add(job);
+      shared.reclaimers.add(job);
     }
     return wait != null;
   }
@@ -238,7 +238,7 @@ final class ReclaimRound {
     Refusal ofJob = job.isSingle() ? refusal : ReclaimRefusals.ofGroup(refusal, shared.queues.accounting().minMember(job.counted()) > 1);
     job.members().forEach(member -> refusals.accept(member, ofJob));
     if (refused.lacksVictims() || ((refused.alone().isNeeded() || job.heldByOwnQueue()) && job.hasLowerPriorities(shared.queues))) {
-      shared.owners.add(job);
+      shared.reclaimers.add(job);
     }
   }
 

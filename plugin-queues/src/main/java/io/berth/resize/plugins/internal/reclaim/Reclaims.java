@@ -91,7 +91,7 @@ public final class Reclaims {
         found.borrowed().neededFor(view -> queues.questions().wouldStart(handle, job, view.without(victims).chargedTo(steps)));
     Status verdict = queues.questions().wouldStart(handle, job, borrowed.view().without(victims).chargedTo(steps), request);
     Refusal objection = verdict.isSuccess()
-        ? shared.owners.objectionTo(job, job, victims, steps)
+        ? shared.reclaimers.objectionTo(job, job, victims, steps)
         : ReclaimRefusals.wouldNotStart(verdict);
     if (objection != null) {
       return objection;

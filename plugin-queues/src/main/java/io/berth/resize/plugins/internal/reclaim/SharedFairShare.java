@@ -72,8 +72,8 @@ public final class SharedFairShare implements QueueListener {
   public final Ticker ticker;
   public final Reclaims reclaims;
   public final Backlog backlog;
-  public final WaitingOwners owners;
-  public final NewOwners newOwners;
+  public final WaitingReclaimers reclaimers;
+  public final NewReclaimers newReclaimers;
   final DisruptionBudgets budgets;
   public final ReplacedPods replaced;
   public final Map<String, Handle> profiles = new HashMap<>();
@@ -139,10 +139,10 @@ public final class SharedFairShare implements QueueListener {
     });
     backlog = new Backlog(this, queues, handle);
     budgets = limits.remedies().watchBudgets(handle);
-    owners = new WaitingOwners(this, handle);
-    newOwners = new NewOwners(this, handle);
+    reclaimers = new WaitingReclaimers(this, handle);
+    newReclaimers = new NewReclaimers(this, handle);
     if (args.reclaim()) {
-      limits.remedies().reclaimWith(backlog, owners);
+      limits.remedies().reclaimWith(backlog, reclaimers);
       ReclaimablePods.of(handle).provide(this::overTheirShareFor);
       MinResources.of(handle).findBorrowersWith(limits.gangs()::borrowersFrom);
     }
@@ -202,7 +202,7 @@ public final class SharedFairShare implements QueueListener {
   @Override
   public void podChanged(String pod) {
     strays.podChanged(pod);
-    newOwners.podChanged(pod);
+    newReclaimers.podChanged(pod);
     judgeAgain(pod);
   }
 
@@ -399,7 +399,7 @@ public final class SharedFairShare implements QueueListener {
     } else {
       backlog.dropDeleted();
     }
-    newOwners.roundEnded();
+    newReclaimers.roundEnded();
     afterRound.run();
     if (!backlog.isEmpty()) {
       shares.nextUsageStep().ifPresent(ticker::requestAt);

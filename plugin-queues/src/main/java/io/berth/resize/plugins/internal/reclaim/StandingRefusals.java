@@ -85,7 +85,7 @@ final class StandingRefusals {
     boolean exceedsShare = job.demand().get(scarce).compareTo(headroomOf(queue, job.priority()).get(scarce)) > 0;
     if (!exceedsShare && awaitsRelease) {
       shared.ticker.request();
-      shared.owners.add(queue.name(), pod); // no borrower may preempt for its room meanwhile
+      shared.reclaimers.add(queue.name(), pod); // no borrower may preempt for its room meanwhile
     }
     return exceedsShare || awaitsRelease ? job : null;
   }

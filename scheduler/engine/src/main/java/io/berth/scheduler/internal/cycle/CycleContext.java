@@ -10,7 +10,7 @@ import io.berth.scheduler.SchedulingObserver;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.Health;
 import io.berth.scheduler.internal.events.PodStore;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.BlockedPods;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
@@ -52,7 +52,7 @@ public record CycleContext(
     WaitingPods waitingPods,
     PreBindPods preBindPods,
     Duration preBindTimeout,
-    Holds holds,
+    BlockedPods holds,
     Refusals refusals,
     RoomTracker room,
     GroupEvents groupEvents,

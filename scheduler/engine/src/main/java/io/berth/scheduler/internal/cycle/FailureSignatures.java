@@ -83,9 +83,9 @@ final class FailureSignatures {
   /**
    * Returns by UID the signatures of the members of a gang that has no placed member, or none.
    *
-   * <p>The hints of the plugins that have rejected a cohort are called only for its leader. So a member's signature has two parts: that of
-   * the whole gang, and the member's own for those plugins. For example, a node loses the last taint that a gang's workers do not tolerate.
-   * The hint skips the gang's head, which has no tolerations, so the workers need a leader of their own.
+   * <p>The hints of the plugins that have rejected equal pods are called only for their leader. So a member's signature has two parts: that
+   * of the whole gang, and the member's own for those plugins. For example, a node loses the last taint that a gang's workers do not
+   * tolerate. The hint skips the gang's head, which has no tolerations, so the workers need a leader of their own.
    *
    * <p>If a plugin without signatures has rejected the gang, its answer for one member may depend on the nodes of the others. Such a gang
    * has no signatures.

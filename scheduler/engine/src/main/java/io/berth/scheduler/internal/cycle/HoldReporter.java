@@ -4,14 +4,14 @@ import io.berth.framework.PodWait;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.model.PodInfo;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.BlockedPods;
 import java.time.temporal.ChronoUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Publishes why a pod is held: in the log, in its condition, and in an event, which is what {@code kubectl describe pod} prints. */
-final class HoldReporter implements Holds.Reporter {
+final class HoldReporter implements BlockedPods.Reporter {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.HeldPods");
   /** A stored format: a new leader keeps a condition that has its own text before these words. */

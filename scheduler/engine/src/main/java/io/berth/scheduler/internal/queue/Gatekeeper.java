@@ -11,7 +11,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.BlockedPods;
 import io.berth.scheduler.internal.runtime.PluginFailure;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +35,12 @@ final class Gatekeeper {
   private final Map<String, List<PreEnqueuePlugin>> plugins;
   private final Timers timers;
   private final SchedulerMetrics metrics;
-  private final Holds holds;
+  private final BlockedPods holds;
   private BiConsumer<PodInfo, Boolean> onGate = (pod, closed) -> {};
   private @Nullable ShortcutCheck check;
   private int runs;
 
-  Gatekeeper(Map<String, List<PreEnqueuePlugin>> plugins, Timers timers, SchedulerMetrics metrics, Holds holds) {
+  Gatekeeper(Map<String, List<PreEnqueuePlugin>> plugins, Timers timers, SchedulerMetrics metrics, BlockedPods holds) {
     this.holds = holds;
     this.plugins = plugins;
     this.timers = timers;

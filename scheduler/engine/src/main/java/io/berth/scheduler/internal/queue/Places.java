@@ -9,7 +9,7 @@ import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.BlockedPods;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,13 +38,13 @@ final class Places {
   final BackoffQueue backoff;
   final UnschedulablePods pool;
   final InFlightEvents inFlight = new InFlightEvents();
-  final Cohorts cohorts;
+  final EquivalenceClasses classes;
   final RoomOffers offers;
   final Map<QueuePlace, Integer> resizeCounts = new EnumMap<>(QueuePlace.class);
 
   private final Timers timers;
   final Gatekeeper gatekeeper;
-  private final Holds holds;
+  private final BlockedPods holds;
   private final QueueMetrics metrics;
   private final SchedulingObserver observer;
   private final boolean popFromBackoff;
@@ -59,7 +59,7 @@ final class Places {
 
   Places(QueueSettings settings, QueueMetrics metrics, HintRunner hints, boolean popFromBackoff) {
     this.timers = settings.timers();
-    this.cohorts = new Cohorts(this, timers);
+    this.classes = new EquivalenceClasses(this, timers);
     this.holds = settings.holds();
     this.gatekeeper = new Gatekeeper(settings.preEnqueue(), timers, settings.metrics(), holds);
     this.metrics = metrics;
@@ -91,7 +91,7 @@ final class Places {
       }
       return;
     }
-    cohorts.wake(pod);
+    classes.wake(pod);
     if (strategy == QueueingStrategy.AFTER_BACKOFF && backoff.isBackingOff(pod)) {
       moveToBackoff(pod, event);
     } else {
@@ -105,7 +105,7 @@ final class Places {
    * @param fromBackoff whether it comes from the backoff queue, where its gates may have been checked
    */
   void moveToActive(QueuedPod pod, String event, boolean fromBackoff) {
-    cohorts.wake(pod);
+    classes.wake(pod);
     boolean checked = fromBackoff && popFromBackoff;
     if (!checked && isGated(pod, event)) {
       return;
@@ -116,7 +116,7 @@ final class Places {
     pod.setPlace(QueuePlace.ACTIVE);
     number(pod);
     active.add(pod);
-    cohorts.queued(pod);
+    classes.queued(pod);
     metrics.incoming(QueueMetrics.ACTIVE, event);
     notifyObserver(pod, PendingPod.Place.ACTIVE, event);
   }
@@ -131,7 +131,7 @@ final class Places {
     pod.setPlace(QueuePlace.BACKOFF);
     number(pod);
     backoff.add(pod);
-    cohorts.queued(pod);
+    classes.queued(pod);
     gangsBackOff |= pod.role instanceof Role.Member;
     metrics.incoming(QueueMetrics.BACKOFF, event);
     notifyObserver(pod, PendingPod.Place.BACKOFF, event);
@@ -149,8 +149,8 @@ final class Places {
     if (signature != null && roles != null) { // a member that was popped with a sibling may not have had its role yet
       pod.role = roles.apply(pod.pod());
     }
-    cohorts.failed(pod, signature);
-    if (signature == null && !cohorts.hasFollowers()) {
+    classes.failed(pod, signature);
+    if (signature == null && !classes.hasFollowers()) {
       pod.setPlaceInBacklog(null);
     } else if (!pod.keepsPlaceInBacklog()) {
       number(pod);
@@ -218,8 +218,8 @@ final class Places {
     while (pod != null && !pod.isElastic() && !pod.isResize() && roles != null && roles.apply(pod.pod()) instanceof Role.Elastic elastic) {
       pod.role = elastic;
       active.add(pod);
-      cohorts.queued(pod);
-      cohorts.wakeSuccessors();
+      classes.queued(pod);
+      classes.wakeSuccessors();
       pod = active.poll();
     }
     return pod;
@@ -239,7 +239,7 @@ final class Places {
   private void checkGates(QueuedPod pod) {
     gatekeeper.check(pod);
     if (pod.gated()) {
-      cohorts.remove(pod);
+      classes.remove(pod);
     }
   }
 
@@ -271,7 +271,7 @@ final class Places {
   /** Gates a pod of the pool if this plugin's PreEnqueue refuses it. */
   void gateIfRefused(QueuedPod pod, String plugin) {
     if (pod.place == QueuePlace.UNSCHEDULABLE && gatekeeper.checkOnly(plugin, pod) && pool.contains(pod)) {
-      cohorts.remove(pod);
+      classes.remove(pod);
       pool.reindex(pod);
       notifyObserver(pod, PendingPod.Place.GATED, QueueEvents.SCHEDULE_ATTEMPT_FAILURE);
     }
@@ -330,7 +330,7 @@ final class Places {
     if (signature != null) {
       remember(pod);
       addToPool(pod, QueueEvents.FREED_ROOM_TOO_SMALL);
-      cohorts.rest(pod, signature);
+      classes.rest(pod, signature);
     }
     return signature != null;
   }
@@ -340,7 +340,7 @@ final class Places {
     QueuedPod replaced = known.put(pod);
     if (replaced != null) {
       LOG.warn("pod {}: UID {} takes the place of {}, whose deletion was never told", pod.pod().key(), pod.uid(), replaced.uid());
-      cohorts.remove(replaced);
+      classes.remove(replaced);
       takeOut(replaced);
     }
   }
@@ -349,14 +349,14 @@ final class Places {
   void forget(QueuedPod pod) {
     offers.keyChanged(pod);
     known.remove(pod);
-    cohorts.remove(pod);
+    classes.remove(pod);
     takeOut(pod);
   }
 
   /** Takes a pod out of its place for an attempt, although it is not the head. */
   void take(QueuedPod pod) {
     known.remove(pod);
-    cohorts.wake(pod);
+    classes.wake(pod);
     takeOut(pod);
   }
 
@@ -372,8 +372,8 @@ final class Places {
 
   /** The pod's object has changed, and with it perhaps what it is ordered by. */
   void refresh(QueuedPod pod, PodInfo latest) {
-    if (pod.cohort != null && !PodVersions.areScheduledAlike(pod.pod(), latest)) {
-      cohorts.release(pod);
+    if (pod.peers != null && !PodVersions.areScheduledAlike(pod.pod(), latest)) {
+      classes.release(pod);
     }
     pod.refresh(latest);
     holds.refresh(latest);
@@ -392,7 +392,7 @@ final class Places {
       QueuedPod pod = known.find(uid);
       if (pod != null) {
         offers.keyChanged(pod);
-        cohorts.release(pod);
+        classes.release(pod);
       }
       if (pod != null && pod.place == QueuePlace.ACTIVE) {
         inActive.add(pod);

@@ -59,7 +59,7 @@ public final class QueueContents {
 
   /** Returns whether any pod is due for an attempt, now or after its backoff. */
   public boolean hasPodsInLine() {
-    return count(QueuePlace.ACTIVE) + count(QueuePlace.BACKOFF) > 0 || places.cohorts.hasWokenFollowers() || places.offers.hasLines();
+    return count(QueuePlace.ACTIVE) + count(QueuePlace.BACKOFF) > 0 || places.classes.hasWokenFollowers() || places.offers.hasLines();
   }
 
   /** Returns whether the pod with this UID rests only until freed room is offered to it. */
@@ -77,7 +77,7 @@ public final class QueueContents {
   /** Returns the pod that is retried for the pod with this UID, or {@code null}. */
   public @Nullable PodInfo leaderOf(String podUid) {
     QueuedPod pod = places.known.find(podUid);
-    QueuedPod leader = pod == null || pod.cohort == null || !pod.isFollower() ? null : pod.cohort.leader();
+    QueuedPod leader = pod == null || pod.peers == null || !pod.isFollower() ? null : pod.peers.leader();
     return leader == null ? null : leader.pod();
   }
 
@@ -99,7 +99,7 @@ public final class QueueContents {
     places.backoff.violations(found);
     places.pool.violations(found);
     places.inFlight.violations(found);
-    places.cohorts.violations(found);
+    places.classes.violations(found);
     found.addAll(nominator.violations());
     Set<QueuedPod> seen = new LinkedHashSet<>();
     placed(places.active.unsorted(), Set.of(QueuePlace.ACTIVE), seen, found);

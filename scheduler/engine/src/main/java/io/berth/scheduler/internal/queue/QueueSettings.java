@@ -6,7 +6,7 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.Timers;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.scheduler.SchedulingObserver;
-import io.berth.scheduler.internal.holds.Holds;
+import io.berth.scheduler.internal.holds.BlockedPods;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ public record QueueSettings(
     Executor executor,
     SchedulerMetrics metrics,
     SchedulingObserver observer,
-    Holds holds,
+    BlockedPods holds,
     FeatureGates gates,
     Limits limits) {
   /**
@@ -79,7 +79,7 @@ public record QueueSettings(
     private @Nullable Executor executor;
     private SchedulerMetrics metrics = SchedulerMetrics.NONE;
     private SchedulingObserver observer = SchedulingObserver.NONE;
-    private @Nullable Holds holds;
+    private @Nullable BlockedPods holds;
     private FeatureGates gates = FeatureGates.defaults();
     private Limits limits = Limits.DEFAULT;
 
@@ -134,7 +134,7 @@ public record QueueSettings(
     }
 
     /** The record of why pods are gated. */
-    public Builder holds(Holds given) {
+    public Builder holds(BlockedPods given) {
       holds = given;
       return this;
     }
@@ -162,7 +162,7 @@ public record QueueSettings(
           Objects.requireNonNull(executor, "executor"),
           metrics,
           observer,
-          holds == null ? new Holds(timers, executor, observer) : holds,
+          holds == null ? new BlockedPods(timers, executor, observer) : holds,
           gates,
           limits);
     }

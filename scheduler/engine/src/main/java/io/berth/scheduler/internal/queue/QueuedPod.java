@@ -24,7 +24,7 @@ public final class QueuedPod implements QueuedPodInfo {
   private Instant timestamp;
   /** The time that orders the pod for good, if failed attempts do not move it back. */
   private @Nullable Instant keptPlace;
-  /** The time that orders the pod while there are {@link Cohorts}. */
+  /** The time that orders the pod while there are {@link EquivalenceClasses}. */
   private @Nullable Instant placeInBacklog;
   private int attempts;
   private int unschedulableCount;
@@ -72,12 +72,12 @@ public final class QueuedPod implements QueuedPodInfo {
   long lookedAtBy;
 
   /** The equal pods that this pod leads or follows. */
-  Cohorts.@Nullable Cohort cohort;
+  EquivalenceClasses.@Nullable EquivalenceClass peers;
 
-  /** The number of its cohort's failures when the pod began to follow. */
-  int failuresOfCohort;
+  /** The number of its class's failures when the pod began to follow. */
+  int failuresOfClass;
 
-  /** True if the next attempt is made only because of {@link Cohorts}, so that its failure does not count for the backoff. */
+  /** True if the next attempt is made only because of {@link EquivalenceClasses}, so that its failure does not count for the backoff. */
   boolean extraAttempt;
 
   QueuedPod(PodInfo pod, Instant now) {
@@ -101,7 +101,7 @@ public final class QueuedPod implements QueuedPodInfo {
   }
 
   boolean isFollower() {
-    return cohort != null && !cohort.isLedBy(this);
+    return peers != null && !peers.isLedBy(this);
   }
 
   /** Returns whether the pod keeps its {@link #timestamp} and its {@link #sequence}. */

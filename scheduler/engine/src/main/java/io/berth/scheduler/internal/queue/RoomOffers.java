@@ -137,7 +137,7 @@ final class RoomOffers {
   /** Returns what the change means for a pod in the pool. A pod that joins a line stays there for now. */
   QueueingStrategy strategyFor(QueuedPod pod, Change change, Narrowing narrowing) {
     Long departure = change.departure;
-    String name = departure == null || pod.cohort == null ? null : requireNonNull(rule).lineOf(pod.pod());
+    String name = departure == null || pod.peers == null ? null : requireNonNull(rule).lineOf(pod.pod());
     if (departure == null || name == null) {
       return hints.worthRequeuing(pod, change.event, change.before, change.after, narrowing);
     }
@@ -164,7 +164,7 @@ final class RoomOffers {
     if (departure == null || !isAboutOneNode(plugin, pod)) {
       return false;
     }
-    String name = rests(pod) && pod.cohort != null ? requireNonNull(rule).lineOf(pod.pod()) : null;
+    String name = rests(pod) && pod.peers != null ? requireNonNull(rule).lineOf(pod.pod()) : null;
     if (name != null) {
       join(name, pod, departure, change.event.label());
     }
@@ -204,14 +204,14 @@ final class RoomOffers {
 
   /** A hold closes whole topology domains to a pod with a required anti-affinity. */
   private boolean isKeptOutOnlyThere(QueuedPod pod) {
-    return rule != null && ((rests(pod) && pod.cohort != null) || woken.containsKey(pod.uid())) && !pod.pod().hasRequiredAntiAffinity()
+    return rule != null && ((rests(pod) && pod.peers != null) || woken.containsKey(pod.uid())) && !pod.pod().hasRequiredAntiAffinity()
         && pod.unschedulablePlugins().stream().allMatch(plugin -> isAboutOneNode(plugin, pod));
   }
 
   private void noteWoken(QueuedPod pod, long departure) {
-    Cohorts.Cohort cohort = pod.cohort;
-    if (cohort != null) {
-      woken.put(pod.uid(), new Woken(pod, pod.pod(), cohort.signature(), departure));
+    EquivalenceClasses.EquivalenceClass peers = pod.peers;
+    if (peers != null) {
+      woken.put(pod.uid(), new Woken(pod, pod.pod(), peers.signature(), departure));
     }
   }
 
@@ -283,9 +283,9 @@ final class RoomOffers {
     return pod.place == QueuePlace.UNSCHEDULABLE && !pod.isFollower();
   }
 
-  /** A pod leaves its cohort when it changes. */
+  /** A pod leaves its class when it changes. */
   private static boolean mustBeRetried(QueuedPod pod) {
-    return pod.cohort == null;
+    return pod.peers == null;
   }
 
   /** Returns the rule's verdict, and reports a cycle that is spared. */

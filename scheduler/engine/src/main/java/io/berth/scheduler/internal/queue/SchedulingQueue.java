@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * next; in <em>backoff</em>, until its time is up or until nobody else waits; in the <em>unschedulable</em> pool, until an event
  * helps, a gate opens, or it has been there for too long; or <em>in flight</em>, from {@link #pop()} until {@link #done} or
  * {@link #addUnschedulableIfNotPresent}. What happens while a pod is in flight is remembered for it.
- * On request, an event in a long queue wakes only the first of equal pods; see {@link Cohorts}.
+ * On request, an event in a long queue wakes only the first of equal pods; see {@link EquivalenceClasses}.
  *
  * <p>A bound pod with a deferred resize takes the same way, unseen by the observer and by the gauges of pending pods.
  *
@@ -220,21 +220,21 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     pod.nextResize = null;
     pod.startAttempt();
     places.inFlight.begin(pod);
-    places.cohorts.popped(pod);
+    places.classes.popped(pod);
     places.offers.attemptBegins(pod);
     settle();
   }
 
   /** Must be called after each cycle, before the next pop. Wakes the pods whose turn comes after those that the cycle has placed. */
   public void cycleEnded() {
-    if (places.cohorts.cycleEnded()) {
+    if (places.classes.cycleEnded()) {
       settle();
     }
   }
 
-  /** Lets equal pods form {@link Cohorts} while at least so many pods are queued. */
-  public void formCohortsFrom(int queuedPods) {
-    places.cohorts.useFrom(queuedPods);
+  /** Lets equal pods form {@link EquivalenceClasses} while at least so many pods are queued. */
+  public void formClassesFrom(int queuedPods) {
+    places.classes.useFrom(queuedPods);
   }
 
   /** Sets the rule by which {@link RoomOffers} pulls pods, and the callback for each pod that it passes over. */
@@ -249,7 +249,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
 
   /** Returns whether a failed attempt should come with a signature. */
   public boolean wantsSignatures() {
-    return places.cohorts.areInUse();
+    return places.classes.areInUse();
   }
 
   /** Has pods of equal priority ordered by their age instead of their last attempt. Call it before the first pod is added. */
@@ -299,7 +299,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     QueuedPod pod = places.inFlight.find(podUid);
     if (pod != null) {
       pod.setPlace(null);
-      places.cohorts.remove(pod);
+      places.classes.remove(pod);
       places.inFlight.end(podUid);
       if (pod.nextResize != null && !closed) {
         add(pod.nextResize);
@@ -343,7 +343,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     places.remember(attempt);
     places.requeue(attempt, strategy, QueueEvents.SCHEDULE_ATTEMPT_FAILURE);
     if (shared != null) {
-      places.cohorts.rest(attempt, shared);
+      places.classes.rest(attempt, shared);
     }
     LOG.debug("{} after a failed attempt, rejected by {}", attempt, by);
     settle();
@@ -464,11 +464,11 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    * A gang's member equals its leader only for the plugins that have rejected them in a cycle.
    */
   private static @Nullable QueuedPod retriedFor(QueuedPod pod, String plugin) {
-    Cohorts.Cohort cohort = pod.cohort;
-    if (cohort == null || !pod.isFollower()) {
+    EquivalenceClasses.EquivalenceClass peers = pod.peers;
+    if (peers == null || !pod.isFollower()) {
       return pod;
     }
-    return pod.role instanceof Role.Member && !pod.rejectedBy(plugin) ? cohort.leader() : null;
+    return pod.role instanceof Role.Member && !pod.rejectedBy(plugin) ? peers.leader() : null;
   }
 
   /**
@@ -476,7 +476,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
    * for being a follower. Events that a failed attempt causes do not count, or two gangs could wake each other without a pause.
    */
   public void roomMayHaveGrown() {
-    if (places.cohorts.wouldStillBeRetrying()) {
+    if (places.classes.wouldStillBeRetrying()) {
       places.endBackoffOfRejected();
       settle();
     } else {
@@ -551,7 +551,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     for (QueuedPod pod : overdue) {
       if (places.pool.contains(pod)) {
         places.pool.remove(pod);
-        places.cohorts.flush(pod, now);
+        places.classes.flush(pod, now);
         places.requeue(pod, QueueingStrategy.AFTER_BACKOFF, QueueEvents.UNSCHEDULABLE_TIMEOUT.label());
       }
     }
@@ -564,7 +564,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   /** After each change: timers are set for what is due next, and gauges are told. */
   private void settle() {
     if (!closed) {
-      places.cohorts.wakeSuccessors();
+      places.classes.wakeSuccessors();
     }
     places.putMinimumsBeforeElastic();
     if (!closed) {

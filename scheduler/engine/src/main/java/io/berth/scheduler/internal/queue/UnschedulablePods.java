@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pods that wait for an event, or for a gate to open. Indexed by the plugins that rejected them, so that an event costs nothing for
- * pods that it cannot help; a gated pod only by the plugin that gates it. A {@linkplain Cohorts follower} is not indexed, nor a pod that
- * its gate will activate.
+ * Pods that wait for an event, or for a gate to open. Indexed by the plugins that rejected them, so that an event costs nothing for pods
+ * that it cannot help; a gated pod only by the plugin that gates it. A {@linkplain EquivalenceClasses follower} is not indexed, nor a pod
+ * that its gate will activate.
  *
  * <p>Source: pkg/scheduler/backend/queue/unschedulable_entities.go, v1.38.0-rc.0, without an index there.
  */

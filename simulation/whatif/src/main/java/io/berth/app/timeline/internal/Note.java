@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param hold the new state of some held room
  */
 public record Note(String topic, String what, String text, String pod, Tone tone, @Nullable Card card, @Nullable Resources requests,
-    @Nullable Hold hold) {
+    @Nullable HeldPlaces hold) {
   /** The colour of a note or a card. */
   public enum Tone {
     PLAIN,
@@ -51,7 +51,7 @@ public record Note(String topic, String what, String text, String pod, Tone tone
   }
 
   /** Returns a copy that begins, changes or ends a hold. */
-  public Note holding(Hold value) {
+  public Note holding(HeldPlaces value) {
     return new Note(topic, what, text, pod, tone, card, requests, value);
   }
 }

@@ -1,6 +1,7 @@
 package io.berth.app.workload.internal;
 
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.ReplicaNames;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -97,15 +98,10 @@ final class Ownership {
   }
 
   private static @Nullable Deployment deploymentOfOrphan(Pod pod, InMemoryCluster cluster) {
-    OwnerReference owner = OwnerReferences.controllerOf(pod);
-    if (owner == null || !owner.getKind().equals("ReplicaSet") || Workloads.owner(pod, cluster) != null) {
-      return null;
-    }
-    String suffix = "-" + pod.getMetadata().getLabels().get(TEMPLATE_HASH);
-    String name = owner.getName();
-    return name.endsWith(suffix)
-        ? cluster.get(Workloads.DEPLOYMENTS, pod.getMetadata().getNamespace(), name.substring(0, name.length() - suffix.length()))
-        : null;
+    return ReplicaNames.deploymentOf(pod)
+        .filter(name -> pod.getMetadata().getLabels().containsKey(TEMPLATE_HASH) && Workloads.owner(pod, cluster) == null)
+        .map(name -> cluster.get(Workloads.DEPLOYMENTS, pod.getMetadata().getNamespace(), name))
+        .orElse(null);
   }
 
   private static ReplicaSet replicaSet(Deployment deployment, List<Pod> pods, boolean current) {

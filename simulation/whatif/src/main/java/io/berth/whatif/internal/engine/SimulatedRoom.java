@@ -4,7 +4,7 @@ import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.TimeText;
 import io.berth.app.timeline.internal.Card;
-import io.berth.app.timeline.internal.Hold;
+import io.berth.app.timeline.internal.HeldPlaces;
 import io.berth.app.timeline.internal.Note;
 import io.berth.app.timeline.internal.Note.Tone;
 import io.berth.framework.Timers;
@@ -43,7 +43,7 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
   private final List<Entry> brakes = new ArrayList<>();
   private final Map<String, RoomRequest> requestsByVictim = new HashMap<>();
   private final IdentityHashMap<Reservation, String> holdIds = new IdentityHashMap<>();
-  private final Map<String, Hold> jobHolds = new HashMap<>();
+  private final Map<String, HeldPlaces> jobHolds = new HashMap<>();
   private Consumer<Note> notes = note -> {};
 
   /** A line of the report's table, and the same for JSON. */
@@ -69,7 +69,7 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
   public void opened(Reservation reservation) {
     reservations.add(reservation);
     RoomRequest request = reservation.request();
-    Hold hold = hold("request " + reservations.size(), request.placements());
+    HeldPlaces hold = hold("request " + reservations.size(), request.placements());
     holdIds.put(reservation, hold.id());
     notes.accept(note("roomRequested", request, request.plugin() + " begins a ", "", Tone.HOLD).holding(hold));
   }
@@ -106,10 +106,10 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
 
   @Override
   public void holdChosen(JobHold chosen) {
-    Hold hold = hold(chosen.job(), chosen.placements());
-    Hold before = jobHolds.put(hold.id(), hold);
+    HeldPlaces hold = hold(chosen.job(), chosen.placements());
+    HeldPlaces before = jobHolds.put(hold.id(), hold);
     if (!hold.equals(before)) {
-      List<String> nodes = hold.places().stream().map(Hold.Place::node).distinct().sorted().toList();
+      List<String> nodes = hold.places().stream().map(HeldPlaces.Place::node).distinct().sorted().toList();
       String where = nodes.stream().limit(MAX_NAMED_NODES).collect(Collectors.joining(", "))
           + (nodes.size() > MAX_NAMED_NODES ? " and " + (nodes.size() - MAX_NAMED_NODES) + " more nodes" : "");
       String text = "room is " + (before == null ? "" : "now ") + "held for " + chosen.job() + " on " + where
@@ -125,9 +125,9 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
         .holding(hold(ended.job(), List.of())));
   }
 
-  private static Hold hold(String id, List<RoomRequest.Placement> placements) {
-    return new Hold(id, placements.stream()
-        .map(each -> new Hold.Place(each.pod().key(), each.node(), each.pod().resources().onNode(), each.standIn())).toList());
+  private static HeldPlaces hold(String id, List<RoomRequest.Placement> placements) {
+    return new HeldPlaces(id, placements.stream()
+        .map(each -> new HeldPlaces.Place(each.pod().key(), each.node(), each.pod().resources().onNode(), each.standIn())).toList());
   }
 
   private static Note note(String what, JobHold hold, String text) {

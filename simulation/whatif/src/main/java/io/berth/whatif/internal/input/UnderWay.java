@@ -8,6 +8,7 @@ import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.internal.nodes.NodeStates;
@@ -47,9 +48,6 @@ public final class UnderWay {
 
   /** Pods get as long to start as nodes do. */
   private static final Duration LONGEST_START = NodeStates.LONGEST_START;
-
-  /** The time after its grace period from which a pod hangs, as for the scheduler's evictions. */
-  private static final Duration OVERRUN = Duration.ofSeconds(30);
 
   private final Instant now;
   private final Set<String> leavingNodes;
@@ -183,7 +181,7 @@ public final class UnderWay {
   /** Reports the terminating pods whose end or replacement is in doubt. */
   public void warnOfDoubts(Problems problems) {
     for (Pod pod : terminatingPods) {
-      if (!isWithin(OVERRUN, pod.getMetadata().getDeletionTimestamp())) {
+      if (!isWithin(PodAges.GRACE_OVERRUN, pod.getMetadata().getDeletionTimestamp())) {
         problems.guess("hanging pod", new Problem(null, Workloads.subject(pod), "",
             "is still terminating after its grace period, and is assumed to end", "check its finalizers and its node"));
       }

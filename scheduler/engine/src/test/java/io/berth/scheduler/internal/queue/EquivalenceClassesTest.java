@@ -10,7 +10,7 @@ import static io.berth.scheduler.internal.queue.QueueHarness.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-class CohortsTest {
+class EquivalenceClassesTest {
   private static final int MANY = 200;
   private static final String FIT = "Fit";
 
@@ -23,7 +23,7 @@ class CohortsTest {
 
   /** Lets pods p0, p1 and so on fail once. Even and odd pods have signatures of their own, unless there is one shape only. */
   private void backlog(int shapes) {
-    queue.formCohortsFrom(MANY / 2);
+    queue.formClassesFrom(MANY / 2);
     IntStream.range(0, MANY).forEach(i -> queue.add(pod("p" + i)));
     IntStream.range(0, MANY).forEach(i -> fail("p" + i, i % shapes, Duration.ZERO));
     harness.time.advance(Duration.ofSeconds(20));

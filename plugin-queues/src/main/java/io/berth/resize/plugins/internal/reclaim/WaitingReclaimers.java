@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the idle one. That would put its queue above its quota, the owner would reclaim both nodes, and two jobs would be lost for nothing. To
  * find that out, a trial starts the winner, and the owners repeat their own search in it.
  */
-public final class WaitingOwners implements Remedies.Owners {
+public final class WaitingReclaimers implements Remedies.Reclaimers {
   /** The owners ignore the minimum run times that end within this time. */
   private static final Duration SOON = Duration.ofMinutes(10);
 
@@ -40,7 +40,7 @@ public final class WaitingOwners implements Remedies.Owners {
   /** By queue and UID, since the last pass over the backlog began. */
   private final Map<String, Map<String, PodInfo>> byQueue = new LinkedHashMap<>();
 
-  WaitingOwners(SharedFairShare shared, Handle handle) {
+  WaitingReclaimers(SharedFairShare shared, Handle handle) {
     this.shared = shared;
     this.handle = handle;
   }

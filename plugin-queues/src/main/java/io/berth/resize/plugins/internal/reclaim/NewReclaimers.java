@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>A pod steps back only once, so a stream of new owners cannot keep it waiting.
  */
-public final class NewOwners {
+public final class NewReclaimers {
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Handle handle;
@@ -35,7 +35,7 @@ public final class NewOwners {
   /** The keys of the pending pods that have stepped back. */
   private final Set<String> steppedBack = new HashSet<>();
 
-  NewOwners(SharedFairShare shared, Handle handle) {
+  NewReclaimers(SharedFairShare shared, Handle handle) {
     this.shared = shared;
     this.queues = shared.queues;
     this.handle = handle;

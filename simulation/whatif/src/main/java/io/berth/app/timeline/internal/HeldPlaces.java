@@ -9,7 +9,7 @@ import java.util.List;
  * @param id the same for all states of one hold
  * @param places empty once the hold has ended
  */
-public record Hold(String id, List<Place> places) {
+public record HeldPlaces(String id, List<Place> places) {
   /**
    * The room for one pod.
    *
@@ -21,7 +21,7 @@ public record Hold(String id, List<Place> places) {
   public record Place(String pod, String node, Resources requests, boolean standIn) {}
 
   /** Copies the list. */
-  public Hold {
+  public HeldPlaces {
     places = List.copyOf(places);
   }
 }

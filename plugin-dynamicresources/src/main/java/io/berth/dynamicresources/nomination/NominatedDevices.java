@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The devices that are held for nominated pods. Holds are keyed by pod and node, so removing an old nomination leaves a new one alone.
  * Changed on the scheduler's thread; Filter may read it from other threads while that thread waits.
  */
-final class Holds {
+final class NominatedDevices {
 
   private record Key(String podUid, String node) {}
 
@@ -28,7 +28,7 @@ final class Holds {
   private final NodeChanges changes;
   private int withDevices;
 
-  Holds(NodeChanges changes) {
+  NominatedDevices(NodeChanges changes) {
     this.changes = changes;
   }
 

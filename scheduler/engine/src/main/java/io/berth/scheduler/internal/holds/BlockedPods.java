@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** The record of which plugins hold which pods, why, and since when. Every view and report reads it. Owned by the scheduler's thread. */
-public final class Holds {
+public final class BlockedPods {
   /**
    * The delay of the first report, and the least time between two. A report updates the pod, which may run PreEnqueue again: without
    * the interval a reason that differs on every call would be written in a tight loop.
@@ -25,7 +25,7 @@ public final class Holds {
   /** The pause after a failed report doubles this many times at most. */
   private static final int MAX_DOUBLINGS = 6;
 
-  private final Map<String, Hold> byUid = new LinkedHashMap<>();
+  private final Map<String, BlockedPod> byUid = new LinkedHashMap<>();
   private final Timers timers;
   private final Executor thread;
   private final SchedulingObserver observer;
@@ -51,7 +51,7 @@ public final class Holds {
   }
 
   /** Creates an empty record that reports nothing yet. */
-  public Holds(Timers timers, Executor thread, SchedulingObserver observer) {
+  public BlockedPods(Timers timers, Executor thread, SchedulingObserver observer) {
     this.timers = timers;
     this.thread = thread;
     this.observer = observer;
@@ -65,12 +65,12 @@ public final class Holds {
   /** Starts the reports. Until the first lists are complete, a plugin may hold a pod for an object that merely has not arrived yet. */
   public void startReporting() {
     reporting = true;
-    byUid.values().forEach(Hold::scheduleReport);
+    byUid.values().forEach(BlockedPod::scheduleReport);
   }
 
   /** Records that exactly these plugins hold the pod now, for these reasons. */
   public void hold(PodInfo pod, Stage stage, Map<String, String> reasons) {
-    Hold hold = byUid.computeIfAbsent(pod.uid(), uid -> new Hold(PodWait.held(pod, stage, timers.now(), Map.of())));
+    BlockedPod hold = byUid.computeIfAbsent(pod.uid(), uid -> new BlockedPod(PodWait.held(pod, stage, timers.now(), Map.of())));
     if (hold.state.stage() != stage || !hold.state.holds().equals(reasons)) {
       hold.change(PodWait.held(pod, stage, hold.state.since(), reasons));
     } else if (reporter != null && hold.reported.renewEvent(timers.now())) { // the scheduling queue checks its gates every few minutes
@@ -80,7 +80,7 @@ public final class Holds {
 
   /** Has the pod's hold, if it has one, described again. */
   public void reasonChanged(String uid) {
-    Hold hold = byUid.get(uid);
+    BlockedPod hold = byUid.get(uid);
     if (hold != null) {
       hold.scheduleReport();
     }
@@ -98,7 +98,7 @@ public final class Holds {
 
   /** Takes a new version of a queued pod. */
   public void refresh(PodInfo pod) {
-    Hold hold = byUid.get(pod.uid());
+    BlockedPod hold = byUid.get(pod.uid());
     if (hold == null) {
       return;
     }
@@ -111,7 +111,7 @@ public final class Holds {
 
   /** Ends the pod's hold, if it has one. */
   public void release(String uid) {
-    Hold hold = byUid.remove(uid);
+    BlockedPod hold = byUid.remove(uid);
     if (hold != null && hold.timer != null) {
       hold.timer.cancel();
     }
@@ -119,7 +119,7 @@ public final class Holds {
 
   /** Returns the pod's hold, or {@code null}. */
   public @Nullable PodWait find(String uid) {
-    Hold hold = byUid.get(uid);
+    BlockedPod hold = byUid.get(uid);
     return hold == null ? null : hold.state;
   }
 
@@ -134,7 +134,7 @@ public final class Holds {
     uids().forEach(this::release);
   }
 
-  private final class Hold {
+  private final class BlockedPod {
     private PodWait state;
     private Instant earliestReport;
     private PublishedMessage reported = new PublishedMessage();
@@ -142,7 +142,7 @@ public final class Holds {
     private int failures;
     private Timers.@Nullable Timer timer;
 
-    Hold(PodWait state) {
+    BlockedPod(PodWait state) {
       this.state = state;
       this.earliestReport = state.since().plus(REPORT_INTERVAL);
     }

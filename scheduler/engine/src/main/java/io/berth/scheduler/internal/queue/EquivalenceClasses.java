@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets one pod be retried for all waiting pods that are equal to it.
  *
- * <p>Pods whose attempts fail with the same signature and the same backoff form a <em>cohort</em>. The first of them in the queue's order
- * is its <em>leader</em>, and waits like any other pod. The <em>followers</em> are in the unschedulable pool, where events do not find
- * them. If the leader is retried and fails as before, that counts as a failed attempt of each follower. After any other outcome the next
- * pod becomes the leader, and is woken before the next pop.
+ * <p>Pods whose attempts fail with the same signature and the same backoff form an <em>equivalence class</em>. The first of them in the
+ * queue's order is its <em>leader</em>, and waits like any other pod. The <em>followers</em> are in the unschedulable pool, where events do
+ * not find them. If the leader is retried and fails as before, that counts as a failed attempt of each follower. After any other outcome
+ * the next pod becomes the leader, and is woken before the next pop.
  *
  * <p>For example, 1,000 equal pods wait, and a running pod ends. The leader is placed, the second pod fails, and the other 998 are not
  * touched. If 10 pods end, there are 11 attempts.
@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
  *     '--the leader fails as before-'   '-------------------------the first follower is woken-------------------------'
  * </pre>
  *
- * <p>No wake-up is lost: a cohort rests only while its leader does, after a real attempt. So whatever would have woken a follower wakes
- * the leader, be it an event, a timer or the end of a hold. A follower that is activated or changed leaves its cohort. So does one that
+ * <p>No wake-up is lost: a class rests only while its leader does, after a real attempt. So whatever would have woken a follower wakes
+ * the leader, be it an event, a timer or the end of a hold. A follower that is activated or changed leaves its class. So does one that
  * has been in the pool for too long, which renews its condition.
  *
- * <p>Pods that are all retried keep their order. A leader must therefore not fall behind its followers, nor another pod behind a cohort,
+ * <p>Pods that are all retried keep their order. A leader must therefore not fall behind its followers, nor another pod behind a class,
  * so failed attempts do not move a pod back while there are followers.
  */
-final class Cohorts {
+final class EquivalenceClasses {
   private static final Duration LONGEST_SPARED = Duration.ofSeconds(10);
 
   /** Members have equal priorities and roles, and keep their places, so this order never changes. */
@@ -52,9 +52,9 @@ final class Cohorts {
 
   private final Places places;
   private final Timers timers;
-  private final Map<Key, Cohort> resting = new HashMap<>();
-  private final Set<Cohort> woken = new LinkedHashSet<>();
-  private final Deque<Cohort> withoutLeader = new ArrayDeque<>();
+  private final Map<Key, EquivalenceClass> resting = new HashMap<>();
+  private final Set<EquivalenceClass> woken = new LinkedHashSet<>();
+  private final Deque<EquivalenceClass> withoutLeader = new ArrayDeque<>();
   /** Former followers that may have missed an event. */
   private final Deque<QueuedPod> released = new ArrayDeque<>();
   /** The leaders that the current cycle has popped. */
@@ -71,7 +71,7 @@ final class Cohorts {
   private record Key(Failure failure, Object backoff) {}
 
   /** Equal pods. One without followers exists only while it rests, so that others can join it. */
-  static final class Cohort {
+  static final class EquivalenceClass {
     private final NavigableSet<QueuedPod> followers = new TreeSet<>(ORDER);
     private Key key;
     private @Nullable QueuedPod leader;
@@ -80,10 +80,10 @@ final class Cohorts {
     private Instant failedAt = Instant.MIN;
     /** True once the leader has reached the active queue, where the followers would be by now too. */
     private boolean active;
-    /** True if the cohort has lost its leader while it rested, so that nothing has happened that could help it. */
+    /** True if the class has lost its leader while it rested, so that nothing has happened that could help it. */
     private boolean onlyLostLeader;
 
-    private Cohort(Key key, QueuedPod leader) {
+    private EquivalenceClass(Key key, QueuedPod leader) {
       this.key = key;
       this.leader = leader;
     }
@@ -101,7 +101,7 @@ final class Cohorts {
     }
   }
 
-  Cohorts(Places places, Timers timers) {
+  EquivalenceClasses(Places places, Timers timers) {
     this.places = places;
     this.timers = timers;
   }
@@ -121,28 +121,28 @@ final class Cohorts {
 
   /** Returns whether pods in the pool wait only for their leader's turn. */
   boolean hasWokenFollowers() {
-    return woken.stream().anyMatch(cohort -> !cohort.followers.isEmpty());
+    return woken.stream().anyMatch(peers -> !peers.followers.isEmpty());
   }
 
   /** Must be called when a pod's attempt has failed, before the pod is put anywhere. */
   void failed(QueuedPod pod, @Nullable Object signature) {
-    Cohort cohort = pod.cohort;
-    if (cohort != null && signature != null && cohort.key.failure.equals(new Failure(signature, pod.role))) {
-      if (!cohort.onlyLostLeader) {
-        failedForAll(cohort, pod);
+    EquivalenceClass peers = pod.peers;
+    if (peers != null && signature != null && peers.key.failure.equals(new Failure(signature, pod.role))) {
+      if (!peers.onlyLostLeader) {
+        failedForAll(peers, pod);
       }
-      cohort.active = false;
-      cohort.onlyLostLeader = false;
+      peers.active = false;
+      peers.onlyLostLeader = false;
     } else {
       remove(pod);
     }
   }
 
-  private void failedForAll(Cohort cohort, QueuedPod leader) {
-    cohort.failures++;
-    cohort.failedAt = leader.queuedAt();
+  private void failedForAll(EquivalenceClass peers, QueuedPod leader) {
+    peers.failures++;
+    peers.failedAt = leader.queuedAt();
     if (!places.mayPopEarly(leader)) {
-      spare(cohort.followers.size());
+      spare(peers.followers.size());
     }
   }
 
@@ -167,15 +167,15 @@ final class Cohorts {
       return;
     }
     var key = new Key(new Failure(signature, pod.role), places.backoff.stageOf(pod));
-    Cohort own = pod.cohort == null ? new Cohort(key, pod) : pod.cohort;
-    pod.cohort = own;
+    EquivalenceClass own = pod.peers == null ? new EquivalenceClass(key, pod) : pod.peers;
+    pod.peers = own;
     own.key = key;
     own.active = false;
     woken.remove(own);
     resting.merge(key, own, (a, b) -> a.followers.size() < b.followers.size() ? merge(a, b) : merge(b, a));
   }
 
-  private Cohort merge(Cohort smaller, Cohort larger) {
+  private EquivalenceClass merge(EquivalenceClass smaller, EquivalenceClass larger) {
     for (QueuedPod pod : List.copyOf(smaller.followers)) {
       unfollow(pod, smaller);
       follow(pod, larger);
@@ -184,35 +184,35 @@ final class Cohorts {
     QueuedPod b = requireNonNull(larger.leader);
     boolean changesLeader = ORDER.compare(a, b) < 0;
     QueuedPod second = changesLeader ? b : a;
-    a.cohort = larger;
+    a.peers = larger;
     larger.leader = changesLeader ? a : b;
     follow(second, larger);
     places.pool.reindex(second);
     return larger;
   }
 
-  private void follow(QueuedPod pod, Cohort cohort) {
-    pod.cohort = cohort;
-    pod.failuresOfCohort = cohort.failures;
-    cohort.followers.add(pod);
+  private void follow(QueuedPod pod, EquivalenceClass peers) {
+    pod.peers = peers;
+    pod.failuresOfClass = peers.failures;
+    peers.followers.add(pod);
     followers++;
   }
 
-  private void unfollow(QueuedPod pod, Cohort cohort) {
-    cohort.followers.remove(pod);
+  private void unfollow(QueuedPod pod, EquivalenceClass peers) {
+    peers.followers.remove(pod);
     followers--;
-    pod.cohort = null;
-    if (cohort.failures > pod.failuresOfCohort) {
-      pod.othersFailedForIt(cohort.failures - pod.failuresOfCohort, cohort.failedAt);
+    pod.peers = null;
+    if (peers.failures > pod.failuresOfClass) {
+      pod.othersFailedForIt(peers.failures - pod.failuresOfClass, peers.failedAt);
     }
   }
 
   /** Must be called before a pod leaves the pool for another attempt. A leader keeps its followers, and a follower goes alone. */
   void wake(QueuedPod pod) {
-    Cohort cohort = pod.cohort;
-    if (cohort != null && cohort.isLedBy(pod) && !cohort.followers.isEmpty()) {
-      resting.remove(cohort.key, cohort);
-      woken.add(cohort);
+    EquivalenceClass peers = pod.peers;
+    if (peers != null && peers.isLedBy(pod) && !peers.followers.isEmpty()) {
+      resting.remove(peers.key, peers);
+      woken.add(peers);
     } else {
       remove(pod);
     }
@@ -220,19 +220,19 @@ final class Cohorts {
 
   /** Must be called when a pod has entered the active or the backoff queue, or has got another role there. */
   void queued(QueuedPod pod) {
-    Cohort cohort = pod.cohort;
-    if (cohort == null) {
+    EquivalenceClass peers = pod.peers;
+    if (peers == null) {
       return;
     }
-    cohort.active |= pod.place == QueuePlace.ACTIVE;
-    if (!pod.role.equals(cohort.key.failure.role)) {
+    peers.active |= pod.place == QueuePlace.ACTIVE;
+    if (!pod.role.equals(peers.key.failure.role)) {
       remove(pod); // the followers must not wait for its new place in the order
     }
   }
 
   /** Must be called when a pod's attempt begins. */
   void popped(QueuedPod pod) {
-    if (pod.cohort != null) {
+    if (pod.peers != null) {
       popped.add(pod);
       poppedAt = timers.now();
     }
@@ -245,24 +245,24 @@ final class Cohorts {
     return !withoutLeader.isEmpty() || !released.isEmpty();
   }
 
-  /** Takes a pod out of its cohort. A follower must then leave the pool, or be indexed again. */
+  /** Takes a pod out of its class. A follower must then leave the pool, or be indexed again. */
   void remove(QueuedPod pod) {
-    Cohort cohort = pod.cohort;
-    if (cohort == null) {
+    EquivalenceClass peers = pod.peers;
+    if (peers == null) {
       return;
     }
-    if (!cohort.isLedBy(pod)) {
-      unfollow(pod, cohort);
+    if (!peers.isLedBy(pod)) {
+      unfollow(pod, peers);
       return;
     }
-    pod.cohort = null;
-    cohort.leader = null;
-    cohort.onlyLostLeader |= resting.remove(cohort.key, cohort);
-    woken.add(cohort);
-    withoutLeader.add(cohort);
+    pod.peers = null;
+    peers.leader = null;
+    peers.onlyLostLeader |= resting.remove(peers.key, peers);
+    woken.add(peers);
+    withoutLeader.add(peers);
   }
 
-  /** Takes a pod that may no longer equal the others out of its cohort. Calls no plugin. */
+  /** Takes a pod that may no longer equal the others out of its class. Calls no plugin. */
   void release(QueuedPod pod) {
     boolean followed = pod.isFollower();
     remove(pod);
@@ -274,17 +274,17 @@ final class Cohorts {
 
   /** Marks a pod that has been in the pool for too long. If its leader has been retried meanwhile, the pod's backoff does not change. */
   void flush(QueuedPod pod, Instant now) {
-    Cohort cohort = pod.isFollower() ? pod.cohort : null;
-    if (cohort == null || !woken.contains(cohort)) {
+    EquivalenceClass peers = pod.isFollower() ? pod.peers : null;
+    if (peers == null || !woken.contains(peers)) {
       pod.flush(now);
-      pod.extraAttempt = cohort != null && cohort.failures > pod.failuresOfCohort;
+      pod.extraAttempt = peers != null && peers.failures > pod.failuresOfClass;
     } else {
       pod.flush(now);
       pod.flushCameToNothing(); // an event has woken it before
     }
   }
 
-  /** Wakes the released pods, and a new leader for each cohort that has lost its own. */
+  /** Wakes the released pods, and a new leader for each class that has lost its own. */
   void wakeSuccessors() {
     if (waking) { // PreEnqueue may call the queue
       return;
@@ -309,37 +309,37 @@ final class Cohorts {
     }
   }
 
-  private void wakeFirst(Cohort cohort) {
-    if (cohort.followers.isEmpty()) {
-      woken.remove(cohort);
+  private void wakeFirst(EquivalenceClass peers) {
+    if (peers.followers.isEmpty()) {
+      woken.remove(peers);
       return;
     }
-    QueuedPod first = cohort.followers.first();
-    unfollow(first, cohort);
-    first.cohort = cohort;
-    cohort.leader = first;
-    first.extraAttempt = cohort.onlyLostLeader;
-    places.requeue(first, cohort.active ? QueueingStrategy.IMMEDIATELY : QueueingStrategy.AFTER_BACKOFF, QueueEvents.EQUAL_POD_LEFT);
+    QueuedPod first = peers.followers.first();
+    unfollow(first, peers);
+    first.peers = peers;
+    peers.leader = first;
+    first.extraAttempt = peers.onlyLostLeader;
+    places.requeue(first, peers.active ? QueueingStrategy.IMMEDIATELY : QueueingStrategy.AFTER_BACKOFF, QueueEvents.EQUAL_POD_LEFT);
   }
 
   void violations(List<String> found) {
     int counted = 0;
-    for (Cohort cohort : Stream.concat(resting.values().stream(), woken.stream()).toList()) {
-      QueuedPod leader = cohort.leader;
+    for (EquivalenceClass peers : Stream.concat(resting.values().stream(), woken.stream()).toList()) {
+      QueuedPod leader = peers.leader;
       boolean rests = leader != null && leader.place == QueuePlace.UNSCHEDULABLE;
-      if (leader == null ? !withoutLeader.contains(cohort) : !cohort.equals(leader.cohort) || leader.place == null || leader.gated()) {
-        found.add("cohorts: " + cohort.followers + " wait for " + leader + ", which will not be retried for them");
+      if (leader == null ? !withoutLeader.contains(peers) : !peers.equals(leader.peers) || leader.place == null || leader.gated()) {
+        found.add("equal pods: " + peers.followers + " wait for " + leader + ", which will not be retried for them");
       }
-      if (rests == woken.contains(cohort)) {
-        found.add("cohorts: the cohort of " + leader + (rests ? " is woken" : " rests"));
+      if (rests == woken.contains(peers)) {
+        found.add("equal pods: the class of " + leader + (rests ? " is woken" : " rests"));
       }
-      cohort.followers.stream().filter(pod -> pod.place != QueuePlace.UNSCHEDULABLE || !cohort.equals(pod.cohort))
-          .forEach(pod -> found.add("cohorts: " + pod + " still follows " + leader));
-      counted += cohort.followers.size();
+      peers.followers.stream().filter(pod -> pod.place != QueuePlace.UNSCHEDULABLE || !peers.equals(pod.peers))
+          .forEach(pod -> found.add("equal pods: " + pod + " still follows " + leader));
+      counted += peers.followers.size();
     }
     long inPool = places.pool.all().stream().filter(QueuedPod::isFollower).count();
     if (counted != followers || inPool != followers) {
-      found.add("cohorts: " + followers + " followers, but " + counted + " in cohorts and " + inPool + " in the pool");
+      found.add("equal pods: " + followers + " followers, but " + counted + " in classes and " + inPool + " in the pool");
     }
   }
 }
