@@ -341,4 +341,27 @@ class LostNodesScenarioTest {
 
     assertThat(GpuOutcome.of(story, "2m", folder).message("train")).contains("But node n0 is still starting");
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aGangWhosePlaceAHigherPriorityTakesLooksForAnotherAtOnce(boolean claims) throws IOException {
+    GpuOutcome outcome = play(nodes(claims, 3).queue("research", 16).queue("serving", 8).at("0s", job("second", "research", 8).on("n1"),
+        job("first", "research", 8).on("n0").priority("best-effort").spec("terminationGracePeriodSeconds: 300"))
+        .at("10m", job("gang", "research", 8).gang(2).priority("urgent")).at("11m", slowService("llm")));
+
+    assertThat(outcome.minutes("preempted", "first")).containsExactly(10);
+    assertThat(outcome.minutes("preempted", "second")).containsExactly(11);
+    assertThat(outcome.starts("gang")).containsExactly(15, 15);
+  }
+
+  @Test
+  void theRequestForALostMemberEndsWhenTheGangIsEvicted() throws IOException {
+    GpuOutcome outcome = play(nodes(false, 3).queue("research", 16)
+        .at("0s", job("slow", "students", 8).on("n2").spec("terminationGracePeriodSeconds: 300"))
+        .at("1m", job("gang", "research", 8).gang(2)).step("10m", "delete: node/n0")
+        .at("11m", job("urgent", "research", 8).priority("urgent").on("n1")));
+
+    assertThat(outcome.report().get("requests").get(0).get("reason").asString()).isEqualTo("the gang's running members are evicted");
+    assertThat(outcome.minutes("roomAbandoned", "gang")).containsExactly(11);
+  }
 }

@@ -201,4 +201,14 @@ class NewNodesScenarioTest {
         besideVictim(false, "students", "0s", job("asker", "research", 8)).withConfig("newNodeHold: 5m", "")))
         .allSatisfy(story -> assertThat(play(story).minutes("preempted", "victim")).containsExactly(10));
   }
+
+  @Test
+  void theGangKeepsItsNodeIfALaterJobUsesUpTheQuotaOnAnother() throws IOException {
+    GpuOutcome outcome = play(growing(false, gang(2), "").at("3m", job("borrower", "students", 8).on("a"))
+        .node(16, "", "taints: [{key: large, effect: NoSchedule}]")
+        .at("5m", job("later", "research", 16).spec("tolerations: [{key: large, operator: Exists}]")).starts("7m", "b"));
+
+    assertThat(outcome.starts("later")).containsExactly(5);
+    assertThat(outcome.starts("gang")).containsExactly(7, 7);
+  }
 }

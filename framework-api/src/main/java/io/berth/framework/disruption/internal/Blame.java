@@ -85,6 +85,10 @@ final class Blame {
     }
   }
 
+  boolean isNewNeighbour(PodInfo pod) {
+    return !neighbours.contains(pod.uid());
+  }
+
   /** Returns whether the node is gone, or a pod that outranks the winner has come to it or has won room there. */
   private boolean isExcusedOnNode(Slot slot) {
     NodeInfo node = handle.snapshot().node(slot.placement.node());
@@ -94,7 +98,7 @@ final class Blame {
     VictimRules ranks = room.victimRules(EvictionCause.PREEMPTION, slot.current);
     Stream<PodInfo> laterWinners =
         room.slotsOn(node.name()).stream().filter(other -> other.reservation.number > reservation.number).map(other -> other.current);
-    return Stream.concat(node.pods().stream().filter(pod -> !neighbours.contains(pod.uid())), laterWinners).anyMatch(
+    return Stream.concat(node.pods().stream().filter(this::isNewNeighbour), laterWinners).anyMatch(
         pod -> pod.priority() > slot.current.priority() || ranks.rankOf(pod).priority() > ranks.rankOf(slot.current).priority());
   }
 

@@ -15,12 +15,16 @@ import java.util.stream.Stream;
  *
  * <p>For example, a gang loses two spot nodes 20 s apart. The second replacement evicts one more borrower at once, and the first keeps the
  * room of its own victim.
+ *
+ * <p>The same happens if a higher priority takes one of the places that a gang has won by a preemption. If the gang itself is evicted, its
+ * request just ends.
  */
 public final class FurtherLosses {
 
   private final RoomTracker room;
   private final PodGroupIndex groups;
   private final Set<IndexedGroup> due = new HashSet<>();
+  private final Set<OpenReservation> contested = new HashSet<>();
 
   private FurtherLosses(RoomTracker room, PodGroupIndex groups) {
     this.room = room;
@@ -30,32 +34,64 @@ public final class FurtherLosses {
   /** Applies this rule to the gangs of the handle's scheduler. Call it once, while plugins are created. */
   public static void follow(Handle handle) {
     if (handle.podGroups() instanceof PodGroupIndex groups) {
-      groups.onMemberLost(new FurtherLosses(RoomTracker.of(handle), groups)::memberLost);
+      var losses = new FurtherLosses(RoomTracker.of(handle), groups);
+      groups.onMemberLost(losses::memberLost);
+      losses.room.onPodChange(handle, losses::podChanged);
     }
   }
 
   private void memberLost(IndexedGroup gang, PodInfo member) {
-    if (!room.held().isEmpty() && !room.isVictim(member) && !Evictor.isMarked(member) && due.add(gang)) {
+    if (!room.held().isEmpty() && due.add(gang)) {
+      boolean isEvicted = room.isVictim(member) || Evictor.isMarked(member);
       room.handle().schedulingExecutor().execute(() -> {
         due.remove(gang);
-        review(groups.current(gang));
+        requestsThatCannotStart(groups.current(gang)).forEach(request -> endAfterLoss(request, isEvicted));
       });
     }
   }
 
-  private void review(IndexedGroup gang) {
+  private List<OpenReservation> requestsThatCannotStart(IndexedGroup gang) {
     List<PodInfo> pending = gang.pending();
     if (!room.handle().planning().isRunning() || gang.hasQuorumWithout(pending.stream().filter(pod -> room.slotOf(pod) == null).toList())) {
-      return;
+      return List.of();
     }
-    pending.stream().flatMap(pod -> Stream.ofNullable(room.slotOf(pod))).map(slot -> slot.reservation).distinct()
-        .filter(request -> request.manager != Manager.PLUGIN).toList().forEach(this::keepPlacesOf);
+    return pending.stream().flatMap(pod -> Stream.ofNullable(room.slotOf(pod))).map(slot -> slot.reservation).distinct()
+        .filter(request -> request.manager != Manager.PLUGIN).toList();
   }
 
-  private void keepPlacesOf(OpenReservation request) {
+  private void endAfterLoss(OpenReservation request, boolean isEvicted) {
+    if (isEvicted) {
+      room.revoke(request, "the gang's running members are evicted");
+    } else {
+      keepPlacesOf(request, "the gang has lost a further member, and asks for the room of all together");
+    }
+  }
+
+  private void podChanged(PodInfo pod) {
+    for (OpenReservation.Slot slot : room.slotsOn(pod.nodeName())) {
+      OpenReservation request = slot.reservation;
+      boolean mayBeDisplaced = request.expires() && !request.isExclusive() && request.request().isAllOrNothing();
+      if (mayBeDisplaced && pod.priority() > slot.pod().priority() && request.blame.isNewNeighbour(pod) && contested.add(request)) {
+        room.handle().schedulingExecutor().execute(() -> {
+          contested.remove(request);
+          endIfDisplaced(request);
+        });
+      }
+    }
+  }
+
+  /** A gang that is partly placed, or waits for a node to return, is left to its {@link WinnerWait}. */
+  private void endIfDisplaced(OpenReservation request) {
+    boolean waitsWhole = request.usablePlaces().size() == request.request().placements().size();
+    if (waitsWhole && room.handle().planning().isRunning() && request.wait.wouldStartAfterRelease().isRejected()) {
+      keepPlacesOf(request, "a higher priority has taken the place of a member");
+    }
+  }
+
+  private void keepPlacesOf(OpenReservation request, String why) {
     List<PodInfo> places = request.usablePlaces();
     List<PodInfo> leaving = room.leavingFor(request);
-    room.revoke(request, "the gang has lost a further member, and asks for the room of all together");
+    room.revoke(request, why);
     room.keepPlaces(room.profileOf(request.request().placements().get(0).pod().schedulerName()), request, places, leaving);
   }
 }

@@ -56,7 +56,7 @@ final class OpenReservation implements Reservation {
   private boolean reviewPosted;
   private boolean hasEvicted;
   private final Alarm alarm;
-  private final WinnerWait wait;
+  final WinnerWait wait;
 
   /** The room of one winner. */
   static final class Slot implements RoomHold {

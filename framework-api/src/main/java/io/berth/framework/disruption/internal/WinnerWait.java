@@ -113,7 +113,7 @@ final class WinnerWait {
     alarm.ringBy(nextCheck);
   }
 
-  private Status wouldStartAfterRelease() {
+  Status wouldStartAfterRelease() {
     List<PodInfo> job = reservation.slots().stream().filter(reservation::isWaiting)
         .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
     Stream<PodInfo> own = reservation.leaving().stream().filter(pod -> RoomTracker.latest(handle, pod) == null);

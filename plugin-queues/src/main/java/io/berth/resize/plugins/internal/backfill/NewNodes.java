@@ -200,7 +200,7 @@ final class NewNodes {
       end(earlier, "its other nodes have not started in time");
     } else if (first.isEmpty()) {
       boolean waits = waiting.jobOf(earlier.job.head()) != null;
-      end(earlier, waits ? "it is no longer first in line within its quota" : "it no longer waits for room");
+      end(earlier, waits ? "it is no longer first in line" : "it no longer waits for room");
     } else if (!tryToHold(first.get(), promised)) {
       end(earlier, "the free and the starting nodes are too few now");
     }
@@ -217,7 +217,7 @@ final class NewNodes {
 
   /**
    * Returns the gangs within their quota at the head of a line. A job does not stand in the way of later ones if it is blocked, may use
-   * none of the new nodes, or would not fit even the empty cluster.
+   * none of the new nodes, or would not fit even the empty cluster. A gang keeps its hold if its team's other jobs use up the quota meanwhile.
    */
   private List<WaitingJob> firstGangsOf(Iterator<PodInfo> line, List<NodeInfo> nodes) {
     List<WaitingJob> gangs = new ArrayList<>();
@@ -242,7 +242,7 @@ final class NewNodes {
         continue;
       }
       jobs++;
-      if (job.core().size() > 1 && queues.standingOf(job.head()).isWithinOwnQuota()) {
+      if (job.core().size() > 1 && (kept.containsKey(job.name()) || queues.standingOf(job.head()).isWithinOwnQuota())) {
         gangs.add(job);
       }
       if (!EmptyCluster.of(handle).isHopeless(job.head())) {
