@@ -27,7 +27,7 @@ addEventListener("load", () => {
 
   $("tab-pending").click();
   const reasons = all(".reason > span").map(e => e.textContent), isUnfolded = () => visible().includes("0/12 nodes are available");
-  expect("a reason is one sentence", reasons.length === 3 && reasons.every(text => text.endsWith(".") && !text.includes(". ")));
+  expect("a reason shows only its opening", reasons.length === 3 && reasons.every(text => text.endsWith(".") && !text.includes("0/12")));
   expect("the rest is folded", !isUnfolded());
   all(".reason summary")[0]?.click();
   expect("the rest unfolds", isUnfolded());

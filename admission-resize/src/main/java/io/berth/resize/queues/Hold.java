@@ -49,6 +49,16 @@ public final class Hold {
     return cause instanceof OverBound;
   }
 
+  /** Returns the limit or quota that holds the pod, or {@code null} if the cause is another one. */
+  public @Nullable Bound bound() {
+    return cause instanceof OverBound over ? over.bound : null;
+  }
+
+  /** Returns whether the request would exceed the {@link #bound} even in an empty queue, so that waiting cannot help. */
+  public boolean exceedsBoundAlone() {
+    return cause instanceof OverBound over && over.request.compareTo(over.max) > 0;
+  }
+
   /** Returns the cause and a way out. */
   public String message() {
     return cause.toString();

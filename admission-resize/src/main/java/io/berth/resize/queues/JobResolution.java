@@ -121,7 +121,7 @@ final class JobResolution {
       case "" -> priority.level < NON_PREEMPTIBLE_PRIORITY;
       default -> {
         warning = "unknown preemptibility " + Finding.quote(mode)
-            + " is treated as preemptible; use preemptible, non-preemptible or semi-preemptible";
+            + " is treated as preemptible; use preemptible or non-preemptible";
         yield true;
       }
     };

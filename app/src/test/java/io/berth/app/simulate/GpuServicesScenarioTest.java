@@ -92,7 +92,7 @@ class GpuServicesScenarioTest {
         .apply("20m", llm(Style.STATEFUL).pods(1).spec(NEW_VERSION)));
 
     assertThat(outcome.starts("llm")).containsExactly(0, 21);
-    assertThat(outcome.message("slow")).startsWith("The pod replaces a replica").contains("No node is requested");
+    assertThat(outcome.message("slow")).contains("The pod replaces a replica").contains("No node is requested");
   }
 
   @ParameterizedTest
@@ -198,7 +198,8 @@ class GpuServicesScenarioTest {
     GpuStory rollout = oneNode(false, quota, limit).at("0s", llm(Style.SURGE)).apply("20m", llm(Style.SURGE).spec(NEW_VERSION));
     GpuStory scaleUp = oneNode(false, quota, limit).at("0s", llm(Style.SURGE)).apply("20m", llm(Style.SURGE).pods(3));
 
-    assertThat(play(rollout).message("llm")).contains("the rollout cannot go on").containsOnlyOnce("maxSurge: 0");
+    assertThat(play(rollout).message("llm")).contains("the rollout cannot go on").containsOnlyOnce("the rollout cannot go on")
+        .contains("maxSurge: 0");
     assertThat(play(scaleUp).message("llm")).doesNotContain("rollout");
     assertThat(play(rollout.apply("22m", llm(Style.NO_SURGE).spec(NEW_VERSION))).starts("llm")).containsExactly(0, 0, 23, 24);
   }

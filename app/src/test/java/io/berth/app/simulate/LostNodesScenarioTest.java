@@ -323,10 +323,10 @@ class LostNodesScenarioTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      karpenter.sh/disrupted                | node n0 is being removed, so wait for new nodes, or add some.
-      aws-node-termination-handler/spot-itn | node n0 is being removed, so wait for new nodes, or add some.
-      readiness.k8s.io/gpu-driver           | node n0 is still starting, so wait.
-      example.com/reserved                  | add a toleration, or other nodes.
+      karpenter.sh/disrupted                | node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
+      aws-node-termination-handler/spot-itn | node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
+      readiness.k8s.io/gpu-driver           | node n0 is still starting. That usually takes a few minutes. No action is needed.
+      example.com/reserved                  | it does not fit elsewhere. It waits as long as the taint stays. You can add a toleration, or other nodes.
       """)
   void aTolerationIsAdvisedOnlyForATaintThatStays(String taint, String advice) throws IOException {
     GpuOutcome outcome = GpuOutcome.of(nodes(false, 1).taint("0s", "n0", taint).at("1m", job("train", "students", 8)), "2m", folder);
@@ -339,7 +339,7 @@ class LostNodesScenarioTest {
   void aJobIsToldOfTheNodeThatHasYetToOfferItsGpus() throws IOException {
     GpuStory story = nodes(false, 0).node(0, "nvidia.com/gpu.present: 'true'").at("1m", job("train", "students", 8));
 
-    assertThat(GpuOutcome.of(story, "2m", folder).message("train")).contains("But node n0 is still starting");
+    assertThat(GpuOutcome.of(story, "2m", folder).message("train")).contains("node n0 is still starting");
   }
 
   @ParameterizedTest

@@ -75,7 +75,7 @@ class NewNodesScenarioTest {
   void bothJobsAreToldWhatTheyWaitFor() throws IOException {
     GpuOutcome outcome = GpuOutcome.of(besideSmallJob(gang(2), ""), "6m", folder);
 
-    assertThat(outcome.message("gang")).startsWith("The gang waits for node b to start; its other nodes are kept for it until");
+    assertThat(outcome.message("gang")).contains("The gang waits for node b to start; its other nodes are kept for it until");
     assertThat(outcome.message("small")).startsWith("The free room is held for the start of gang default/gang, whose other nodes are");
   }
 

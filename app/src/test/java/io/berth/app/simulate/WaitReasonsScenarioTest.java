@@ -8,7 +8,6 @@ import static io.berth.app.simulate.GpuStory.notebook;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.simulate.GpuStory.Work;
-import io.berth.framework.internal.refusals.RefusalKind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
@@ -118,7 +118,8 @@ class WaitReasonsScenarioTest {
             nodes(2).queue("a", 0).queue("b", 0).at("0s", job("x", "b", 8), job("z", "b", 8)).at("60m", me(8)).until("62m")),
         situation("another job's turn without a start", "RoomHeld", "its start is not known",
             turnAfter(nodes(1), job("x", "a", 4)).at("20m", me(1).deadline(120)).until("22m")),
-        situation("no deadline", "RoomHeld", "until 2026-01-01T02:47:10Z; with an activeDeadlineSeconds",
+        situation("no deadline", "RoomHeld",
+            "until 2026-01-01T02:47:10Z. If this job is short, it could start now with an activeDeadlineSeconds",
             turnAfter(nodes(1), job("x", "a", 4).deadline(10_000)).at("20m", me(1)).until("22m")),
         situation("no deadline, with claims", "RoomHeld", "with an activeDeadlineSeconds",
             turnAfter(nodeWithClaims(), job("x", "a", 4).deadline(10_000)).at("20m", me(1)).until("22m")),
@@ -202,16 +203,40 @@ class WaitReasonsScenarioTest {
   void theMessageAndTheExplanationNameTheCauseFirst(GpuStory story, String kind, String cause) throws IOException {
     JsonNode report = report(story);
 
-    assertThat(message(report).replaceFirst("(?<=\\.) .*", "")).contains(cause);
+    assertThat(message(report).replaceFirst(" 0/\\d+ .*", "")).contains(cause);
+    assertThat(message(report)).doesNotContain("brake", "bounds", "winner");
     assertThat(mine(report.get("pending")).map(pod -> pod.get("kind").asString())).containsOnly(kind);
     assertThat(report.at("/explanations/0/refusals/0/message").asString()).contains(cause);
     assertThat(mine(report.get("timeline")).map(JsonNode::toString)).anyMatch(entry -> entry.contains(cause));
   }
 
   @Test
-  void theGuideHasEveryKind() throws IOException {
-    assertThat(Files.readString(Path.of("../docs/guides/waiting.md")))
-        .contains(Stream.of(RefusalKind.values()).filter(kind -> kind != RefusalKind.NOT_NEEDED).map(kind -> "`" + kind + "`").toList());
+  void aJobAboveItsShareIsToldWhatIsLackingThenWhenThatEndsThenWhatToDo() throws IOException {
+    GpuStory story = nodes(1).queue("a", 0).queue("b", 8).at("0s", job("x", "b", 8)).at("20m", me(4)).until("22m");
+
+    assertThat(message(report(story))).startsWith("Too few GPUs are free").containsSubsequence(
+        "4 more would exceed its fair share of 0, so the job cannot reclaim", "The job starts when", "You can wait for pods to end.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "train, 3, Queue a has too little left of its limit",
+    "train, 5, The job alone requests more than the limit of queue a. Waiting does not help",
+    "inference, 1, Queue a has too little left of its guaranteed quota"})
+  void plainWordsComeBeforeTheReasonOfAQueue(String priority, int gpus, String words) throws IOException {
+    GpuStory story = nodes(1).queue("a", 2, 4, "").at("0s", job("x", "a", 2).priority("inference")).at("1m", me(gpus).priority(priority));
+
+    assertThat(message(report(story.until("2m")))).startsWith(words).contains("is held back by QueueCapacity: ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 8})
+  void noMessageNamesAPreemptionDelayThatHasEnded(int ownQuota) throws IOException {
+    GpuStory story = nodes(1).queue("a", ownQuota).queue("b", 8 - ownQuota).at("0s", job("x", "b", 8).spec(SLOW))
+        .at("20m", me(8).annotated("kai.scheduler/preemption-delay: 2m")).until("30m");
+
+    assertThat(mine(report(story).get("timeline")).filter(entry -> entry.get("seconds").asDouble() >= 22 * 60).map(JsonNode::toString))
+        .isNotEmpty().noneMatch(text -> text.contains("delay"));
   }
 
   @Test

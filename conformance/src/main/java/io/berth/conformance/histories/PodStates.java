@@ -47,7 +47,7 @@ public final class PodStates {
   /** Returns whether the pod reports that the winners' brake has stopped it. */
   static boolean isStopped(Pod pod) {
     return pod.getStatus().getConditions().stream().map(condition -> String.valueOf(condition.getMessage()))
-        .anyMatch(text -> text.matches("(?s).*(were in vain|the brake stops).*"));
+        .anyMatch(text -> text.matches("(?s).*(were in vain|evictions are paused).*"));
   }
 
   /** Returns whether the pod's profile has the plugin. */

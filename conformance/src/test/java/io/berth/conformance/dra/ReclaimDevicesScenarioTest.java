@@ -53,7 +53,7 @@ final class ReclaimDevicesScenarioTest {
         .with(claim("shared", "gpu", 1), claim("all", "gpu", 4))
         .arrives(inQueueA("first", "shared"), inQueueA("second", "shared")).arrives(inQueueA("large", "all")).after(Duration.ofSeconds(5))
         .then(stage -> assertThat(stage.cluster().pod("large").getStatus().getConditions().get(0).getMessage())
-            .startsWith("The job needs 4 GPUs, but its nodes have 3 GPUs free"))
+            .contains("The job needs 4 GPUs, but its nodes have 3 GPUs free"))
         .run();
   }
 

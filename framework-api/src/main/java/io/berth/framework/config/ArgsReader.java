@@ -104,7 +104,7 @@ public final class ArgsReader {
     String text = as(field, value(field), String.class, "text with a unit, such as 90s or 24h");
     Duration duration = text == null ? null : GoDurations.parseWithDays(text);
     if (text != null && duration == null) {
-      problems.add(path(field), show(text) + " is no duration such as 90s or 24h");
+      problems.add(path(field), show(text) + " is no duration such as 90s or 24h, or is longer than 292 years");
     }
     return duration;
   }
@@ -194,7 +194,8 @@ public final class ArgsReader {
       return null;
     }
     if (!type.isInstance(value)) {
-      problems.add(path(field), show(value) + " should be " + expected);
+      boolean isQuoted = type != String.class && value instanceof String text && text.matches("true|false|-?[0-9.]+");
+      problems.add(path(field), show(value) + " should be " + expected + (isQuoted ? ", without quotes" : ""));
       return null;
     }
     return type.cast(value);

@@ -73,7 +73,8 @@ final class PlanMachine implements Enforcer {
   }
 
   private static Restriction held(String reason) {
-    return new Restriction.Held(Status.unresolvable(reason).withPlugin(SnapshotReader.PLUGIN));
+    String explained = reason + "; such a plan moves pods between nodes to make room, and ends by itself, so no action is needed";
+    return new Restriction.Held(Status.unresolvable(explained).withPlugin(SnapshotReader.PLUGIN));
   }
 
   @Override

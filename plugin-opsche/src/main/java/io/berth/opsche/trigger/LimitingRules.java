@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.internal.MoveLimit;
@@ -135,12 +135,11 @@ final class LimitingRules {
     Pin pin = requireNonNull(pinned.get(0).pin());
     String example = pin.isVictimRule() ? "is protected by a rule" : pin.description().replaceFirst(" \\(.*", "");
     boolean isLiftable = Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
-    String sentence = "The free room is fragmented, and a plan may not move " + pinned.size() + " of the pods in the way, one of which "
-        + example + "; wait for them to end" + (isLiftable ? ", or ask an administrator to make them movable." : ".");
+    String advice = isLiftable ? "ask an administrator to make those pods movable" : "ask an administrator for more nodes";
     List<String> details = pinned.stream().limit(PlanRefusals.LISTED_PODS)
         .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
-    return Optional
-        .of(new Refusal(RefusalKind.PODS_UNMOVABLE, PlanRefusals.SEARCHED, null, sentence, PlanRefusals.NO_PLAN.clause(), details));
+    return Optional.of(WaitMessage.PODS_PINNED.refusal(PlanRefusals.SEARCHED, pinned.size(), example, advice)
+        .withClause(PlanRefusals.NO_PLAN.clause()).withDetails(details));
   }
 
   /** Returns the pinned pods that hold a resource which the node lacks for one more member than fit there now. */
@@ -176,11 +175,9 @@ final class LimitingRules {
   /** The clause names the rule too, since another cause may open the message. */
   private static Refusal refusal(String subject, String cause, String advice, String rule, List<SnapshotPod> pods,
       Function<SnapshotPod, String> detail) {
-    String sentence = "The free capacity is spread over several nodes, and " + cause
-        + ". The job starts when enough pods have ended; to start sooner, use smaller pods or " + advice + ".";
     List<String> details =
         pods.stream().limit(PlanRefusals.LISTED_PODS).map(pod -> pod + " on " + pod.node() + " " + detail.apply(pod)).toList();
-    return new Refusal(RefusalKind.PODS_UNMOVABLE, subject, null, sentence, PlanRefusals.NO_PLAN.clause() + " The cause is " + rule + ".",
-        details);
+    return WaitMessage.MOVES_LIMITED.refusal(subject, cause, advice)
+        .withClause(PlanRefusals.NO_PLAN.clause() + " The cause is " + rule + ".").withDetails(details);
   }
 }

@@ -7,6 +7,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.internal.MoveLimit;
@@ -82,9 +83,8 @@ final class PlanRefusals {
   private Optional<Refusal> waitOf(PodInfo pod) {
     return ComingRoom.of(handle).waitOf(pod).map(wait -> {
       Instant until = wait.until().truncatedTo(ChronoUnit.SECONDS);
-      String sentence = "The pod waits for " + wait.inWords() + ", which is due by " + until + "; no plan evicts for it meanwhile.";
       List<String> details = wait.awaited().stream().limit(LISTED_PODS).map(other -> other.key() + " on " + other.nodeName()).toList();
-      return new Refusal(RefusalKind.ROOM_COMING_FREE, TERMINATING, until, sentence, "", details);
+      return WaitMessage.TERMINATING_PODS.refusal(TERMINATING, wait.inWords(), until).endingAt(until).withDetails(details);
     });
   }
 
@@ -140,7 +140,7 @@ final class PlanRefusals {
   }
 
   private Optional<Refusal> last(PodInfo pod) {
-    return refusals.reasonOf(pod).of(Remedy.PLAN);
+    return refusals.lastAnswers(pod, Remedy.PLAN).stream().findFirst();
   }
 
   /** A wait for terminating pods says more than any other answer. */

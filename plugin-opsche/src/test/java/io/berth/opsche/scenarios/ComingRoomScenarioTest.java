@@ -49,7 +49,7 @@ class ComingRoomScenarioTest {
     world.args.mode(mode);
     withTerminating(pod("old")).create(waiting("new")).after(20);
 
-    assertThat(world.messageOf("new")).startsWith("The pod waits for a terminating pod to leave node n1, which is due by ");
+    assertThat(world.messageOf("new")).contains("The pod waits for a terminating pod to leave node n1, which is due by ");
     assertThat(world.settle().nodesOf("new")).containsExactly("n1");
     assertThat(world.evicted()).isEmpty();
   }

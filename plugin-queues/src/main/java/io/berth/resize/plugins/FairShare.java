@@ -49,6 +49,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
+import io.berth.resize.plugins.internal.reasons.HoldMessages;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.reclaim.FairShareArgs;
 import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
@@ -254,7 +255,7 @@ public final class FairShare
   private PostFilterResult ask(List<PodInfo> pods) {
     if (!handle.planning().isInTrial()) {
       pods.stream().filter(this::mayAsk).forEach(shared.backlog::add);
-      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(QueueCapacity.SURGE_ADVICE + ".")
+      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(HoldMessages.SURGE_ADVICE + ".")
           : PostFilterResult.unschedulable();
     }
     Refusal refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : Refusal.NOT_NEEDED;

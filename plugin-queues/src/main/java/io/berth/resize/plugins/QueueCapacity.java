@@ -54,6 +54,7 @@ import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.HeldPods;
 import io.berth.resize.plugins.internal.limits.Limits;
+import io.berth.resize.plugins.internal.reasons.HoldMessages;
 import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
 import io.berth.resize.queues.CapacityCheck;
@@ -114,9 +115,6 @@ public final class QueueCapacity
       RejectionSource {
   /** The plugin's name in a profile. */
   public static final String NAME = "QueueCapacity";
-
-  static final String SURGE_ADVICE = "the rollout cannot go on until this surge pod has room, because it deletes no old pod first; "
-      + "to roll out without further room, set maxSurge: 0 and maxUnavailable: 1 in the Deployment";
 
   private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
   private static final Status NO_GPU = Status.unresolvable(NO_GPU_LEFT.message());
@@ -335,7 +333,7 @@ public final class QueueCapacity
       return limits.nodeDemand().failed(pod);
     }
     limits.nodeDemand().remove(pod.key());
-    return hasRoom ? "No node is requested for it." : null;
+    return hasRoom ? "No node is requested for it from an autoscaler." : null;
   }
 
   /** The pods of an owner arrive together, so the first of each burst gets the event. A PodGroup has a finding instead. */
@@ -452,7 +450,7 @@ public final class QueueCapacity
     }
     Optional<PodInfo> awaited = controllers.predecessorAmong(queues.planned().leaving(), pod);
     awaited.ifPresent(old -> held.retryWhenGone(old, pod));
-    return awaited.isPresent() ? "" : "; " + SURGE_ADVICE;
+    return awaited.isPresent() ? "" : "; " + HoldMessages.SURGE_ADVICE;
   }
 
   private String noteOfHeldRoom(PodInfo pod, Hold hold) {

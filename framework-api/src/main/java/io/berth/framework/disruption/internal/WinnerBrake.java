@@ -12,10 +12,9 @@ import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
-import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -96,12 +95,13 @@ final class WinnerBrake {
     if (failures == null) {
       return PreemptionEligibility.ELIGIBLE;
     }
-    String reason = "until " + failures.until.truncatedTo(ChronoUnit.SECONDS) + ", because " + failures.cause;
-    Refusals.of(room.handle()).record(pod, Remedy.EVICTION, Refusal.of(RefusalKind.EVICTIONS_DELAYED, "brake",
-        "No pod is evicted for the job " + reason + ". It can still take free room.").endingAt(failures.until));
+    Instant end = failures.until.truncatedTo(ChronoUnit.SECONDS);
+    Refusals.of(room.handle()).record(pod, Remedy.EVICTION,
+        WaitMessage.EVICTIONS_PAUSED.refusal("brake", end, failures.cause).endingAt(failures.until));
     ProtectionEnds.of(room.handle()).reportProtection(failures.until);
     boolean hasSentence = Refusals.of(room.handle()).isEnabledFor(pod);
-    return PreemptionEligibility.notEligible("not eligible " + (hasSentence ? "while the brake stops the job" : reason) + ".");
+    String reason = hasSentence ? "while the job's evictions are paused" : "until " + end + ", because " + failures.cause;
+    return PreemptionEligibility.notEligible("not eligible " + reason + ".");
   }
 
   boolean stops(PodInfo pod) {

@@ -6,9 +6,9 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -124,15 +124,15 @@ final class WinnerWait {
 
   private void reportLateRelease() {
     String resources = UnreleasedPods.inWords(reservation.awaited());
-    String sentence = "The job has won room, but pods that are gone have not released " + resources
-        + "; no other pod is evicted for it meanwhile. Ask an administrator to check the controller that releases them.";
+    Refusal overdue = WaitMessage.RELEASE_OVERDUE.refusal("release", resources);
     List<PodInfo> winners = reservation.waitingWinners();
-    winners.forEach(pod -> Refusals.of(handle).record(pod, Remedy.EVICTION, Refusal.of(RefusalKind.ROOM_COMING_FREE, "release", sentence)));
+    winners.forEach(pod -> Refusals.of(handle).record(pod, Remedy.EVICTION, overdue));
     if (!warned) {
       warned = true;
       PodInfo first = winners.get(0);
       LOG.warn("pod {} waits for the release of {}; check the controller that releases them", first.key(), resources);
-      handle.eventRecorder().event(first, null, EventNote.warning("ReleaseOverdue", "Scheduling", sentence, first.schedulerName()));
+      handle.eventRecorder().event(first, null,
+          EventNote.warning("ReleaseOverdue", "Scheduling", overdue.sentence(), first.schedulerName()));
     }
   }
 

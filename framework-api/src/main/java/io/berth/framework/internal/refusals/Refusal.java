@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject the queue, setting, plugin or nodes that the kind is about; may be empty
  * @param until the known end
- * @param sentence the cause with its figures and a way out, which opens the message if this refusal decides. It names no job of another
- *     namespace
+ * @param sentence the text of a {@link WaitMessage} or a plugin, which the message shows if this refusal decides. It names no job of
+ *     another namespace
  * @param clause the short form that follows upstream's text, as in {@code reclaim: <clause>}; may be empty
  * @param details further lines for administrators, which may name any pod
  */
@@ -44,6 +44,14 @@ public record Refusal(RefusalKind kind, String subject, @Nullable Instant until,
 
   public Refusal withClause(String text) {
     return new Refusal(kind, subject, until, sentence, text, details);
+  }
+
+  public Refusal withSentence(String text) {
+    return new Refusal(kind, subject, until, text, clause, details);
+  }
+
+  public Refusal withDetails(List<String> lines) {
+    return new Refusal(kind, subject, until, sentence, clause, lines);
   }
 
   /** Returns whether the job needs the remedy, which is so for all answers except {@link #NOT_NEEDED}. */

@@ -70,6 +70,11 @@ public final class Refusals {
       return null;
     }
 
+    /** Returns the plain words for the reason of a blocked pod's hold, or the empty string. */
+    default String explainHold(PodWait wait) {
+      return "";
+    }
+
     /** Returns the pod's tenant queue, or the empty string. */
     default String queueOf(PodInfo pod) {
       return "";
@@ -238,7 +243,7 @@ public final class Refusals {
     RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;
     answers.put(Remedy.ADMISSION,
         ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), blocked.message()));
-    return WaitReason.of(answers);
+    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? survey.explainHold(blocked) : "");
   }
 
   private Answers answersOf(PodInfo pod) {

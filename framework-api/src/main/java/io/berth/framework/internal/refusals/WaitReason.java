@@ -16,8 +16,9 @@ import java.util.stream.Stream;
  * The refusals of one pod at one moment, and the message that they make.
  *
  * @param entries the deciding one first
+ * @param ofHold the plain words for the reason of a blocked pod's hold; may be empty
  */
-public record WaitReason(List<Entry> entries) {
+public record WaitReason(List<Entry> entries, String ofHold) {
   public static final WaitReason NONE = new WaitReason(List.of());
 
   private static final List<Remedy> WITH_CLAUSES = List.of(Remedy.RECLAIM, Remedy.BACKFILL, Remedy.PLAN);
@@ -40,6 +41,10 @@ public record WaitReason(List<Entry> entries) {
 
   public WaitReason {
     entries = List.copyOf(entries);
+  }
+
+  private WaitReason(List<Entry> entries) {
+    this(entries, "");
   }
 
   /** Orders the answers by kind, except that a protection comes last if the job's turn lets it start sooner. */
@@ -73,8 +78,7 @@ public record WaitReason(List<Entry> entries) {
       return this;
     }
     Refusal first = entries.get(0).refusal;
-    var longer =
-        new Refusal(first.kind(), first.subject(), first.until(), first.sentence() + " " + remark, first.clause(), first.details());
+    Refusal longer = first.withSentence(first.sentence() + " " + remark);
     return new WaitReason(Stream.concat(Stream.of(new Entry(entries.get(0).remedy, longer)), entries.stream().skip(1)).toList());
   }
 
@@ -86,13 +90,33 @@ public record WaitReason(List<Entry> entries) {
     return entries.stream().filter(entry -> entry.remedy == remedy).findFirst().map(Entry::refusal);
   }
 
+  /** Returns the deciding text, after the resource that is lacking if the text does not name it. The reason must have an entry. */
+  public String summary() {
+    Refusal first = deciding().orElseThrow();
+    String lack = first.kind().presumesShortage() ? shortage() : "";
+    // A pause of the job's evictions can last for hours, so it is stated even if another cause decides.
+    String pause = of(Remedy.EVICTION).filter(answer -> answer.kind().isTimed() && !answer.equals(first))
+        .map(answer -> " " + answer.sentence()).orElse("");
+    return lack + first.sentence() + pause;
+  }
+
+  /** The words have no figures, and are the same for a full and a fragmented cluster, since each change of a message costs a write. */
+  private String shortage() {
+    return switch (of(Remedy.PLACEMENT).map(Refusal::subject).orElse("")) {
+      case "gpu" -> "Too few GPUs are free where the job could run. ";
+      case "cpu" -> "Too few CPUs are free where the job could run. ";
+      case "memory" -> "Too little memory is free where the job could run. ";
+      default -> "The job does not fit now. ";
+    };
+  }
+
   /**
-   * Returns the message of a pod that has found no node: the deciding sentence, the text of its cycle, and the clauses of the remedies.
+   * Returns the message of a pod that has found no node: the {@link #summary}, the text of its cycle, and the clauses of the remedies.
    *
    * @param endsWithClause whether the cycle's text ends with the answer of a PostFilter plugin, so that a comma follows it
    */
   public String message(String ofCycle, boolean endsWithClause) {
-    String message = deciding().filter(first -> first.kind().isCause()).map(first -> first.sentence() + " ").orElse("") + ofCycle;
+    String message = deciding().filter(first -> first.kind().isCause()).map(first -> summary() + " ").orElse("") + ofCycle;
     String separator = endsWithClause ? ", " : ". ";
     for (Remedy remedy : WITH_CLAUSES) {
       String clause = of(remedy).map(this::clauseOf).orElse("");
@@ -134,6 +158,12 @@ public record WaitReason(List<Entry> entries) {
   /** Returns the refusal whose sentence comes before the reason of a blocked pod's hold. */
   public Optional<Refusal> beforeHold() {
     return deciding().filter(first -> first.kind().leadsHold());
+  }
+
+  /** Returns the text that comes before the reason of a blocked pod's hold. */
+  public Optional<String> introductionOfHold() {
+    return beforeHold().map(cause -> (cause.kind().isTimed() ? "The job's queue is at its limit or quota. " : "") + cause.sentence())
+        .or(() -> Optional.of(ofHold).filter(text -> !text.isEmpty()));
   }
 
   /** Returns the fields {@code kind} and {@code refusals} of a pod in JSON; none if nothing is known. */

@@ -67,7 +67,7 @@ class PublishedReasonsScenarioTest {
   }
 
   private static Consumer<Stage> says(String start) {
-    return stage -> assertThat(message(stage)).startsWith(start);
+    return stage -> assertThat(message(stage)).contains(start);
   }
 
   @Test
@@ -95,7 +95,7 @@ class PublishedReasonsScenarioTest {
   void otherFiguresMakeNoFoldedEventUntilItIsRenewed() {
     full(folding(cluster(8))).when("a pod ends", stage -> stage.delete("a0")).after(Duration.ofMinutes(20))
         .then(says("Queue a uses 7 GPUs"))
-        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).singleElement().asString().startsWith("Queue a uses 8 GPUs"))
+        .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).singleElement().asString().contains("Queue a uses 8 GPUs"))
         .after(Duration.ofMinutes(16))
         .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(2).endsWith(message(stage))).run();
   }

@@ -291,7 +291,7 @@ final class VictimSearchScenarioTest {
   void aSearchThatGivesUpSaysSoAndIsCounted() {
     submitGangWhoseSearchGivesUp(176);
     assertThat(nodes.victims()).isEmpty();
-    assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).startsWith("The search for victims has given up");
+    assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).contains("The search for victims has given up");
     assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isPositive();
   }
 

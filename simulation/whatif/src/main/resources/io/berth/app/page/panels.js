@@ -27,15 +27,15 @@ function showPanel() {
 
 const whyPending = (i, p) => what[i] === W.gated || what[i] === W.note ? ownSentence(i, p).replace(/^is /, "") : D.texts[textOf[i]];
 
-// The first sentence of a reason, with the rest folded. The key tells equal reasons in one panel apart.
+// The opening of a reason, with the rest folded. The key tells equal reasons in one panel apart.
 function reason(text, key = "", label = "more") {
-  const first = firstSentence(text), rest = text.slice(first.length).trim();
+  const first = opening(text), rest = text.slice(first.length).trim();
   return el("div", {class: "reason"}, el("span", {}, first), rest ? section(key + ":" + text, false, label, el("p", {}, rest)) : null);
 }
 
 const lastSaidTo = p => state.podSaid[p] < 0 ? "has not been tried yet" : whyPending(state.podSaid[p], p);
 
-// The reason of pods that have the same first sentence. If the rest differs, the latest one unfolds.
+// The reason of pods that have the same opening. If the rest differs, the latest one unfolds.
 function sharedReason(pods) {
   const latest = pods.reduce((a, b) => state.podSaid[b] > state.podSaid[a] ? b : a), text = lastSaidTo(latest);
   return reason(text, "", pods.every(p => lastSaidTo(p) === text) ? "more" : "more about " + D.pods.name[latest]);
@@ -45,7 +45,7 @@ function pendingPanel() {
   if (!state.pending.size) return [el("p", {class: "dim"}, state.pos ? "No pod waits at this moment." : "Nothing has happened yet.")];
   const groups = new Map();
   for (const p of state.pending) {
-    const said = firstSentence(lastSaidTo(p));
+    const said = opening(lastSaidTo(p));
     if (!groups.has(said)) groups.set(said, []);
     groups.get(said).push(p);
   }

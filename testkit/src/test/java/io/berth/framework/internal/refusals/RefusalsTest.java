@@ -37,7 +37,8 @@ class RefusalsTest {
     refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE.withClause("above its share"));
 
     assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false))
-        .isEqualTo("Queue vision has its share. 0/2 nodes are available. reclaim: above its share, plan: no move helps");
+        .isEqualTo(
+            "The job does not fit now. Queue vision has its share. 0/2 nodes are available. reclaim: above its share, plan: no move helps");
     assertThat(refusals.reasonOf(pod).fields()).containsEntry("kind", "AboveShare");
   }
 

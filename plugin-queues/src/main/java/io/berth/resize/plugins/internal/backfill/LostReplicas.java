@@ -19,9 +19,9 @@ import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -66,8 +66,7 @@ import org.jspecify.annotations.Nullable;
  * room of three is held. The first three steps run before any other pod has a cycle; the review follows within a second.
  */
 final class LostReplicas {
-  private static final Refusal COMING_FREE =
-      Refusal.of(RefusalKind.ROOM_COMING_FREE, "replica", "The pod replaces a replica, and gets its room when that has ended.");
+  private static final Refusal COMING_FREE = WaitMessage.PREDECESSOR.refusal("replica");
   private static final Duration REVIEW_DELAY = Duration.ofSeconds(1);
   /** No event of a pod shows that a service has shrunk after its old pods have gone. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);

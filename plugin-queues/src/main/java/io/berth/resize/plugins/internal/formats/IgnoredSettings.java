@@ -170,7 +170,8 @@ public final class IgnoredSettings {
 
   private static Stream<String> invalidDelay(@Nullable Map<String, String> settings, String key, String kind) {
     String text = settings == null ? null : settings.get(key);
-    return when(text != null && GroupObjects.parseDelay(text) == null, kind + key, "use a duration such as 5m");
+    return when(text != null && GroupObjects.parseDelay(text) == null, kind + key,
+        "use a duration such as 5m, in units up to h, and between 0s and 292 years");
   }
 
   private static Stream<String> annotations(@Nullable Map<String, String> given, Map<String, String> ignored) {

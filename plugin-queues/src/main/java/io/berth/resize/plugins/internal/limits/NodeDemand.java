@@ -143,7 +143,8 @@ public final class NodeDemand implements QueueListener {
     }
     return job.asks
         ? null
-        : "No node is requested, because the bounds of queue " + job.shape.queue + " leave no room beside the pods that wait ahead.";
+        : "No node is requested from an autoscaler, because the pods that wait ahead would use up the limit or quota of queue "
+            + job.shape.queue + ".";
   }
 
   /** The job asks on until a review gives its room to others. */

@@ -9,6 +9,7 @@ import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import java.time.Duration;
@@ -146,14 +147,12 @@ public final class EvictionOutlook {
     if (order >= 0) {
       return order == 0 ? refusal : hedged(refusal);
     }
-    return new Refusal(RefusalKind.VICTIMS_PROTECTED, refusal.kind() == RefusalKind.VICTIMS_PROTECTED ? refusal.subject() : "", from,
-        "The job can evict other pods from " + Figures.time(from) + ", when enough of them have had their minimum run time.",
-        refusal.clause());
+    String subject = refusal.kind() == RefusalKind.VICTIMS_PROTECTED ? refusal.subject() : "";
+    return WaitMessage.SEVERAL_PROTECTED.refusal(subject, Figures.time(from)).endingAt(from).withClause(refusal.clause());
   }
 
   /** Returns the refusal with the words of a promise that is not checked. */
   static Refusal hedged(Refusal refusal) {
-    return !isPromise(refusal) ? refusal : new Refusal(refusal.kind(), refusal.subject(), refusal.until(),
-        refusal.sentence().substring(0, refusal.sentence().length() - 1) + ", if that makes enough room.", refusal.clause());
+    return isPromise(refusal) ? refusal.withSentence(WaitMessage.qualifyEnd(refusal.sentence(), ", if that makes enough room")) : refusal;
   }
 }

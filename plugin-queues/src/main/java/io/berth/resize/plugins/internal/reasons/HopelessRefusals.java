@@ -4,7 +4,7 @@ import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -47,8 +47,8 @@ final class HopelessRefusals {
   Refusal refusal() {
     Refusal today = ofPresentNodes();
     List<String> starting = nodesAwaitingGpus();
-    return starting.isEmpty() ? today : Refusal.of(today.kind(), today.subject(),
-        today.sentence() + " But " + inWords(starting) + " still starting, and may bring the missing GPUs within minutes.");
+    return starting.isEmpty() ? today : today.withSentence(WaitMessage.qualifyEnd(today.sentence(),
+        "; " + inWords(starting) + " still starting, and may bring the missing GPUs within minutes"));
   }
 
   private Refusal ofPresentNodes() {
@@ -56,7 +56,7 @@ final class HopelessRefusals {
       return closedNodes();
     }
     if (all.stream().noneMatch(needs::isInPool)) {
-      return noSuitableNode("nodes", (all.isEmpty() ? "The cluster" : "The node pool of the pod's queue") + " has no node; add one.");
+      return WaitMessage.NO_NODES.refusal("nodes", all.isEmpty() ? "The cluster" : "The node pool of the pod's queue");
     }
     if (verdict.members().size() > 1 || !verdict.topology().isEmpty()) {
       return gangTooLarge();
@@ -64,12 +64,10 @@ final class HopelessRefusals {
     List<NodeInfo> selected = rejectedBy(kind -> kind != RejectionKind.NODE_SELECTION).toList();
     List<NodeInfo> usable = selected.stream().filter(needs::isInPool).toList();
     if (usable.isEmpty()) {
-      return selected.isEmpty()
-          ? noSuitableNode("selector", "No node matches the pod's node selector or affinity; correct it, or add such a node.")
-          : noSuitableNode("pool", "The pod selects only nodes outside the node pool of its queue; change its selector or its queue.");
+      return selected.isEmpty() ? WaitMessage.SELECTOR.refusal("selector") : WaitMessage.OTHER_POOL.refusal("pool");
     }
     return missingClass().or(() -> tooLarge(usable)).or(this::lacksDevices).or(this::lacksVolumes).or(() -> lacksResource(usable))
-        .orElse(noSuitableNode("", "No node is large enough for all of the pod's requests together" + wayOut(usable)));
+        .orElse(WaitMessage.REQUESTS_TOO_LARGE.refusal("", wayOut(usable)));
   }
 
   private Stream<NodeInfo> rejectedBy(Predicate<RejectionKind> kind) {
@@ -92,23 +90,25 @@ final class HopelessRefusals {
     List<String> leaving = verdict.closed().stream().filter(node -> NodeStates.isLeaving(node.node())).map(NodeInfo::name).toList();
     List<String> lasting = untolerated(key -> !key.startsWith("node.kubernetes.io/") && !NodeStates.isStartupTaint(key));
     List<String> taints = lasting.isEmpty() ? untolerated(key -> !key.equals(NodeTaint.UNSCHEDULABLE.key())) : lasting;
-    String obstacle = "The job would fit with " + Figures.nodes(names, NAMED_NODES)
-        + (taints.isEmpty() ? ", which " + isOrAre(names) + " cordoned; "
-            : ", but does not tolerate the taint " + String.join(" or ", taints) + "; ");
+    String nodes = Figures.nodes(names, NAMED_NODES);
+    String obstacle = nodes
+        + (taints.isEmpty() ? ", which " + isOrAre(names) + " cordoned"
+            : ", but does not tolerate the taint " + String.join(" or ", taints));
     String subject = taints.isEmpty() ? "cordon" : "taints";
     if (!leaving.isEmpty()) {
-      return noSuitableNode(subject, obstacle + inWords(leaving) + " being removed, so wait for new nodes, or add some.");
+      return WaitMessage.NODES_LEAVING.refusal(subject, obstacle, inWords(leaving));
     }
     if (taints.isEmpty()) {
-      return noSuitableNode(subject, obstacle + "wait for that to end, or add nodes.");
+      return WaitMessage.NODES_CORDONED.refusal(subject, nodes, isOrAre(names));
     }
     if (!lasting.isEmpty()) {
-      return noSuitableNode(subject, obstacle + "add a toleration, or other nodes.");
+      return WaitMessage.NODES_TAINTED.refusal(subject, obstacle);
     }
     boolean areStarting = verdict.closed().stream().map(NodeInfo::node)
         .allMatch(node -> NodeStates.hasNotStarted(node) && NodeStates.mayBeStarting(node, now));
-    return noSuitableNode(subject,
-        obstacle + (areStarting ? inWords(names) + " still starting, so wait." : "wait for a repair, or add nodes."));
+    return areStarting
+        ? WaitMessage.NODES_STARTING.refusal(subject, obstacle, inWords(names))
+        : WaitMessage.NODES_BROKEN.refusal(subject, obstacle);
   }
 
   /** Returns text such as {@code nodes a, b are}. */
@@ -128,12 +128,9 @@ final class HopelessRefusals {
   }
 
   private Refusal gangTooLarge() {
-    String rest = verdict.topology().isEmpty()
-        ? "its nodes hold only " + verdict.places() + " even when empty; lower its minimum, or add nodes."
-        : "no such domain holds more than " + verdict.places()
-            + " even when empty; check the topology that it requires, or lower its minimum.";
+    WaitMessage message = verdict.topology().isEmpty() ? WaitMessage.GANG_TOO_LARGE : WaitMessage.DOMAINS_TOO_SMALL;
     var job = new FreeRoom.Job(needs, amounts.of(pod), verdict.members().size(), verdict.topology(), List.of());
-    return Refusal.of(RefusalKind.GANG_TOO_LARGE, String.join(",", verdict.topology()), PlacementRefusals.needs(job) + ", but " + rest);
+    return message.refusal(String.join(",", verdict.topology()), PlacementRefusals.needs(job), verdict.places());
   }
 
   private Stream<String> missing(RejectionKind kind) {
@@ -142,8 +139,7 @@ final class HopelessRefusals {
   }
 
   private Optional<Refusal> missingClass() {
-    return missing(RejectionKind.DEVICES).findFirst().map(name -> noSuitableNode("deviceClass",
-        "The pod claims the device class " + name + ", which does not exist; correct the claim, or install the driver."));
+    return missing(RejectionKind.DEVICES).findFirst().map(name -> WaitMessage.CLASS_MISSING.refusal("deviceClass", name));
   }
 
   private Optional<Refusal> tooLarge(List<NodeInfo> usable) {
@@ -151,21 +147,20 @@ final class HopelessRefusals {
       BigDecimal request = amounts.of(pod).get(resource);
       BigDecimal most = usable.stream().map(node -> amounts.roomOn(node).offered().get(resource)).reduce(BigDecimal.ZERO, BigDecimal::max);
       if (request.compareTo(most) > 0 && most.signum() > 0) {
-        return Optional.of(noSuitableNode(resource.key(), "No node is large enough: the pod requests " + Figures.amount(resource, request)
-            + ", and the largest node that it may use has " + Figures.number(resource, most) + wayOut(usable)));
+        return Optional.of(WaitMessage.POD_TOO_LARGE
+            .refusal(resource.key(), Figures.amount(resource, request), Figures.number(resource, most), wayOut(usable)));
       }
     }
     return Optional.empty();
   }
 
   private Optional<Refusal> lacksDevices() {
-    return rejectedBy(RejectionKind.DEVICES::equals).filter(needs::isInPool).findAny().map(any -> noSuitableNode("devices",
-        "No node that the pod may use has the devices that it asks for, even when all are free; check their number and selectors."));
+    return rejectedBy(RejectionKind.DEVICES::equals).filter(needs::isInPool).findAny()
+        .map(any -> WaitMessage.DEVICES_MISSING.refusal("devices"));
   }
 
   private Optional<Refusal> lacksVolumes() {
-    return rejectedBy(RejectionKind.VOLUMES::equals).filter(needs::isInPool).findAny().map(any -> noSuitableNode("volumes",
-        "No node that suits the pod can have its volumes; check its PersistentVolumeClaims."));
+    return rejectedBy(RejectionKind.VOLUMES::equals).filter(needs::isInPool).findAny().map(any -> WaitMessage.VOLUMES.refusal("volumes"));
   }
 
   private Optional<Refusal> lacksResource(List<NodeInfo> usable) {
@@ -173,20 +168,15 @@ final class HopelessRefusals {
       long most = usable.stream().mapToLong(node -> node.allocatable(name)).max().orElse(0);
       boolean isChecked = missing(RejectionKind.RESOURCES).anyMatch(name.name()::equals);
       if (isChecked && needs.requests().get(name) > most) {
-        return Optional.of(noSuitableNode(name.name(), most == 0
-            ? "No node that the pod may use offers " + name.name() + "; correct the request, or add such a node."
-            : "No node that the pod may use has enough " + name.name() + wayOut(usable)));
+        return Optional.of(most == 0
+            ? WaitMessage.RESOURCE_MISSING.refusal(name.name(), name.name())
+            : WaitMessage.RESOURCE_TOO_SMALL.refusal(name.name(), name.name(), wayOut(usable)));
       }
     }
     return Optional.empty();
   }
 
   private String wayOut(List<NodeInfo> usable) {
-    return usable.size() < all.size() ? "; request less, or check why the other nodes are ruled out."
-        : "; request less, or add a larger node.";
-  }
-
-  private static Refusal noSuitableNode(String subject, String sentence) {
-    return Refusal.of(RefusalKind.NO_SUITABLE_NODE, subject, sentence);
+    return usable.size() < all.size() ? "check why the other nodes are ruled out" : "add a larger node";
   }
 }

@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -18,11 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** The sentences about the room on nodes. */
 final class PlacementRefusals {
   static final List<QueueResource> SCARCEST_FIRST = List.of(QueueResource.GPU, QueueResource.CPU, QueueResource.MEMORY);
-  static final Refusal UNMET_AFFINITY = Refusal.of(RefusalKind.FILTERED, "affinity",
-      "No suitable node is near a pod that matches the job's required pod affinity. The job waits for such a pod, even if capacity comes"
-          + " free; start that pod, or correct the affinity.");
+  static final Refusal UNMET_AFFINITY = WaitMessage.UNMET_AFFINITY.refusal("affinity");
   private static final int NAMED_PODS = 2;
-  private static final String WAY_OUT = "; wait for pods to end, or request less.";
 
   private PlacementRefusals() {}
 
@@ -35,8 +33,7 @@ final class PlacementRefusals {
     QueueResource scarce = job.scarce();
     String free = Figures.amount(scarce, room.free());
     if (room.free().compareTo(job.total()) < 0) {
-      String wayOut = job.domain().isEmpty() ? WAY_OUT : "; wait for room or a node there, or restart the whole gang.";
-      return Refusal.of(RefusalKind.CLUSTER_FULL, scarce.key(), needs(job) + ", but its nodes have " + free + " free" + wayOut);
+      return (job.domain().isEmpty() ? WaitMessage.CLUSTER_FULL : WaitMessage.DOMAIN_FULL).refusal(scarce.key(), needs(job), free);
     }
     int slots = room.inBestDomain(node -> room.slots(node.free(), scarce));
     if (slots >= job.pods()) {
@@ -45,8 +42,7 @@ final class PlacementRefusals {
     String pieces = job.pods() == 1
         ? "at most " + Figures.number(scarce, room.mostFreeOnOneNode(scarce)) + " on one node"
         : "room for " + slots + " of these pods";
-    return Refusal.of(RefusalKind.FRAGMENTED, scarce.key(),
-        needs(job) + ", but the free room is fragmented: " + free + " in all, and " + pieces + WAY_OUT);
+    return WaitMessage.FRAGMENTED.refusal(scarce.key(), needs(job), free, pieces);
   }
 
   private static Refusal otherResource(FreeRoom room) {
@@ -54,8 +50,7 @@ final class PlacementRefusals {
     ToIntFunction<QueueResource> slotsWith =
         other -> room.inBestDomain(node -> Math.min(room.slots(node.free(), job.scarce()), room.slots(node.free(), other)));
     QueueResource lacking = Collections.min(SCARCEST_FIRST, Comparator.comparingInt(slotsWith));
-    return Refusal.of(RefusalKind.OTHER_RESOURCE, lacking.key(), "The nodes with " + Figures.amount(job.each()) + " free lack the "
-        + Figures.amount(lacking, job.each().get(lacking)) + " that the pod also requests" + WAY_OUT);
+    return WaitMessage.OTHER_RESOURCE.refusal(lacking.key(), Figures.amount(job.each()), Figures.amount(lacking, job.each().get(lacking)));
   }
 
   static String needs(FreeRoom.Job job) {
@@ -85,8 +80,7 @@ final class PlacementRefusals {
   }
 
   static Refusal filtered(List<String> plugins) {
-    return Refusal.of(RefusalKind.FILTERED, String.join(",", plugins),
-        "The job is rejected by " + String.join(" and ", plugins) + ", for the reason that follows.");
+    return WaitMessage.FILTERED.refusal(String.join(",", plugins), String.join(" and ", plugins));
   }
 
   /** Returns what the node lacks for a deferred resize. */
@@ -99,9 +93,8 @@ final class PlacementRefusals {
         .map(other -> other.resources().onNode()).reduce(node.allocatable(), Resources::minus));
     return Stream.of(QueueResource.CPU, QueueResource.MEMORY).filter(resource -> target.get(resource).compareTo(left.get(resource)) > 0)
         .findFirst()
-        .map(resource -> Refusal.of(RefusalKind.CLUSTER_FULL, resource.key(), "The resize to "
-            + Figures.amount(resource, target.get(resource)) + " is deferred, because the other pods on node " + node.name()
-            + " leave only " + Figures.number(resource, left.get(resource).max(BigDecimal.ZERO)) + WAY_OUT))
+        .map(resource -> WaitMessage.RESIZE_DEFERRED.refusal(resource.key(), Figures.amount(resource, target.get(resource)), node.name(),
+            Figures.number(resource, left.get(resource).max(BigDecimal.ZERO))))
         .orElse(Refusal.NOT_NEEDED);
   }
 }

@@ -16,9 +16,11 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
@@ -212,6 +214,18 @@ public final class PlacementSurvey implements Refusals.Survey {
     return text == null || hold == null
         ? null
         : Refusal.of(hold.isOverBound() ? RefusalKind.QUEUE_LIMIT : RefusalKind.INVALID_QUEUE, hold.queue(), text);
+  }
+
+  @Override
+  public String explainHold(PodWait wait) {
+    String reason = wait.holds().get(QueueCapacity.NAME);
+    Hold hold = reason == null ? null : holdInQueue.apply(wait.pod());
+    if (reason != null && hold != null) {
+      return HoldMessages.explain(hold, reason);
+    }
+    return wait.stage() == PodWait.Stage.PRE_ENQUEUE && wait.isHeldBy(PodGroupSource.GANG_SCHEDULING)
+        ? WaitMessage.GANG_INCOMPLETE.text()
+        : "";
   }
 
   @Override

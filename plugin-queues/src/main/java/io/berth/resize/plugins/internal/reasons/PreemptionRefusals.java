@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.List;
@@ -12,39 +13,30 @@ public final class PreemptionRefusals {
   private static final String LEAVING_NODES = "leavingNodes";
   private static final int NAMED_NODES = 3;
 
-  public static final Refusal DEVICES_COMING_FREE = Refusal.of(RefusalKind.ROOM_COMING_FREE, "claims",
-      "No pod is evicted for the job yet, because the devices of ended pods are being released.")
+  public static final Refusal DEVICES_COMING_FREE = WaitMessage.DEVICES_COMING_FREE.refusal("claims")
       .withClause("the devices of ended pods are being released");
-  public static final Refusal GAVE_UP = Refusal.of(RefusalKind.EVICTION_REFUSED, "search",
-      "The search for victims has given up, because there are too many choices to try; wait for pods to end, or submit a smaller job.")
-      .withClause("the search for victims has given up");
+  public static final Refusal GAVE_UP = WaitMessage.GAVE_UP.refusal("search").withClause("the search for victims has given up");
 
   private PreemptionRefusals() {}
 
   public static Refusal minRuntime(Instant until) {
-    return Refusal.of(RefusalKind.VICTIMS_PROTECTED, "preemptMinRuntime",
-        "The job can preempt from " + Figures.time(until)
-            + ", when the minimum run time of a job with a lower priority ends.")
-        .endingAt(until);
+    return WaitMessage.LOWER_PRIORITIES_PROTECTED.refusal("preemptMinRuntime", Figures.time(until)).endingAt(until);
   }
 
   public static Refusal delayed(Instant until) {
-    return Refusal.of(RefusalKind.EVICTIONS_DELAYED, DELAY,
-        "The job can evict other pods from " + Figures.time(until) + ", when its own " + DELAY + " ends.").endingAt(until);
+    return WaitMessage.OWN_DELAY.refusal(DELAY, Figures.time(until)).endingAt(until);
   }
 
   /** Returns the answer to a broken gang that will also lose these members, and then lacks nodes. */
   public static Refusal tooFewNodesRemain(List<PodInfo> leaving) {
     String clause = "the gang is also losing " + nodesOf(leaving) + ", and too few nodes remain for it";
-    return Refusal.of(RefusalKind.EVICTION_REFUSED, LEAVING_NODES, "No pod is evicted, because " + clause + "; add nodes.")
-        .withClause(clause);
+    return WaitMessage.TOO_FEW_NODES_REMAIN.refusal(LEAVING_NODES, nodesOf(leaving)).withClause(clause);
   }
 
   /** Returns the answer to a broken gang that waits until these members need room too. */
   public static Refusal awaitsFurtherLosses(List<PodInfo> leaving, Instant until) {
     String clause = "the gang is also losing " + nodesOf(leaving);
-    return new Refusal(RefusalKind.EVICTIONS_DELAYED, LEAVING_NODES, until, "No pod is evicted yet, because " + clause
-        + "; it asks for room when its pods there have been replaced, or at " + Figures.time(until) + ".", clause);
+    return WaitMessage.FURTHER_LOSSES.refusal(LEAVING_NODES, nodesOf(leaving), Figures.time(until)).endingAt(until).withClause(clause);
   }
 
   private static String nodesOf(List<PodInfo> pods) {
@@ -52,15 +44,13 @@ public final class PreemptionRefusals {
   }
 
   public static Refusal cheaperVictims(Instant until) {
-    return Refusal.of(RefusalKind.EVICTIONS_DELAYED, Obstacle.POLICY, "The job gets its room by " + Figures.time(until)
-        + ", when the minimum run time has ended for victims that lose much less work.").endingAt(until)
+    return WaitMessage.CHEAPER_VICTIMS.refusal(Obstacle.POLICY, Figures.time(until)).endingAt(until)
         .withClause("it waits for victims that lose less work");
   }
 
   public static Refusal startingNodes(List<String> nodes, Instant until) {
     String clause = "it waits for " + Figures.nodes(nodes, NAMED_NODES) + " to start";
-    return new Refusal(RefusalKind.EVICTIONS_DELAYED, Obstacle.POLICY, until, "No node has room for the job, so " + clause
-        + ". If it has no room at " + Figures.time(until) + ", it evicts other jobs. You need not do anything.", clause);
+    return WaitMessage.SPARES_VICTIMS.refusal(Obstacle.POLICY, clause, Figures.time(until)).endingAt(until).withClause(clause);
   }
 
   /** Returns whether this is the answer of a search that has found victims, and only waits for {@linkplain #cheaperVictims cheaper ones}. */
@@ -74,9 +64,7 @@ public final class PreemptionRefusals {
    * @param borrows whether the job's own queue would exceed its quota, and not only an ancestor
    */
   public static Refusal ownerWaits(PodInfo owner, String queue, boolean borrows) {
-    String why = borrows ? "it would borrow room that queue " + queue + " waits for; wait for pods to end, or raise the quota."
-        : "its parent queue would exceed its quota with room that queue " + queue + " waits for; wait for pods to end.";
-    return Refusal.of(RefusalKind.OWNER_WAITS, queue, "No pod is evicted for the job, because " + why)
+    return (borrows ? WaitMessage.OWNER_WAITS : WaitMessage.OWNER_WAITS_FOR_PARENT).refusal(queue, queue)
         .withClause("pod " + owner.key() + " of another queue waits, and would reclaim the room at once");
   }
 }

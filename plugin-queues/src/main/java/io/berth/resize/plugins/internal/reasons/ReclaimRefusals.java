@@ -8,6 +8,7 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.fairshare.internal.ShareExcess;
 import io.berth.resize.queues.QueueAmounts;
@@ -24,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The refusals of a reclaim. */
 public final class ReclaimRefusals {
-  public static final Refusal NEVER_PREEMPTS = Refusal.of(RefusalKind.EVICTION_REFUSED, "preemptionPolicy",
-      "The job evicts no pod, because its preemptionPolicy is Never; wait for pods to end, or use another priority class.")
+  public static final Refusal NEVER_PREEMPTS = WaitMessage.NEVER_PREEMPTS.refusal("preemptionPolicy")
       .withClause("the pod's preemptionPolicy is Never");
   public static final Refusal BEING_EVICTED = noVictims("the pod is being evicted");
   public static final Refusal ENDS_FIRST = noVictims("the pod reaches its activeDeadlineSeconds about when its victims would be gone");
@@ -49,10 +49,10 @@ public final class ReclaimRefusals {
   /** Returns the end of a sentence, which advises higher quotas for these queues, if there are any. */
   public static String wayOut(String ownQueue, List<String> toRaise) {
     if (toRaise.isEmpty()) {
-      return "wait for pods to end.";
+      return "wait for pods to end";
     }
     String whose = toRaise.equals(List.of(ownQueue)) ? "" : " of " + Figures.named("queue", toRaise, toRaise.size());
-    return "wait for pods to end, or raise the quota" + whose + ".";
+    return "wait for pods to end, or ask an administrator to raise the quota" + whose;
   }
 
   /** A queue that stays within its quota lacks its share only because the cluster is too small, so a higher quota would not help it. */
@@ -61,14 +61,12 @@ public final class ReclaimRefusals {
     if (!excess.nonPreemptible() && queue != null && !QuotaStanding.isAbove(queue, resource, excess.used().add(excess.demand()))) {
       return new Refusal(RefusalKind.NO_VICTIMS, Refusal.SHARE, null, noVictims(excess.toString()).sentence(), excess.toString());
     }
-    String use = "Queue " + excess.queue() + " uses " + Figures.amount(resource, excess.used());
-    String more = ", and " + Figures.number(resource, excess.demand()) + " more would exceed its ";
+    String used = Figures.amount(resource, excess.used());
+    String more = Figures.number(resource, excess.demand());
     String bound = Figures.number(resource, excess.bound());
     Refusal refusal = excess.nonPreemptible()
-        ? Refusal.of(RefusalKind.QUEUE_LIMIT, excess.queue(),
-            use + " for non-preemptible pods" + more + "quota of " + bound + "; make the job preemptible, or raise the quota.")
-        : Refusal.of(RefusalKind.ABOVE_SHARE, excess.queue(),
-            use + more + "fair share of " + bound + ", so the job cannot reclaim; " + wayOut);
+        ? WaitMessage.RECLAIM_ABOVE_QUOTA.refusal(excess.queue(), excess.queue(), used, more, bound)
+        : WaitMessage.ABOVE_SHARE.refusal(excess.queue(), excess.queue(), used, more, bound, wayOut);
     return refusal.withClause(excess.toString());
   }
 
@@ -78,7 +76,7 @@ public final class ReclaimRefusals {
       return NO_ROOM;
     }
     Obstacle first = Collections.min(obstacles, DECIDING_FIRST);
-    String sentence = "Queue " + queue + " " + predicate(first, demand.isZero() ? "room" : Figures.amount(demand), wayOut);
+    String sentence = textOf(first, queue, demand.isZero() ? "room" : Figures.amount(demand), wayOut);
     return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM.clause() + inWords(obstacles));
   }
 
@@ -92,16 +90,14 @@ public final class ReclaimRefusals {
     return obstacles.stream().map(Obstacle::clause).distinct().sorted().collect(Collectors.joining("; ", " (", ")"));
   }
 
-  private static String predicate(Obstacle obstacle, String amount, Supplier<String> wayOut) {
+  private static String textOf(Obstacle obstacle, String queue, String amount, Supplier<String> wayOut) {
     return switch (obstacle.kind()) {
-      case VICTIMS_PROTECTED -> "can reclaim its " + amount + " from " + Figures.time(requireNonNull(obstacle.until()))
-          + ", when a borrower's "
-          + (obstacle.subject().equals(Obstacle.POLICY) ? "protection after an earlier eviction" : "minimum run time") + " ends.";
-      case DISRUPTION_BUDGET -> "cannot reclaim its " + amount
-          + ", because the borrowers' disruption budgets allow no eviction; ask an administrator to relax them.";
-      case ONLY_A_LOAN -> "would get " + amount + " only as a loan, and " + obstacle.clause() + "; " + wayOut.get();
-      case FILTERED -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + ".";
-      default -> "cannot reclaim its " + amount + ", because " + obstacle.clause() + "; wait for those pods to end.";
+      case VICTIMS_PROTECTED -> WaitMessage.BORROWERS_PROTECTED.text(queue, amount, Figures.time(requireNonNull(obstacle.until())),
+          obstacle.subject().equals(Obstacle.POLICY) ? "protection after an earlier eviction" : "minimum run time");
+      case DISRUPTION_BUDGET -> WaitMessage.BUDGETS.text(queue, amount);
+      case ONLY_A_LOAN -> WaitMessage.ONLY_A_LOAN.text(queue, amount, obstacle.clause(), wayOut.get());
+      case FILTERED -> WaitMessage.FILTERED_WITHOUT_VICTIMS.text(queue, amount, obstacle.clause());
+      default -> WaitMessage.VICTIM_RULE.text(queue, amount, obstacle.clause());
     };
   }
 
@@ -126,12 +122,11 @@ public final class ReclaimRefusals {
     String clause = answer.status().message();
     return end == null
         ? refused(answer.status().plugin(), clause)
-        : new Refusal(RefusalKind.EVICTIONS_DELAYED, "maxEvictionsPerMinute", end,
-            "The job can reclaim its room from " + Figures.time(end) + ", when maxEvictionsPerMinute allows further evictions.", clause);
+        : WaitMessage.EVICTION_RATE.refusal("maxEvictionsPerMinute", Figures.time(end)).endingAt(end).withClause(clause);
   }
 
   private static Refusal refused(@Nullable String plugin, String clause) {
-    String sentence = "No room is reclaimed for the job: " + clause + (clause.endsWith(".") ? "" : ".");
-    return Refusal.of(RefusalKind.EVICTION_REFUSED, requireNonNullElse(plugin, ""), sentence).withClause(clause);
+    String reason = clause.endsWith(".") ? clause.substring(0, clause.length() - 1) : clause;
+    return WaitMessage.PREEMPTOR_RULE.refusal(requireNonNullElse(plugin, ""), reason).withClause(clause);
   }
 }

@@ -63,7 +63,8 @@ public record FairShareArgs(
   public static Duration duration(ArgsReader reader, String field, Duration otherwise) {
     Duration duration = requireNonNullElse(reader.duration(field), otherwise);
     if (duration.isNegative()) {
-      reader.problems().add(reader.path(field), "is \"" + reader.string(field) + "\"; use a duration such as 90s or 24h");
+      reader.problems().add(reader.path(field),
+          "is \"" + reader.string(field) + "\", which is negative; use a duration such as 90s or 24h");
       return otherwise;
     }
     return duration;

@@ -31,7 +31,7 @@ final class HoldReporter implements BlockedPods.Reporter {
   @Override
   public String describe(PodWait wait) {
     context.refusals().survey().check(wait.pod());
-    return context.refusals().reasonOf(wait).beforeHold().map(cause -> cause.sentence() + " It is ").orElse("") + wait.message();
+    return context.refusals().reasonOf(wait).introductionOfHold().map(text -> text + " It is ").orElse("") + wait.message();
   }
 
   @Override
@@ -56,7 +56,7 @@ final class HoldReporter implements BlockedPods.Reporter {
           .log("pod {} is {}", pod.key(), withSince(wait, wait.message()).replaceAll("[\\p{Cc}\\p{Cf}]", " "));
     }
     // A pod with scheduling gates keeps the reason SchedulingGated, which the API server has set.
-    if (pod.schedulingGates().isEmpty() && !statuses.isHeldSinceEarlierRun(pod, text + SINCE)) {
+    if (pod.schedulingGates().isEmpty() && !isShownSinceEarlierRun(pod, wait, text)) {
       if (withEvent) {
         renew(wait, text);
       }
@@ -65,6 +65,12 @@ final class HoldReporter implements BlockedPods.Reporter {
         context.observer().reasonChanged(pod, text);
       }
     }
+  }
+
+  /** Earlier releases wrote the reason of a hold without plain words before it. Such a condition keeps its time too. */
+  private boolean isShownSinceEarlierRun(PodInfo pod, PodWait wait, String text) {
+    return statuses.isHeldSinceEarlierRun(pod, text + SINCE)
+        || (statuses.isHeldSinceEarlierRun(pod, wait.message() + SINCE) && context.refusals().reasonOf(wait).beforeHold().isEmpty());
   }
 
   @Override

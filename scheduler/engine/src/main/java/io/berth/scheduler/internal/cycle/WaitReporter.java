@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,8 @@ final class WaitReporter {
     WaitReason publishedReason = WaitReason.NONE;
     boolean publishedAskedForNode;
     CycleFailure cycle;
+    /** The end of a delay or protection that the text of that cycle may name. */
+    Instant cycleOutdatedAt = Instant.MAX;
     @Nullable String whyNoNodeIsNeeded;
     /** Set while the first message waits for the answer of a remedy. */
     Timers.@Nullable Timer firstMessageDue;
@@ -83,8 +86,10 @@ final class WaitReporter {
   String failed(PodInfo pod, CycleFailure failure, @Nullable String whyNoNodeIsNeeded, NominatingInfo nominating) {
     boolean isProvisional = isProvisional(pod);
     Report report = byUid.computeIfAbsent(pod.uid(), uid -> new Report(failure));
-    if (report.lacksFirstAnswer || !isProvisional) {
+    boolean wasOutdated = !context.timers().now().isBefore(report.cycleOutdatedAt);
+    if (report.lacksFirstAnswer || !isProvisional || wasOutdated) {
       report.cycle = failure;
+      report.cycleOutdatedAt = nextEndOfDelay(pod);
       refusals.record(pod, Remedy.PLACEMENT,
           refusals.survey().ofPlacement(pod, failure.rejection().unschedulablePlugins(), context.cache().snapshot()));
     }
@@ -100,10 +105,20 @@ final class WaitReporter {
       statuses.nominated(pod, nominating);
       return compose(refusals.reasonOf(pod), report);
     }
+    if (isProvisional && wasOutdated) { // the last answers name that delay too, and the next ones are published when they come
+      statuses.nominated(pod, nominating);
+      return compose(WaitReason.NONE, report);
+    }
     reword(pod, report);
     sendEventsIfDue(pod, report);
     writeCondition(pod, report, nominating); // also repeats a write that has failed
     return report.published.text();
+  }
+
+  private Instant nextEndOfDelay(PodInfo pod) {
+    return refusals.lastAnswers(pod, Remedy.PREEMPTION, Remedy.EVICTION).stream().filter(answer -> answer.kind().isTimed())
+        .flatMap(answer -> Stream.ofNullable(answer.until())).filter(context.timers().now()::isBefore).min(Instant::compareTo)
+        .orElse(Instant.MAX);
   }
 
   private boolean isProvisional(PodInfo pod) {

@@ -72,7 +72,7 @@ public final class PendingReasons {
       String message = world.latestMessageOf(key).orElse(conditionMessage(pod));
       String waiting = whyNotTried(pod, key);
       if (waiting != null) {
-        String lead = world.reasonOf(key).flatMap(WaitReason::beforeHold).map(cause -> cause.sentence() + " It ").orElse("");
+        String lead = world.reasonOf(key).flatMap(WaitReason::introductionOfHold).map(text -> text + " It ").orElse("");
         pending.add(new PendingPod(namespace, pod.getMetadata().getName(), lead + waiting, List.of()));
       } else {
         String named = located(VolumeTies.named(message, pod, world.cluster()), namespace) 

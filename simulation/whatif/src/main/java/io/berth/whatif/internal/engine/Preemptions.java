@@ -1,10 +1,15 @@
 package io.berth.whatif.internal.engine;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.app.timeline.Recorder;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.Scheduler;
 import io.berth.whatif.result.Preemption;
@@ -26,6 +31,7 @@ final class Preemptions implements SimulationFeature, RoomListener {
   /** By a victim's UID. Two preemptors may both delete it before the watch shows that; an unbound pod may be a victim again later. */
   private final Map<String, Instant> evictedAt = new HashMap<>();
   private @Nullable Recorder recorder;
+  private @Nullable RoomService room;
 
   Preemptions(Timers timers) {
     this.timers = timers;
@@ -34,7 +40,8 @@ final class Preemptions implements SimulationFeature, RoomListener {
 
   @Override
   public void schedulerBuilt(Scheduler scheduler) {
-    scheduler.room().addListener(this);
+    room = scheduler.room();
+    room.addListener(this);
   }
 
   @Override
@@ -76,11 +83,16 @@ final class Preemptions implements SimulationFeature, RoomListener {
   }
 
   /** Returns the reason that the evicting plugin has given, or else the priorities. */
-  private static String why(PodInfo victim, @Nullable PodInfo preemptor, String message) {
+  private String why(PodInfo victim, @Nullable PodInfo preemptor, String message) {
     int cause = message.indexOf(BECAUSE);
     if (cause >= 0) {
       return message.substring(cause + BECAUSE.length());
     }
-    return preemptor == null ? message : "priority " + preemptor.priority() + " over " + victim.priority();
+    if (preemptor == null) {
+      return message;
+    }
+    // In a queue, the priority of a pod's job counts in place of its own.
+    VictimRules rules = requireNonNull(room).victimRules(EvictionCause.PREEMPTION, preemptor);
+    return "priority " + rules.rankOf(preemptor).priority() + " over " + rules.rankOf(victim).priority();
   }
 }
