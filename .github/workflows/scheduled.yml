@@ -68,7 +68,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stories: ["'quota-*' 'lws-*'", "'[!lq]*' 'queues-*'"] # those with quotas wait for 20 minutes
+        stories: ["'quota-*'", "'[!q]*' 'queues-*'"] # those with quotas wait for about 35 minutes
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
