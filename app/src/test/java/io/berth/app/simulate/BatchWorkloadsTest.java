@@ -235,6 +235,23 @@ class BatchWorkloadsTest {
   }
 
   @Test
+  void aLeaderWorkerSetThatShrinksLosesItsLastGroup() {
+    String set = leaderWorkerSet("replicas: 11, leaderWorkerTemplate: {size: 2, workerTemplate: CPU1}");
+    StringBuilder dump = new StringBuilder(live(set));
+    for (int group = 0; group < 11; group++) {
+      String labels =
+          "KEY/name: x, KEY/group-index: '%d', KEY/worker-index: ".formatted(group).replace("KEY", "leaderworkerset.sigs.k8s.io");
+      dump.append(pod("x-" + group, 1, labels + "'0'", "apiVersion: apps/v1, kind: StatefulSet, name: x, uid: set"));
+      dump.append(
+          pod("x-" + group + "-1", 1, labels + "'1'", "apiVersion: apps/v1, kind: StatefulSet, name: x-%d, uid: s%<d".formatted(group)));
+    }
+
+    JsonNode report = apply(dump.toString(), set.replace("replicas: 11", "replicas: 10"));
+
+    assertThat(report.at("/changes/pods").findValuesAsString("pod")).containsExactlyInAnyOrder("x-10", "x-10-1");
+  }
+
+  @Test
   void replicasThatAnAutoscalerHasSetSurviveAManifestWithoutThem() {
     String rollout = object("argoproj.io/v1alpha1", "Rollout", "selector: {matchLabels: {app: x}}, template: CPU1");
     String knative = object("serving.knative.dev/v1", "Service", "template: CPU1");

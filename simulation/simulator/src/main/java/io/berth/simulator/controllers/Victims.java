@@ -34,12 +34,26 @@ final class Victims {
                 .thenComparing(Victims::phaseRank)
                 .thenComparing(PodRules::isReady)
                 .thenComparing(Victims::deletionCost)
+                .thenComparing(Victims::positionInLeaderWorkerSet, Comparator.reverseOrder())
                 .thenComparing(pod -> -perNode.getOrDefault(PodRules.nodeName(pod), 0))
                 .thenComparing((one, other) -> byReadiness(one, other, now))
                 .thenComparing(pod -> -restarts(pod))
                 .thenComparing((one, other) -> byTime(created(one), created(other), now))
                 .thenComparing(pod -> pod.getMetadata().getUid()))
         .toList();
+  }
+
+  /**
+   * A LeaderWorkerSet deletes its last groups, so the Deployments that stand for its leaders and its workers must agree on them. The pods of
+   * a dump name their group. Simulated ones follow, in the order of their creation, which is that of their UIDs.
+   */
+  private static String positionInLeaderWorkerSet(Pod pod) {
+    Map<String, String> labels = pod.getMetadata().getLabels();
+    if (labels == null || !labels.containsKey("leaderworkerset.sigs.k8s.io/name")) {
+      return "";
+    }
+    String group = labels.get("leaderworkerset.sigs.k8s.io/group-index");
+    return group == null ? pod.getMetadata().getUid() : "%11s".formatted(group); // the padding sorts by number, and before all UIDs
   }
 
   private static int phaseRank(Pod pod) {
