@@ -2,7 +2,7 @@
 from collections import Counter
 from dataclasses import dataclass, field
 
-from service_world import END, FIRST, GPUS_OF_A_NODE
+from service_world import CORDONED_FOR, END, FIRST, GPUS_OF_A_NODE
 
 LONGEST_WAIT = 60
 
@@ -30,6 +30,8 @@ class Judge:
         self.growth = {}  # by service, since its last change
         self.doubtful = []  # (Growth, time, story) of the evictions that only a granted resize excuses
         self.wanted, self.cause, self.held = {}, {}, {}  # by service; held has the most pods that ran during the present hold
+        self.held_nodes = {}  # by service
+        self.cordoned = set()
 
     def pods_of(self, name):
         return sum(workload_of(pod) == name for pod in self.running)
@@ -44,7 +46,9 @@ class Judge:
         for name, service in self.world.services.items():
             lacking = max(0, self.wanted[name] - self.pods_of(name))
             self.figures['minutes of missing replicas'] += lacking * seconds / 60
-            self.figures['held idle GPU-hours'] += max(0, self.held.get(name, 0) - self.pods_of(name)) * service.gpus * hours
+            self.figures['minutes of pending replicas'] += min(lacking, sum(workload_of(pod) == name for pod in self.pending)) * seconds / 60
+            row = 'held idle GPU-hours' if self.held_nodes.get(name, set()) - self.cordoned else 'held cordoned GPU-hours'
+            self.figures[row] += max(0, self.held.get(name, 0) - self.pods_of(name)) * service.gpus * hours
             for pod in [pod for pod in self.pending if workload_of(pod) == name and self.cause[name] == 'rollout'][:lacking]:
                 self.pending[pod] += seconds
 
@@ -59,6 +63,7 @@ class Judge:
         self.figures['rollouts'] += what == 'rollout'
 
     def drain(self, drained):
+        self.cordoned.add(drained)
         for pod, (node, _) in self.running.items():
             if node == drained and workload_of(pod) in self.cause:
                 self.cause[workload_of(pod)] = 'drain'
@@ -84,7 +89,7 @@ class Judge:
             self.figures['late replicas after growth'] += 1
         elif waited > LONGEST_WAIT:
             self.figures['late replicas'] += 1
-            self.broken.append((self.now, f'{pod} has waited for {waited:.0f} s after its predecessor had gone'))
+            self.broken.append((self.now, 'late', f'{pod} has waited for {waited:.0f} s after its predecessor had gone'))
 
     def evict(self, victim, winner):
         name = workload_of(winner)
@@ -99,7 +104,7 @@ class Judge:
     def count_eviction(self, cause, at, story):
         self.figures.update(['evictions', f'evictions: {cause}'])
         if cause == 'rollout':
-            self.broken.append((at, f'{story}, whose rollout needs no further GPU'))
+            self.broken.append((at, 'eviction', f'{story}, whose rollout needs no further GPU'))
 
     def see(self, event):
         what, pod = event['what'], event.get('pod', '')
@@ -126,15 +131,17 @@ class Judge:
             self.evict(pod, event['for'].split('/')[-1])
         elif what in ('roomHeld', 'roomMoved') and 'a replica of' in event['text']:
             self.held[name] = max(self.held.get(name, 0), self.pods_of(name), self.wanted[name])
+            self.held_nodes[name] = set(event['text'].rpartition(' on ')[2].split(', '))
         elif what == 'roomReleased' and 'a replica of' in event['text']:
             self.held.pop(name, None)
 
 
 def judge(world, timeline):
-    """Returns the figures of a run, and the time and story of each broken promise."""
+    """Returns the figures of a run, and the time, kind and story of each broken promise."""
     run = Judge(world)
     moments = [(at, run.change, service, what, pods) for service in world.services.values() for at, what, pods in service.changes]
     moments += [(at, run.drain, node) for at, node in world.drains] + [(event['seconds'], run.see, event) for event in timeline]
+    moments += [(at + CORDONED_FOR, run.cordoned.remove, node) for at, node in world.drains]
     for at, act, *args in sorted(moments, key=lambda moment: moment[0]):
         run.advance(at)
         act(*args)

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from world import node_objects, request, thing
 
 FIRST, LIFE, END = 900, 4500, 5400  # the first change, the last one, and the end of a run, in seconds
+CORDONED_FOR = 600  # seconds after a drain
 GPUS_OF_A_NODE, QUEUE = 8, 'kai.scheduler/queue'
 STRATEGIES = {'recreate': {'type': 'Recreate'}, 'gang': {'type': 'Recreate'},
               'in-place': {'rollingUpdate': {'maxSurge': 0, 'maxUnavailable': 1}},
@@ -137,7 +138,7 @@ def add_changes(world, rng):
         if what == 'drain' and not world.drains:
             node = rng.choice(world.nodes)
             world.drains.append((at, node))
-            world.steps += [(at, {'drain': node}), (at + 600, {'uncordon': node})]
+            world.steps += [(at, {'drain': node}), (at + CORDONED_FOR, {'uncordon': node})]
         elif what == 'resize' and service.style == 'stateful':
             world.steps.append((at, {'resize': f'pod/{service.name}-0', 'requests': {'cpu': str(4 * service.gpus + rng.choice([0, 2, 6]))}}))
         elif at - last > 900 and (what == 'roll' or what == 'scale' and service.style != 'gang'):
