@@ -53,6 +53,7 @@ final class ClaimPreFilter {
   private final Timers timers;
   private final PodGroups groups;
   private final HeldRoom jobHolds;
+  private final HeldDeviceSum heldDevices = new HeldDeviceSum();
   private final Options options;
   private final SlowSearches slowSearches;
 
@@ -138,7 +139,7 @@ final class ClaimPreFilter {
     DeviceSearch search = wanting.isEmpty() && !specialWants ? null : searchFor(pod);
     KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds, heldForOtherClaims(wide, claims));
     var demand = new PodDemand(claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, search,
-        kept.addTo(allocated), booked);
+        kept.addTo(allocated, heldDevices), booked);
     return new Outcome(new ClaimsState(demand, blocked, kept, joined), null);
   }
 

@@ -29,19 +29,51 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode,
   static KeptDevices from(PodInfo pod, HeldRoom all, List<TakenDevices> ofWinners) {
     List<JobRoom> holds = all.jobsAgainst(pod).stream().filter(hold -> !hold.devices().isEmpty()).toList();
     if (!all.view().assumes(Assumption.ONLY_A_CHECK)) {
-      holds.forEach(hold -> hold.retryLater(pod));
+      all.retryAfterJobs(holds, pod);
     }
-    return holds.isEmpty() && ofWinners.isEmpty() ? NONE
-        : new KeptDevices(holds, all.ownNode(pod), holds.stream().filter(hold -> all.appliesOnOwnNode(hold, pod)).toList(), ofWinners, all);
+    if (holds.isEmpty() && ofWinners.isEmpty()) {
+      return NONE;
+    }
+    String ownNode = all.ownNode(pod);
+    return new KeptDevices(holds, ownNode, all.jobsOn(ownNode, pod), ofWinners, all);
   }
 
-  AllocatedState addTo(AllocatedState allocated) {
+  AllocatedState addTo(AllocatedState allocated, HeldDeviceSum ofJobs) {
+    AllocatedState sum = withHolds(allocated, ofJobs);
+    for (TakenDevices held : ofWinners) {
+      sum = sum.withHeld(held);
+    }
+    return sum;
+  }
+
+  private AllocatedState withHolds(AllocatedState allocated, HeldDeviceSum ofJobs) {
+    if (store == null || holds.isEmpty()) {
+      return allocated;
+    }
+    AllocatedState sum = ofJobs.addTo(allocated, holds);
+    for (JobRoom hold : store.allOn(ownNode, JobRoom.class)) {
+      if (!onOwnNode.contains(hold) && holds.contains(hold)) {
+        sum = withoutDevicesOn(ownNode, hold, sum);
+      }
+    }
+    if (store.shortcutCheck().isOn()) {
+      store.shortcutCheck().expectSame("the sum of allocated and held devices", sum.devices(), () -> addOneByOne(allocated).devices());
+    }
+    return sum;
+  }
+
+  private static AllocatedState withoutDevicesOn(String node, JobRoom hold, AllocatedState withKept) {
+    AllocatedState rest = withKept;
+    for (AllocationResult allocation : hold.devices().getOrDefault(node, List.of())) {
+      rest = rest.without(allocation);
+    }
+    return rest;
+  }
+
+  private AllocatedState addOneByOne(AllocatedState allocated) {
     AllocatedState sum = allocated;
     for (AllocationResult allocation : allocations().toList()) {
       sum = sum.withHeld(TakenDevices.of(allocation));
-    }
-    for (TakenDevices held : ofWinners) {
-      sum = sum.withHeld(held);
     }
     return sum;
   }
@@ -56,11 +88,7 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode,
   @Nullable String jobInTheWay(String node, Predicate<AllocatedState> findsDevices, AllocatedState withKept) {
     List<JobRoom> applying = node.equals(ownNode) ? onOwnNode : holds;
     for (JobRoom hold : store == null ? List.<JobRoom>of() : store.allOn(node, JobRoom.class)) {
-      AllocatedState without = withKept;
-      for (AllocationResult allocation : hold.devices().getOrDefault(node, List.of())) {
-        without = without.without(allocation);
-      }
-      if (hold.devices().containsKey(node) && applying.contains(hold) && findsDevices.test(without)) {
+      if (hold.devices().containsKey(node) && applying.contains(hold) && findsDevices.test(withoutDevicesOn(node, hold, withKept))) {
         return hold.view().job();
       }
     }

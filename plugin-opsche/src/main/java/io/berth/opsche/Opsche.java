@@ -27,6 +27,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.ComingRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -290,9 +291,11 @@ public final class Opsche
     });
   }
 
+  /** A pod whose own request holds that room cannot evict anyway, and does not wait for this plugin. */
   private boolean awaitsRoom(PodInfo pod) {
     ComingRoom coming = ComingRoom.of(handle);
-    return !state().isActive() && (coming.waitOf(pod).isPresent() || coming.endOfRolloutStep(pod).isPresent());
+    return !state().isActive() && !RoomTracker.of(handle).isManaged(pod)
+        && (coming.waitOf(pod).isPresent() || coming.endOfRolloutStep(pod).isPresent());
   }
 
   /** A plan leaves out a pod for which a plugin has failed, and the pod's condition says so. */

@@ -1,7 +1,7 @@
 package io.berth.resize.queues;
 
+import io.berth.framework.internal.SetMaps;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,11 +26,9 @@ final class PodIndex {
     if (before.equals(after)) {
       return;
     }
-    after.forEach(key -> pods.computeIfAbsent(key, unused -> new LinkedHashSet<>(2)).add(pod));
+    after.forEach(key -> SetMaps.add(pods, key, pod));
     for (String key : before) {
-      Set<String> members = pods.get(key);
-      if (members != null && !after.contains(key) && members.remove(pod) && members.isEmpty()) {
-        pods.remove(key);
+      if (!after.contains(key) && SetMaps.remove(pods, key, pod)) {
         onLastPod.accept(key);
       }
     }

@@ -25,6 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(CheckedShortcuts.class)
 class ServiceControllersScenarioTest {
   private static final String NEW_VERSION = "subdomain: v2";
+  private static final String PREFERS_NEW_POOL = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: "
+      + "[{weight: 100, preference: {matchExpressions: [{key: pool, operator: Exists}]}}]}}";
 
   @TempDir private Path folder;
 
@@ -97,12 +99,20 @@ class ServiceControllersScenarioTest {
   }
 
   @Test
+  void aReplacementGetsTheNodeThatItPrefersAlthoughAnEarlierRevisionFoundNone() throws IOException {
+    GpuStory story = new GpuStory().node(4, "").node(4, "pool: new").queue("serving", 4).step("0s", "cordon: n1")
+        .at("1s", llm(Style.NO_SURGE, 1, 4, 30)).apply("10m", llm(Style.NO_SURGE, 1, 4, 30).spec(NEW_VERSION))
+        .step("605s", "patch: queues.scheduling.run.ai/serving, with: {spec: {resources: {gpu: {limit: 4}}}}")
+        .apply("610s", llm(Style.NO_SURGE, 1, 4, 30).spec(PREFERS_NEW_POOL)).step("615s", "uncordon: n1");
+
+    assertThat(play(story).nodes("llm")).containsExactly("n0", "n1");
+  }
+
+  @Test
   void aReplacementThatHasWaitedOnlyForItsLimitGetsTheNodeThatItPrefers() throws IOException {
-    String prefersNewPool = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: "
-        + "[{weight: 100, preference: {matchExpressions: [{key: pool, operator: Exists}]}}]}}";
     GpuStory story = new GpuStory().node(4, "").node(4, "pool: new").queue("serving", 4, 4, "").step("0s", "cordon: n1")
         .at("1s", llm(Style.NO_SURGE, 1, 4, 30)).step("1m", "uncordon: n1")
-        .apply("10m", llm(Style.NO_SURGE, 1, 4, 30).spec(prefersNewPool));
+        .apply("10m", llm(Style.NO_SURGE, 1, 4, 30).spec(PREFERS_NEW_POOL));
 
     assertThat(story.simulate(folder, "--timeline")).containsPattern("10m30s.*llm.* bound to n1");
   }
@@ -225,6 +235,50 @@ class ServiceControllersScenarioTest {
 
     assertThat(outcome.starts("llm")).hasSize(8 / oldSize + 8 / newSize);
     assertThat(outcome.starts("guest")).isEmpty();
+  }
+
+  /** One new pod runs on the spare node, and the other needs the node of the old pod. That pod ends at second 900. */
+  @ParameterizedTest
+  @ValueSource(ints = {300, 720, 899})
+  void aRestartKeepsTheRestOfAPlaceForAServiceThatGrowsInTotal(int secondOfRestart) throws IOException {
+    GpuStory story = new GpuStory().node(4, "").node(3, "").queue("serving", 6).queue("students", 0).add(quotaOfService(7))
+        .at("0s", llm(Style.NO_SURGE, 1, 4, 300))
+        .apply("10m", llm(Style.NO_SURGE, 2, 3, 300).strategy("rollingUpdate: {maxSurge: 0, maxUnavailable: 2}"))
+        .at("11m", job("guest", "students", 4));
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofSeconds(secondOfRestart), story, "60m", folder);
+
+    assertThat(outcome.starts("llm")).hasSize(3).startsWith(0, 10);
+    assertThat(outcome.starts("guest")).isEmpty();
+  }
+
+  /** The third pod of {@code llm} waits for the first to end, since only one old pod of a replica passes its quota on. */
+  @ParameterizedTest
+  @ValueSource(ints = {5, 12})
+  void aRestartRemembersAnHeirThatIsTerminatingItself(int minuteOfRestart) throws IOException {
+    GpuStory story = new GpuStory().node(32, "").queue("serving", 5).at("0s", llm(Style.NO_SURGE, 1, 4, 600))
+        .apply("10m", llm(Style.NO_SURGE, 1, 4, 600).spec(NEW_VERSION)).apply("11m", llm(Style.NO_SURGE, 1, 4, 600).spec("subdomain: v3"))
+        .at("13m", deployment("web", "serving", 1).priority("inference"));
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofMinutes(minuteOfRestart), story, "60m", folder);
+
+    assertThat(outcome.starts("web")).containsExactly(13);
+    assertThat(outcome.starts("llm")).containsExactly(0, 10, 20);
+  }
+
+  /** The kubelet grants a resize while no scheduler runs, so no scheduler can keep it from held CPUs. */
+  @Test
+  void aReplicaReclaimsElsewhereIfTheKubeletHasGivenItsCpusToAResize() throws IOException {
+    String uneven = "berth.io/simulated-stop-time: '1s,240s'";
+    GpuStory story = GpuStory.nodes(2).queue("serving", 3).queue("students", 0).at("0s", job("guest", "students", 8).on("n1"))
+        .at("1m", llm(Style.RECREATE, 2, 1, 300).cpus(24).podAnnotated(uneven), notebook("book", "serving", 1).cpus(16))
+        .apply("10m", llm(Style.RECREATE, 2, 1, 300).cpus(24)).step("719s", "resize: pod/book-0, requests: {cpu: 32}");
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofMillis(718_500), story, "60m", folder);
+
+    assertThat(outcome.minutes("resized", "book")).as("before the scheduler is back in minute 12").containsExactly(11);
+    assertThat(outcome.starts("llm")).containsExactly(1, 1, 14, 14);
+    assertThat(outcome.nodes("llm")).endsWith("n0", "n1");
   }
 
   @ParameterizedTest

@@ -4,9 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.berth.framework.Profile;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.plugins.queuesort.PrioritySort;
+import io.berth.profile.DefaultProfile;
+import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.scheduler.Scheduler;
+import io.berth.simulator.InMemoryCluster;
+import io.berth.simulator.VirtualTime;
+import io.berth.testkit.Fixtures;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,9 +39,13 @@ final class ShortcutCoverageTest {
   void theHistoriesRunEachComparisonOfTheProduct() {
     assertThat(unreached).anyMatch(place -> place.contains("FreedRoomRule"));
 
+    playWithReplicaHold();
     for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
         play(seed, THEMES.get(seed % THEMES.size()));
+      }
+      if (BackfillTheme.isEnabled(seed) && unreached.stream().anyMatch(place -> place.contains("KeptDevices"))) {
+        play(seed, "backfill,queues,dra");
       }
       if (unreached.stream().anyMatch(place -> place.contains("Forecast"))) { // only pods without a queue use one
         play(seed, "preemption,waits,workloads");
@@ -35,6 +53,22 @@ final class ShortcutCoverageTest {
     }
 
     assertThat(unreached).as("comparisons that never ran").isEmpty();
+  }
+
+  /** No history sets this argument. The scenarios of services run in the checking mode, and give its audit its cases. */
+  private void playWithReplicaHold() {
+    VirtualTime time = VirtualTime.create();
+    InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND).build();
+    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME)
+        .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of())).enable(FairShare.NAME, FairShare.factory(Map.of()))
+        .enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
+    Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).strict().singleThreaded(time, time.executor()).build();
+    ShortcutCheck.set(scheduler.room(), true);
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    cluster.createAll(
+        List.of(Fixtures.node("n").obj(), KaiQueue.of("team", ""), Fixtures.pod("p").label("kai.scheduler/queue", "team").obj()));
+    scheduler.start();
+    time.advance(Duration.ofSeconds(1));
   }
 
   private void play(int seed, String themes) {

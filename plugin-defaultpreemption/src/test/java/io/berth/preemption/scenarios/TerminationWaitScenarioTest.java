@@ -3,15 +3,24 @@ package io.berth.preemption.scenarios;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.scenario.Scenario;
+import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The gate {@code PreemptionWaitsForTerminatingPods}. The preemptor could evict {@code low} from n2, while its equal is leaving n1. */
 class TerminationWaitScenarioTest {
@@ -111,6 +120,23 @@ class TerminationWaitScenarioTest {
         .run();
   }
 
+  /** With four CPUs, the higher priority needs the waiting pod's room too. */
+  @ParameterizedTest
+  @CsvSource({"3, n1", "4, n2"})
+  void aHigherPriorityThatEvictsBesideAWaitingPodDelaysItOnlyIfItNeedsItsRoom(String cpus, String nodeOfFirst) {
+    Scenario.withNodes(node("n1").hostname().cpu("4"), node("n2").cpu("4")).strict()
+        .gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .running(old("low", "4", 30).on("n2"), old("quick", "1", 30).priority(50).on("n1"), old("slow", "3", 600).priority(20).on("n1"))
+        .when("the quick pod is deleted", stage -> stage.delete("quick")).arrives(pod("first").cpu("1").priority(9)).after(MOMENT)
+        .arrives(pod("urgent").cpu(cpus).priority(99).nodeSelector("kubernetes.io/hostname", "n1"))
+        .after(Duration.ofSeconds(100))
+        .then(stage -> assertThat(stage.pod("first")).isOn(nodeOfFirst))
+        .after(Duration.ofSeconds(505))
+        .then(stage -> assertThat(stage.pod("urgent")).isOn("n1"))
+        .run();
+  }
+
   @Test
   void roomThatComesFreeAfterTheForecastIsAwaitedToo() {
     Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("4"), node("n3").cpu("4")).strict()
@@ -122,6 +148,44 @@ class TerminationWaitScenarioTest {
         .then(stage -> assertThat(stage.pod("second")).isNominatedTo("n2"))
         .then(stage -> assertThat(stage.pod("third")).isNominatedTo("n3").evictsExactly("low"))
         .run();
+  }
+
+  /** In seeds 4 and 33, the room grows for a pod that had got no seat. */
+  static IntStream seeds() {
+    return IntStream.concat(IntStream.rangeClosed(1, Integer.getInteger("forecast.runs", 5)), IntStream.of(33));
+  }
+
+  /** Pods of several sizes and priorities arrive while others begin to terminate, all within the second for which seats are kept. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void theSharedForecastAgreesWithAFreshOne(int seed) {
+    var random = new SplittableRandom(seed);
+    List<String> disagreements = new ArrayList<>();
+    Scenario scenario = Scenario.withNodes(IntStream.range(0, 8).mapToObj(i -> node("n" + i).cpu("4")).toArray(NodeFixture[]::new)).strict()
+        .gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)));
+    List<String> deletable = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      int cpus = random.nextInt(1, 4);
+      deletable.add("old" + i);
+      scenario = scenario.running(old("old" + i, Integer.toString(cpus), random.nextInt(1, 5) * 30).priority(99).on("n" + i),
+          old("low" + i, Integer.toString(4 - cpus), random.nextInt(1, 3) * 30).on("n" + i));
+    }
+    scenario = scenario.when("shortcuts are checked", stage -> {
+      ShortcutCheck.set(requireNonNull(stage.world().scheduler()).room(), true);
+      ShortcutCheck.reportTo(requireNonNull(stage.world().scheduler()).room(), disagreements::add);
+    });
+    for (int burst = 0; burst < 3; burst++) {
+      List<String> deleted = Stream.generate(() -> deletable.remove(random.nextInt(deletable.size()))).limit(random.nextInt(3)).toList();
+      PodFixture[] arriving = IntStream.range(4 * burst, 4 * burst + 4)
+          .mapToObj(i -> pod("new" + i).cpu(Integer.toString(random.nextInt(1, 4))).priority(random.nextInt(9, 11))
+              .preemptionPolicy(random.nextInt(5) == 0 ? "Never" : "PreemptLowerPriority"))
+          .toArray(PodFixture[]::new);
+      scenario =
+          scenario.when(deleted + " are deleted", stage -> deleted.forEach(stage::delete)).arrives(arriving).after(Duration.ofMillis(200));
+    }
+
+    scenario.after(MOMENT).then(stage -> assertThat(disagreements).isEmpty()).run();
   }
 
   @Test

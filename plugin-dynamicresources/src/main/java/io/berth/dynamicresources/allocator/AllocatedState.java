@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AllocatedState {
 
-  private static final AllocatedState SHARING = new AllocatedState(PersistentMap.empty(), null, PoolUsage.NONE, true, null);
-  private static final AllocatedState EXCLUSIVE = new AllocatedState(PersistentMap.empty(), null, PoolUsage.NONE, false, null);
+  private static final AllocatedState SHARING = new AllocatedState(true);
+  private static final AllocatedState EXCLUSIVE = new AllocatedState(false);
 
   /** All pools, as they were before the last one changed. */
   private final PersistentMap<PoolId, PoolUsage> pools;
@@ -38,15 +38,22 @@ public final class AllocatedState {
   private final boolean sharing;
   /** The state before the first held device was added, if any was. */
   private final @Nullable AllocatedState beforeHolds;
+  /** Held devices that are added to their pool only when it is read. */
+  private final PersistentMap<PoolId, PoolUsage> deferred;
   private @Nullable PersistentMap<PoolId, PoolUsage> all; // made when it is first asked for; a race makes it twice, which is harmless
 
-  private AllocatedState(
-      PersistentMap<PoolId, PoolUsage> pools, @Nullable PoolId lastId, PoolUsage last, boolean sharing, @Nullable AllocatedState beforeHolds) {
+  private AllocatedState(boolean sharing) {
+    this(PersistentMap.empty(), null, PoolUsage.NONE, sharing, null, PersistentMap.empty());
+  }
+
+  private AllocatedState(PersistentMap<PoolId, PoolUsage> pools, @Nullable PoolId lastId, PoolUsage last, boolean sharing,
+      @Nullable AllocatedState beforeHolds, PersistentMap<PoolId, PoolUsage> deferred) {
     this.pools = pools;
     this.lastId = lastId;
     this.last = last;
     this.sharing = sharing;
     this.beforeHolds = beforeHolds;
+    this.deferred = deferred;
   }
 
   /** Nothing is allocated; shares of devices are shares. */
@@ -80,7 +87,28 @@ public final class AllocatedState {
    * @hidden not API
    */
   public AllocatedState withHeld(TakenDevices held) {
-    return (beforeHolds != null ? this : new AllocatedState(pools, lastId, last, sharing, this)).with(held);
+    return (beforeHolds != null ? this : new AllocatedState(pools, lastId, last, sharing, this, deferred)).with(held);
+  }
+
+  /**
+   * As {@link #withHeld} for all devices of another state, in constant time. Neither state may have been made by this method.
+   *
+   * @hidden not API
+   */
+  public AllocatedState withAllHeld(AllocatedState held) {
+    if (!deferred.isEmpty() || !held.deferred.isEmpty()) {
+      throw new IllegalStateException("held devices can be added in bulk only once");
+    }
+    return new AllocatedState(pools, lastId, last, sharing, beforeHolds == null ? this : beforeHolds, held.all());
+  }
+
+  /**
+   * Returns the empty state that treats shares as this one does.
+   *
+   * @hidden not API
+   */
+  public AllocatedState cleared() {
+    return empty(sharing);
   }
 
   /** Returns whether no device with counters can be allocated of the pool that has this ledger. */
@@ -142,9 +170,10 @@ public final class AllocatedState {
   private AllocatedState changed(DeviceId device, UnaryOperator<DeviceUsage> change) {
     PoolId id = device.poolId();
     boolean again = id.equals(lastId);
-    PoolUsage before = again ? last : pools.get(id);
+    PoolUsage before = of(id);
     PoolUsage after = (before == null ? PoolUsage.NONE : before).with(device.device(), change);
-    return new AllocatedState(again ? pools : all(), before == null ? id : before.id(id), after, sharing, beforeHolds);
+    return new AllocatedState(again ? pools : all(), before == null ? id : before.id(id), after, sharing, beforeHolds,
+        deferred.isEmpty() ? deferred : deferred.without(id));
   }
 
   private PersistentMap<PoolId, PoolUsage> all() {
@@ -157,7 +186,9 @@ public final class AllocatedState {
   }
 
   private @Nullable PoolUsage of(PoolId pool) {
-    return pool.equals(lastId) ? last : pools.get(pool);
+    PoolUsage allocated = pool.equals(lastId) ? last : pools.get(pool);
+    PoolUsage held = deferred.isEmpty() ? null : deferred.get(pool);
+    return held == null ? allocated : held.addedTo(allocated == null ? PoolUsage.NONE : allocated);
   }
 
   /** What is allocated of a device. */
@@ -181,6 +212,7 @@ public final class AllocatedState {
   public Map<DeviceId, DeviceUsage> devices() {
     Map<DeviceId, DeviceUsage> all = new TreeMap<>();
     all().forEach((pool, usage) -> usage.devices().forEach((name, used) -> all.put(new DeviceId(pool, name), used)));
+    deferred.forEach((pool, held) -> held.devices().forEach((name, unused) -> all.compute(new DeviceId(pool, name), (id, old) -> usage(id))));
     return all;
   }
 }

@@ -5,12 +5,14 @@ import io.berth.dynamicresources.slices.DeviceUsage;
 import io.berth.dynamicresources.slices.PoolId;
 import io.berth.dynamicresources.slices.PoolLedger;
 import io.berth.dynamicresources.slices.PoolModel;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What is allocated of one pool, by the names of its devices, published or not. Immutable, but for the ledger of the pool's
- * model that was asked for last; thread-safe.
+ * model that was asked for last, and the latest sum; thread-safe.
  */
 final class PoolUsage {
 
@@ -18,6 +20,9 @@ final class PoolUsage {
 
   private final PersistentMap<String, DeviceUsage> devices;
   private volatile @Nullable PoolLedger ledger;
+  private volatile @Nullable Sum latestSum;
+
+  private record Sum(PoolUsage allocated, PoolUsage withHeld) {}
 
   private PoolUsage(PersistentMap<String, DeviceUsage> devices, @Nullable PoolLedger ledger) {
     this.devices = devices;
@@ -40,6 +45,27 @@ final class PoolUsage {
     PoolLedger last = ledger;
     PoolLedger next = last == null ? null : last.with(device, before, after);
     return new PoolUsage(after.isAllocated() ? devices.with(device, after) : devices.without(device), next);
+  }
+
+  /** Returns the sum of these held devices and the allocated ones. The latest sum is kept, since most pools do not change between cycles. */
+  PoolUsage addedTo(PoolUsage allocated) {
+    Sum known = latestSum;
+    if (known == null || known.allocated != allocated) {
+      Map<String, DeviceUsage> held = new HashMap<>();
+      devices.forEach(held::put);
+      PoolUsage sum = allocated;
+      for (var device : held.entrySet()) {
+        sum = sum.with(device.getKey(), usage -> plus(usage, device.getValue()));
+      }
+      known = new Sum(allocated, sum);
+      latestSum = known;
+    }
+    return known.withHeld;
+  }
+
+  private static DeviceUsage plus(DeviceUsage one, DeviceUsage other) {
+    DeviceUsage sum = one.plusExclusive(other.exclusive()).plusShares(other.shares());
+    return other.consumed() == null ? sum : sum.plusConsumed(other.consumed());
   }
 
   /** The pool's name: the object that the published pool has, where one was looked at, since that is the one that is looked up. */

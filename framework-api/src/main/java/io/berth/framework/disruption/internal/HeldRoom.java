@@ -9,6 +9,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
@@ -341,6 +342,24 @@ public final class HeldRoom {
         && (onlyWaits(later) || (onlyWaits(own) && nominated.priority() <= pod.priority()));
   }
 
+  /**
+   * Returns the victims that a pod which only waits need not count beside these winners: those for which all of them wait. If the pod fits
+   * now, and beside the winners once those victims have gone, it delays none of them.
+   */
+  public List<PodInfo> goneBeforeAll(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
+    OpenReservation.Slot own = room.slotOf(pod);
+    if (own == null || !own.placement.node().equals(node.name()) || !onlyWaits(own)) {
+      return List.of();
+    }
+    return node.pods().stream().filter(other -> room.isLeaving(other) && winners.stream().allMatch(winner -> isVictimOf(winner, other)))
+        .toList();
+  }
+
+  private boolean isVictimOf(PodInfo winner, PodInfo pod) {
+    OpenReservation.Slot slot = room.slotOf(winner);
+    return slot != null && slot.reservation.request().victims().stream().anyMatch(victim -> victim.pod().uid().equals(pod.uid()));
+  }
+
   /** Equals that await the same pods, as after a restart, have no order. Each starts as soon as it fits. */
   private boolean waitAlike(OpenReservation.Slot one, OpenReservation.Slot other) {
     return one.pod().priority() == other.pod().priority() && onlyWaits(one) && onlyWaits(other) && awaitedBy(one).equals(awaitedBy(other));
@@ -380,6 +399,15 @@ public final class HeldRoom {
       return search.get();
     } finally {
       view = outer;
+    }
+  }
+
+  /** Has a pod retried when one of these {@link #jobsAgainst} it ends. They are closed to it, unless the view closes a last resort. */
+  public void retryAfterJobs(List<JobRoom> against, PodInfo pod) {
+    if (view.assumes(Assumption.LAST_RESORT_CLOSED)) {
+      against.forEach(job -> job.retryLater(pod));
+    } else {
+      against.forEach(job -> job.keptOut.putIfAbsent(pod.uid(), pod));
     }
   }
 

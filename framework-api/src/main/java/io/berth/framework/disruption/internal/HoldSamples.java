@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.disruption.internal.JobRoom.Audience;
+import io.berth.framework.internal.SetMaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

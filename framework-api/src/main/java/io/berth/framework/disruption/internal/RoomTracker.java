@@ -136,6 +136,10 @@ public final class RoomTracker implements RoomService {
   public void onPodChange(Handle plugin, Consumer<PodInfo> callback) {
     onVictimChange(callback);
     victims.onHanging(plugin, callback);
+    onWatchedChange(callback);
+  }
+
+  void onWatchedChange(Consumer<PodInfo> callback) {
     podListeners.add(callback);
   }
 

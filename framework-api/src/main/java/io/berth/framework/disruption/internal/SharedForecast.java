@@ -3,12 +3,13 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +19,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The one {@link RoomForecast} that serves all preemptors. It keeps the seat of each waiting pod, or that it got none. The room changes with
- * each request, so every answer is checked against the present cluster:
+ * The one {@link RoomForecast} that serves all preemptors. It keeps the seat of each waiting pod, or that it got none. The seats are forgotten
+ * when more room is coming free, or a pod arrives that goes before others. Each request takes some of the room, so every answer is checked
+ * against the present cluster:
  *
  * <ol>
  *   <li>A pod with a seat gets it if a trial on that node confirms it.
@@ -29,7 +31,7 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>For example, a rollout creates 200 pods and deletes 100. The first preemptor has all of them seated. Then 99 pay for a trial on one
- * node, and the other 100 for a count. Seats are forgotten after a second, since a pod that never asks may have arrived or changed.
+ * node, and the other 100 for a count. Seats last at most a second, since nodes and pods may change in other ways.
  */
 final class SharedForecast {
   private static final Duration KEPT_FOR = Duration.ofSeconds(1);
@@ -38,23 +40,39 @@ final class SharedForecast {
   /** As {@link RoomForecast#outcomes}. */
   private Map<String, PodInfo> known = Map.of();
   private List<PodInfo> countedOn = List.of();
+  private int lowestPriority = Integer.MAX_VALUE;
   private Instant expiry = Instant.MIN;
 
   SharedForecast(Handle handle) {
     this.handle = handle;
+    RoomTracker.of(handle).onWatchedChange(this::forgetIfOvertakenBy);
+  }
+
+  private void forgetIfOvertakenBy(PodInfo pod) {
+    if (pod.priority() > lowestPriority && pod.nodeName().isEmpty() && !known.containsKey(pod.uid())
+        && HeldRoom.of(handle).ownNode(pod).isEmpty()) {
+      expiry = Instant.MIN;
+    }
   }
 
   /** Returns the preemptor with the node that it gets once these pods have gone. It names the node of its victims. */
   Optional<PodInfo> seatOf(PodInfo pod, List<PodInfo> gone, Supplier<List<PodInfo>> comingBack) {
     Function<Map<String, PodInfo>, RoomForecast> forecastFrom =
         seats -> new RoomForecast(handle, gone, comingBack.get(), List.of(pod), seats);
-    if (handle.timers().now().isBefore(expiry) && countsOnlyOn(gone)) {
+    Optional<PodInfo> seat = fromKnownSeats(pod, gone, forecastFrom);
+    ShortcutCheck.of(handle).expectSame("that room is coming free for pod " + pod.key(), seat.isPresent(),
+        () -> seatIn(forecastFrom.apply(Map.of()), pod).isPresent());
+    return seat;
+  }
+
+  private Optional<PodInfo> fromKnownSeats(PodInfo pod, List<PodInfo> gone, Function<Map<String, PodInfo>, RoomForecast> forecastFrom) {
+    if (handle.timers().now().isBefore(expiry) && isSameRoom(gone)) {
+      countedOn = gone;
       Optional<PodInfo> confirmed = knownSeatOf(pod).filter(placed -> fitsWithoutNeighbours(placed, gone));
       if (confirmed.isPresent()) {
         return confirmed;
       }
       if (known.containsKey(pod.uid()) && lacksResources(pod, gone)) {
-        ShortcutCheck.of(handle).expectSame("the seat of pod " + pod.key(), Optional.empty(), () -> seatIn(forecastFrom.apply(known), pod));
         return Optional.empty();
       }
       Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(known), pod, gone);
@@ -67,19 +85,34 @@ final class SharedForecast {
     return seat;
   }
 
-  /** An earlier preemptor with slower victims may have counted on pods that this one does not wait for. */
-  private boolean countsOnlyOn(List<PodInfo> gone) {
-    Iterator<PodInfo> present = gone.iterator(); // both lists are in the order in which the pods began to leave
+  /**
+   * Returns whether these pods leave the room that was shared out. An earlier preemptor with slower victims may have counted on pods that
+   * this one does not wait for. Further victims change nothing if their winners take their room.
+   */
+  private boolean isSameRoom(List<PodInfo> gone) {
+    Map<String, PodInfo> added = new HashMap<>(2 * gone.size());
+    gone.forEach(pod -> added.put(pod.uid(), pod));
     for (PodInfo earlier : countedOn) {
-      boolean isFound = RoomTracker.latest(handle, earlier) == null;
-      while (!isFound && present.hasNext()) {
-        isFound = present.next().uid().equals(earlier.uid());
-      }
-      if (!isFound) {
+      if (added.remove(earlier.uid()) == null && RoomTracker.latest(handle, earlier) != null) {
         return false;
       }
     }
-    return true;
+    return added.values().stream().allMatch(pod -> handle.room().isVictim(pod) && staysFull(pod.nodeName(), gone));
+  }
+
+  /** Returns whether the winners and the seats on a node leave too little for any further pod. */
+  private boolean staysFull(String name, List<PodInfo> gone) {
+    RoomTracker room = RoomTracker.of(handle);
+    var spare = new SpareResources(handle, room.slotsOn(name).stream());
+    gone.stream().filter(pod -> pod.nodeName().equals(name) && room.isPlaced(pod)).forEach(spare::remove);
+    known.values().stream().filter(pod -> pod.nodeName().equals(name) && needsItsSeat(pod)).forEach(pod -> spare.add(pod, name));
+    NodeInfo node = handle.planning().currentSnapshot().node(name);
+    return node == null || oneOfEachSize(known.values().stream()).noneMatch(pod -> spare.mayFit(pod).test(node));
+  }
+
+  private static Stream<PodInfo> oneOfEachSize(Stream<PodInfo> pods) {
+    Set<Resources> sizes = new HashSet<>();
+    return pods.filter(pod -> sizes.add(pod.resources().incoming()));
   }
 
   private Optional<PodInfo> knownSeatOf(PodInfo pod) {
@@ -100,9 +133,8 @@ final class SharedForecast {
     List<PodInfo> seated = before(pod).filter(other -> !other.nodeName().isEmpty() && needsItsSeat(other)).toList();
     seated.forEach(other -> spare.add(other, other.nodeName()));
 
-    Set<Resources> sizes = new HashSet<>();
     Snapshot cluster = handle.planning().currentSnapshot();
-    return Stream.concat(Stream.of(pod), seated.stream()).filter(each -> sizes.add(each.resources().incoming()))
+    return oneOfEachSize(Stream.concat(Stream.of(pod), seated.stream()))
         .allMatch(each -> cluster.nodes().stream().noneMatch(spare.mayFit(each)));
   }
 
@@ -120,6 +152,7 @@ final class SharedForecast {
     Optional<PodInfo> seat = seatIn(forecast, pod);
     known = forecast.outcomes();
     countedOn = gone;
+    lowestPriority = pod.priority();
     return seat;
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * An upper bound for the room on nodes: their resources beside their pods and their winners. It only counts, so a pod that passes may still
@@ -22,9 +23,14 @@ final class SpareResources {
 
   /** Counts the winners that have no node yet, except those with these UIDs. */
   SpareResources(Handle handle, Set<String> ignored) {
+    this(handle, HeldRoom.of(handle).winners().filter(slot -> !ignored.contains(slot.pod().uid())));
+  }
+
+  /** Counts those of these winners that have no node yet. */
+  SpareResources(Handle handle, Stream<OpenReservation.Slot> winners) {
     kinds = RejectionKinds.of(handle);
     HeldRoom held = HeldRoom.of(handle);
-    held.winners().filter(slot -> !slot.isResize() && !ignored.contains(slot.pod().uid()) && held.needsItsRoom(slot.pod()))
+    winners.filter(slot -> !slot.isResize() && held.needsItsRoom(slot.pod()))
         .forEach(slot -> add(slot.current, slot.placement.node()));
   }
 

@@ -323,6 +323,21 @@ final class LostReplicasScenarioTest {
   }
 
   @Test
+  void anHeirThatIsOnlyNominatedDoesNotHideThatItsQueueIsOverQuota() {
+    mayReadOwners = false;
+    begin(node("n2").resource(GPU, "4").obj(), node("n3").hostname().resource(GPU, "4").obj(), wholeQuota("llm-v1-a").on("n2").obj(),
+        in("guest", "victim", 4).terminationGracePeriodSeconds(600).on("n3").obj());
+    cluster.delete(requireNonNull(cluster.pod("llm-v1-a")));
+    add(wholeQuota("llm-v1-b").nodeSelector("kubernetes.io/hostname", "n3").obj());
+    assertThat(settledReasonsOfOwner()).contains("WithinQuota");
+    assertThat(requireNonNull(cluster.pod("llm-v1-b")).getStatus().getNominatedNodeName()).isEqualTo("n3");
+
+    cluster.update(queue("owner", "", 3));
+
+    assertThat(settledReasonsOfOwner()).contains("NonPreemptibleOverQuota");
+  }
+
+  @Test
   void anOldPodThatHangsBeyondTheHoldCountsAgainstTheQuotaAgain() {
     mayReadOwners = false;
     begin(node("n2").resource(GPU, "16").obj(), wholeQuota("llm-v1-a").on("n2").obj());

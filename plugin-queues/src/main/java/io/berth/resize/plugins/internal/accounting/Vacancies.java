@@ -1,12 +1,14 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.disruption.internal.SetMaps;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * and a notebook does not. Nor may the team's training job reclaim a GPU as if the queue used three.
  */
 public final class Vacancies {
+  private static final String ANY_QUEUE = "*";
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Map<String, Vacancy> byUid = new LinkedHashMap<>();
@@ -86,14 +90,19 @@ public final class Vacancies {
   public void add(Vacancy vacancy) {
     if (byUid.putIfAbsent(vacancy.pod.uid(), vacancy) == null) {
       vacancy.number = nextNumber++;
-      vacancy.predecessors = byHeirUid.getOrDefault(vacancy.pod.uid(), Set.of()).stream()
-          .flatMap(Vacancy::podAndPredecessors).filter(pod -> leftBy(pod) != null && !queues.lost().isDead(pod)).toList();
-      vacancy.podAndPredecessors().forEach(pod -> SetMaps.add(byPodKey, pod.key(), vacancy));
+      findPredecessors(vacancy);
       SetMaps.add(byNode, vacancy.pod.nodeName(), vacancy);
       SetMaps.add(byQueue, vacancy.membership.queue(), vacancy);
       byService.computeIfAbsent(vacancy.replica.service(), unused -> new CopyOnWriteArrayList<>()).add(vacancy);
       setHeir(vacancy, null);
     }
+  }
+
+  private void findPredecessors(Vacancy vacancy) {
+    vacancy.predecessors = byHeirUid.getOrDefault(vacancy.pod.uid(), Set.of()).stream()
+        .flatMap(Vacancy::podAndPredecessors).filter(pod -> leftBy(pod) != null && !queues.lost().isDead(pod)).toList();
+    vacancy.podAndPredecessors().forEach(pod -> SetMaps.add(byPodKey, pod.key(), vacancy));
+    recount(vacancy);
   }
 
   public void remove(Vacancy vacancy) {
@@ -118,6 +127,7 @@ public final class Vacancies {
     if (vacancy.claimant != null) {
       byClaimantUid.remove(vacancy.claimant.uid(), vacancy);
     }
+    vacancy.isOnlyRoom = vacancy.isOnlyRoom && areOfOneRevision(vacancy.claimant, claimant);
     vacancy.claimant = claimant;
     if (claimant != null) {
       byClaimantUid.put(claimant.uid(), vacancy);
@@ -126,6 +136,10 @@ public final class Vacancies {
       vacancy.state = state;
       recount(vacancy);
     }
+  }
+
+  private static boolean areOfOneRevision(@Nullable PodInfo one, @Nullable PodInfo other) {
+    return one != null && other != null && RoomService.workloadOf(one).equals(RoomService.workloadOf(other));
   }
 
   /** Exchanges the nodes and devices of two places. */
@@ -163,6 +177,7 @@ public final class Vacancies {
     SetMaps.add(byHeirUid, heir.uid(), vacancy);
     boolean leavesRest = part.get(vacancy.measure()).signum() > 0 && vacancy.room().get(vacancy.measure()).signum() > 0;
     setHeir(vacancy, leavesRest ? null : heir);
+    Optional.ofNullable(leftBy(heir)).ifPresent(this::findPredecessors); // after a restart, an heir may have left a vacancy already
   }
 
   public void reopen(Vacancy vacancy, PodInfo formerHeir) {
@@ -334,6 +349,7 @@ public final class Vacancies {
       return Map.of();
     }
     Map<Scope, QueueUsage> parts = new HashMap<>();
+    parts.put(new Scope(ANY_QUEUE, vacancy.replica.service(), ""), usage);
     for (QueueInfo queue : queues.accounting().tree().path(vacancy.membership.queue())) {
       for (String service : List.of("", vacancy.replica.service())) {
         parts.put(new Scope(queue.name(), service, ""), usage);
@@ -359,10 +375,22 @@ public final class Vacancies {
 
   /** Returns the usage that a queue counts twice: the part of terminating pods that their heirs are charged for too. */
   QueueUsage countedTwiceIn(String queue) {
-    QueueAmounts nonPreemptible = inherited.get(new Scope(queue, "", "")).allocatedNonPreemptible();
-    QueueAmounts all = in(queue).filter(each -> each.membership.preemptible() && !isGone(each)).map(Vacancy::filled)
-        .reduce(nonPreemptible, QueueAmounts::plus);
-    return new QueueUsage(all, nonPreemptible, QueueAmounts.ZERO);
+    return in(queue).filter(each -> !each.parts.isEmpty()).map(this::countedTwiceFor).reduce(QueueUsage.ZERO, QueueUsage::plus);
+  }
+
+  private QueueUsage countedTwiceFor(Vacancy place) {
+    QueueAmounts ofHeirs =
+        place.uidsOfHeirs().filter(uid -> !isOnlyNominated(uid)).map(place::partOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    if (place.membership.preemptible()) {
+      return new QueueUsage(isGone(place) ? QueueAmounts.ZERO : ofHeirs, QueueAmounts.ZERO, QueueAmounts.ZERO);
+    }
+    QueueAmounts twice = PartialRoom.min(ofHeirs, passedOnBy(place, false).allocatedNonPreemptible());
+    return new QueueUsage(twice, twice, QueueAmounts.ZERO);
+  }
+
+  private boolean isOnlyNominated(String uidOfHeir) {
+    PodWait wait = handle.podWait(uidOfHeir);
+    return wait != null && !RoomTracker.of(handle).isPlaced(wait.pod());
   }
 
   /** Unless it passes on all, an old pod passes on as much as its heirs have. So a replica counts with the larger of its two pods. */
@@ -409,6 +437,11 @@ public final class Vacancies {
       return QueueUsage.ZERO;
     }
     return held.get(new Scope(queues.job(pod).membership().queue(), replica.service(), ""));
+  }
+
+  /** Returns the room that is held for the service of a place. */
+  public QueueAmounts heldBeside(Vacancy place) {
+    return held.get(new Scope(ANY_QUEUE, place.replica.service(), "")).allocated();
   }
 
   /** Returns the requests of the replacements that do not exist yet. They keep their queue its fair share. */

@@ -40,7 +40,7 @@ public final class Vacancy {
   public State state = State.NEEDLESS;
   /** Set if the replacement cannot use the node. It still needs the quota, to start elsewhere. */
   public boolean isNodeGivenUp;
-  /** Set once a claimant has found no other node. */
+  /** Set once a claimant has found no other node, until the place has no claimant of that revision. */
   public boolean isOnlyRoom;
   /** The position in the order of addition. */
   public long number;
@@ -120,8 +120,8 @@ public final class Vacancy {
     return parts.keySet().stream();
   }
 
-  public QueueAmounts partOf(PodInfo newPod) {
-    return parts.getOrDefault(newPod.uid(), QueueAmounts.ZERO);
+  public QueueAmounts partOf(String uidOfHeir) {
+    return parts.getOrDefault(uidOfHeir, QueueAmounts.ZERO);
   }
 
   QueueAmounts filled() {
@@ -149,9 +149,13 @@ public final class Vacancy {
 
   /** Returns whether the other pod was created after the old one had begun to terminate, or in that second. */
   public boolean precedes(PodInfo other) {
-    Instant created = PodAges.creationOf(other.pod()).orElse(Instant.MIN);
+    return secondOfLoss() <= PodAges.creationOf(other.pod()).orElse(Instant.MIN).getEpochSecond();
+  }
+
+  /** Returns the epoch second in which the old pod began to terminate. */
+  public long secondOfLoss() {
     Long grace = pod.pod().getMetadata().getDeletionGracePeriodSeconds();
-    return LeavingPods.endOfGrace(pod).orElse(firstDue).getEpochSecond() - created.getEpochSecond() <= (grace == null ? 0 : grace);
+    return LeavingPods.endOfGrace(pod).orElse(firstDue).getEpochSecond() - (grace == null ? 0 : grace);
   }
 
   /** Exchanges the nodes and devices of two places. */

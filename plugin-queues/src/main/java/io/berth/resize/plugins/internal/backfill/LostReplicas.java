@@ -38,6 +38,7 @@ import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,7 +46,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +87,7 @@ final class LostReplicas {
   private final Usage<Replica> pods;
   private final NeededPlaces needed;
   private final Alarm alarm;
+  private final List<StoredHeir> storedHeirs = new ArrayList<>();
 
   LostReplicas(Handle handle, Duration period, LostMembers lostMembers) {
     this.handle = handle;
@@ -98,34 +102,66 @@ final class LostReplicas {
     deadlines = new ReplicaDeadlines(handle, vacancies, period);
     sizes = new ReplicaSizes(handle, queues, pods);
     needed = new NeededPlaces(handle, queues, pods, sizes, this::retry);
-    heirs = new ReplicaHeirs(handle, vacancies, sizes);
+    heirs = new ReplicaHeirs(handle, vacancies, sizes, needed);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
         () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
         entries -> entries.forEach(entry -> add(entry.restore(handle))));
+    StoredState.of(handle).add("replicaHeirs", StoredHeir.class,
+        () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
   }
 
   /** Adds the replicas that have begun to terminate before this scheduler could see it, and their heirs. Call it before the first cycle. */
   void takeOver() {
-    Set<Vacancy> stored = vacancies.all().collect(Collectors.toSet());
+    Map<String, Vacancy> stored = vacancies.all().collect(Collectors.toMap(place -> place.pod.uid(), place -> place));
     for (PodInfo old : queues.planned().leaving()) {
       Replica replica = controllers.replicaOf(old);
       if (replica != null && old.terminating() && !Evictor.isMarked(old) && lostMembers.serves(old)) {
         lost(replica, old);
       }
     }
+    Predicate<Vacancy> isRebuilt = place -> !stored.containsKey(place.pod.uid());
+    fillWithLostHeirs(isRebuilt);
     List<PodInfo> candidates = possibleHeirs();
-    candidates.forEach(pod -> heirs.fill(pod, place -> !stored.contains(place)));
+    candidates.forEach(pod -> heirs.fill(pod, isRebuilt));
+    restoreHeirs(stored);
     vacancies.services().forEach(service -> hold(needed.renew(service)));
     candidates.forEach(this::fillIfStateIsOutdated);
+  }
+
+  /** After two quick changes, the heir of a terminating pod has left a vacancy too. */
+  private void fillWithLostHeirs(Predicate<Vacancy> isEligible) {
+    Map<Replica, Vacancy> firstLosses = vacancies.all().filter(isEligible).collect(
+        Collectors.toMap(place -> place.replica, place -> place, BinaryOperator.minBy(Comparator.comparingLong(Vacancy::secondOfLoss))));
+    List<Vacancy> ofHeirs = vacancies.all()
+        .filter(place -> Stream.ofNullable(firstLosses.get(place.replica)).anyMatch(first -> first.precedes(place.pod)))
+        .sorted(Comparator.comparing(place -> creationOf(place.pod))).toList();
+    for (Vacancy later : ofHeirs) {
+      heirs.fill(later.pod, place -> isEligible.test(place) && place.precedes(later.pod) && !later.precedes(place.pod));
+    }
+  }
+
+  private static Instant creationOf(PodInfo pod) {
+    return PodAges.creationOf(pod.pod()).orElse(Instant.MIN);
+  }
+
+  private void restoreHeirs(Map<String, Vacancy> byOldUid) {
+    for (StoredHeir entry : storedHeirs) {
+      Vacancy place = byOldUid.get(entry.oldUid());
+      Charge<Replica> heir = pods.charge(entry.uid());
+      if (place != null && heir != null && sizes.hasRoom(heir.pod())) {
+        vacancies.fill(place, heir.pod(), entry.part());
+      }
+    }
+    storedHeirs.clear();
   }
 
   /** Returns the placed pods that were created after a loss in their position, youngest first, and the winners. */
   private List<PodInfo> possibleHeirs() {
     Stream<PodInfo> placed = vacancies.all().map(each -> each.replica).distinct().flatMap(replica -> pods.charges(replica).stream())
         .filter(Charge::allocated).map(Charge::pod).filter(pod -> vacancies.openTo(pod).anyMatch(each -> each.precedes(pod)))
-        .sorted(Comparator.comparing((PodInfo pod) -> PodAges.creationOf(pod.pod()).orElse(Instant.MIN)).reversed());
+        .sorted(Comparator.comparing(LostReplicas::creationOf).reversed());
     Stream<PodInfo> winners = handle.room().reservations().stream().flatMap(request -> request.placements().stream())
         .filter(LostReplicas::isPending).map(won -> won.pod().withNodeName(won.node()));
     return Stream.concat(placed, winners).toList();
@@ -324,7 +360,7 @@ final class LostReplicas {
   /** A place that is too small for a larger pod grows when its neighbours are replaced. It is kept while the rollout goes on elsewhere. */
   private List<Vacancy> toGiveUp(List<Vacancy> judged, Set<Vacancy> useless) {
     Set<String> goingOn = judged.stream().filter(place -> !useless.contains(place)).map(place -> place.replica.service()).distinct()
-        .filter(service -> sizes.heldFor(service).findAny().isPresent()).collect(Collectors.toSet());
+        .filter(service -> needed.heldForOtherSize(service).findAny().isPresent()).collect(Collectors.toSet());
     return judged.stream().filter(place -> useless.contains(place) && !goingOn.contains(place.replica.service())).toList();
   }
 

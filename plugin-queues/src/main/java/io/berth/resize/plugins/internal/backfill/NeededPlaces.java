@@ -7,7 +7,8 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.disruption.internal.SetMaps;
+import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -56,14 +57,17 @@ final class NeededPlaces {
     final Map<Replica, Position> positions = new HashMap<>();
     final Set<Vacancy> changedPlaces = new LinkedHashSet<>();
     final Set<Position> changedPositions = new LinkedHashSet<>();
-    /** The open places that no missing pod has got. */
+    /** The oldest of the open places that no missing pod has got, as far as the service needs them. */
+    final NavigableSet<Vacancy> heldForOtherSize = new TreeSet<>(Vacancy.OLDEST_FIRST);
+    /** The rest of those places. */
     final NavigableSet<Vacancy> unwanted = new TreeSet<>(Vacancy.OLDEST_FIRST);
-    List<Vacancy> heldForOtherSize = List.of();
   }
 
   private static final class Position {
     ReplicaPosition matching = new ReplicaPosition();
     Vacancy newest;
+    /** The number of pods that the service wanted at the last matching. */
+    int wanted;
     /** The places that their claimants need whole, by the claimants' revision. */
     final Map<String, Set<Vacancy>> claimedWhole = new HashMap<>();
     /** The revision that has claimed all open places, or the empty string. */
@@ -85,6 +89,7 @@ final class NeededPlaces {
     retried = new Batch(handle, Duration.ZERO, this::takeRetriedPods, retry);
     vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), unused -> new Service()).changedPlaces.add(place));
     vacancies.identifyWith(this::replicaUnlessSurplus);
+    ShortcutCheck.of(handle).addAudit(() -> services.values().forEach(this::audit));
   }
 
   @Nullable Replica replicaUnlessSurplus(PodInfo pod) {
@@ -102,6 +107,7 @@ final class NeededPlaces {
 
   /** Notes that a pod was created or deleted, or has got or lost its room. */
   void podChanged(Replica replica, PodInfo pod, boolean isWaiting) {
+    sizes.podChanged(replica, pod);
     Position position = positionOf(replica);
     if (position != null) {
       position.matching.setWaiting(pod, isWaiting);
@@ -129,6 +135,7 @@ final class NeededPlaces {
     holdForOtherSize(service, changed);
     if (vacancies.of(name).isEmpty()) {
       services.remove(name);
+      sizes.forget(name);
     }
     return changed;
   }
@@ -137,6 +144,7 @@ final class NeededPlaces {
   Set<Vacancy> renew(String name) {
     Service service = requireNonNull(services.get(name));
     service.positions.values().forEach(this::readPods);
+    sizes.forget(name);
     service.changedPlaces.addAll(vacancies.of(name));
     return update(name, true);
   }
@@ -160,7 +168,8 @@ final class NeededPlaces {
 
   private List<Vacancy> match(Position position, boolean isRenewal) {
     Replica replica = position.newest.replica;
-    List<Vacancy> moved = position.matching.match(controllers.wantedIn(replica, position.newest.pod) - pods.charges(replica).size());
+    position.wanted = controllers.wantedIn(replica, position.newest.pod);
+    List<Vacancy> moved = position.matching.match(position.wanted - pods.charges(replica).size());
     Set<String> before = claimantsOf(moved);
     moved.forEach(place -> assign(place, position, isRenewal));
     Set<String> after = claimantsOf(moved);
@@ -226,17 +235,72 @@ final class NeededPlaces {
     }
   }
 
-  /** Chooses those places anew, and adds the earlier and the new ones to the changed places. */
+  /** Moves the border between those places and the unwanted ones, and adds the places that cross it to the changed ones. */
   private void holdForOtherSize(Service service, Set<Vacancy> changed) {
-    service.heldForOtherSize.stream().filter(place -> place.state == Vacancy.State.AWAITS_OTHER_SIZE)
-        .forEach(place -> vacancies.assign(place, Vacancy.State.NEEDLESS, null));
-    changed.forEach(service.unwanted::remove);
-    changed.stream().filter(place -> isOpen(place) && !place.isHeld()).forEach(service.unwanted::add);
-    changed.addAll(service.heldForOtherSize);
+    NavigableSet<Vacancy> held = service.heldForOtherSize;
+    NavigableSet<Vacancy> unwanted = service.unwanted;
+    changed.forEach(held::remove);
+    changed.forEach(unwanted::remove);
+    changed.stream().filter(place -> isOpen(place) && !place.isHeld()).forEach(unwanted::add);
+    while (!unwanted.isEmpty() && held.higher(unwanted.first()) != null) {
+      changed.add(holdOldestUnwanted(service));
+    }
+    if (held.isEmpty() && unwanted.isEmpty()) {
+      return;
+    }
+    Vacancy oldest = held.isEmpty() ? unwanted.first() : held.first();
+    QueueResource measure = oldest.measure();
+    BigDecimal lacking = sizes.neededBeside(oldest).subtract(vacancies.heldBeside(oldest).get(measure));
+    while (!unwanted.isEmpty() && lacking.signum() > 0) {
+      lacking = lacking.subtract(unwanted.first().room().get(measure));
+      changed.add(holdOldestUnwanted(service));
+    }
+    while (!held.isEmpty() && lacking.add(held.last().room().get(measure)).signum() <= 0) {
+      lacking = lacking.add(held.last().room().get(measure));
+      changed.add(releaseNewestHeld(service));
+    }
+  }
 
-    service.heldForOtherSize = sizes.neededAmong(service.unwanted);
-    service.heldForOtherSize.forEach(place -> vacancies.assign(place, Vacancy.State.AWAITS_OTHER_SIZE, null));
-    changed.addAll(service.heldForOtherSize);
+  private Vacancy holdOldestUnwanted(Service service) {
+    Vacancy place = requireNonNull(service.unwanted.pollFirst());
+    service.heldForOtherSize.add(place);
+    vacancies.assign(place, Vacancy.State.AWAITS_OTHER_SIZE, null);
+    return place;
+  }
+
+  private Vacancy releaseNewestHeld(Service service) {
+    Vacancy place = requireNonNull(service.heldForOtherSize.pollLast());
+    service.unwanted.add(place);
+    vacancies.assign(place, Vacancy.State.NEEDLESS, null);
+    return place;
+  }
+
+  /** Returns the further places that a service needs for a change of size, oldest first. */
+  Stream<Vacancy> heldForOtherSize(String name) {
+    Service service = services.get(name);
+    return service == null ? Stream.empty()
+        : service.heldForOtherSize.stream().filter(place -> place.state == Vacancy.State.AWAITS_OTHER_SIZE && vacancies.contains(place));
+  }
+
+  /** Compares each position with a matching from scratch. Otherwise the next renewal would hide a missed event. */
+  private void audit(Service service) {
+    service.positions.forEach((replica, position) -> {
+      List<Vacancy> open =
+          vacancies.of(replica.service()).stream().filter(place -> place.replica.equals(replica) && isOpen(place)).toList();
+      ReplicaPosition fresh = readPods(new Position(position.newest)).matching;
+      open.forEach(place -> fresh.setOpen(place, true));
+      fresh.match(position.wanted - pods.charges(replica).size());
+      for (Vacancy place : open) {
+        boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && service.heldForOtherSize.contains(place);
+        Vacancy.State expected = isFurther ? Vacancy.State.AWAITS_OTHER_SIZE : fresh.stateOf(place);
+        if (place.state != expected) {
+          ShortcutCheck.of(handle).fail("the vacancy of pod " + place.pod.key() + " is " + place.state + " instead of " + expected);
+        }
+      }
+      if (sizes.isMiscounted(position.newest)) {
+        ShortcutCheck.of(handle).fail("the sum of the pods of " + replica.service() + " is outdated");
+      }
+    });
   }
 
   /** Returns the pending pods of a position that have won no room. */

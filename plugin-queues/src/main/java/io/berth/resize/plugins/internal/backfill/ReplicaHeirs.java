@@ -11,6 +11,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -27,31 +28,36 @@ final class ReplicaHeirs {
   private final PodControllers controllers;
   private final Vacancies vacancies;
   private final ReplicaSizes sizes;
+  private final NeededPlaces needed;
 
-  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes) {
+  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes, NeededPlaces needed) {
     this.handle = handle;
     this.controllers = PodControllers.of(handle);
     this.vacancies = vacancies;
     this.sizes = sizes;
+    this.needed = needed;
   }
 
-  /** Mostly a pod takes a place of its own size on its node. The places of other nodes need not be compared then. */
+  /** Mostly the places on the pod's own node are enough. Those of other nodes need not be compared then. */
   void fill(PodInfo heir) {
-    List<Vacancy> occupied =
-        vacancies.on(heir.nodeName()).stream().filter(place -> vacancies.mayFill(heir, place) && occupies(heir, place)).toList();
-    Vacancy best = vacancies.filledBy(heir).isEmpty() ? bestOf(occupied, heir) : null;
-    QueueAmounts demand = best == null ? QueueAmounts.ZERO : sizes.demandOf(heir);
-    if (best != null && !best.isPartlyFilled() && best.room().get(best.measure()).compareTo(demand.get(best.measure())) == 0) {
-      vacancies.fill(best, heir, demand);
-    } else {
-      fill(heir, place -> true);
+    List<Vacancy> occupied = vacancies.on(heir.nodeName()).stream()
+        .filter(place -> vacancies.mayFill(heir, place) && occupies(heir, place) && hasRoomToPassOn(place)).toList();
+    if (!occupied.isEmpty() && vacancies.filledBy(heir).isEmpty()) {
+      QueueResource measure = occupied.get(0).measure();
+      BigDecimal size = sizes.demandOf(heir).get(measure);
+      if (addUpTo(size, occupied.stream(), measure)
+          && addUpTo(size.subtract(largestOf(occupied, measure)), furtherPlacesOf(heir), measure)) {
+        fillBestOf(occupied, heir, size);
+        return;
+      }
     }
+    fill(heir, place -> true);
   }
 
   /** A winner is filled in again when it gets its node, and then takes as much as before. */
   void fill(PodInfo heir, Predicate<Vacancy> isEligible) {
     List<Vacancy> former = vacancies.filledBy(heir);
-    List<Vacancy> own = vacancies.openTo(heir).filter(isEligible).filter(each -> each.isHeld() || !each.isPartlyFilled()).toList();
+    List<Vacancy> own = vacancies.openTo(heir).filter(isEligible).filter(ReplicaHeirs::hasRoomToPassOn).toList();
     List<Vacancy> further = furtherPlacesOf(heir).filter(isEligible).toList();
     List<Vacancy> places = Stream.of(own, former, further).flatMap(List::stream).toList();
     if (places.isEmpty()) {
@@ -59,15 +65,25 @@ final class ReplicaHeirs {
     }
     QueueResource measure = places.get(0).measure();
     BigDecimal allowance = former.isEmpty() ? allowanceIn(own, further, measure)
-        : former.stream().map(each -> each.partOf(heir).get(measure)).reduce(BigDecimal.ZERO, BigDecimal::add);
+        : former.stream().map(each -> each.partOf(heir.uid()).get(measure)).reduce(BigDecimal.ZERO, BigDecimal::add);
     former.forEach(each -> vacancies.reopen(each, heir));
 
+    fillBestOf(places, heir, allowance);
+  }
+
+  private static boolean hasRoomToPassOn(Vacancy place) {
+    return place.isHeld() || !place.isPartlyFilled();
+  }
+
+  private void fillBestOf(List<Vacancy> places, PodInfo heir, BigDecimal most) {
+    QueueResource measure = places.get(0).measure();
+    BigDecimal allowance = most;
     QueueAmounts lacking = sizes.demandOf(heir);
     for (Vacancy place = bestOf(places, heir); place != null; place = bestOf(places, heir)) {
       moveToNodeOf(heir, place);
       vacancies.fill(place, heir, lacking);
-      lacking = lacking.minus(place.partOf(heir));
-      allowance = allowance.subtract(place.partOf(heir).get(measure));
+      lacking = lacking.minus(place.partOf(heir.uid()));
+      allowance = allowance.subtract(place.partOf(heir.uid()).get(measure));
       if (lacking.get(measure).signum() <= 0 || allowance.signum() <= 0) {
         return;
       }
@@ -80,12 +96,24 @@ final class ReplicaHeirs {
 
   private Stream<Vacancy> furtherPlacesOf(PodInfo heir) {
     Replica replica = vacancies.isEmpty() ? null : controllers.replicaOf(heir);
-    return replica == null ? Stream.empty() : sizes.heldFor(replica.service()).filter(vacancies.usableBy(heir));
+    return replica == null ? Stream.empty() : needed.heldForOtherSize(replica.service()).filter(vacancies.usableBy(heir));
   }
 
   private static BigDecimal allowanceIn(List<Vacancy> own, List<Vacancy> further, QueueResource measure) {
-    BigDecimal largest = own.stream().map(each -> each.room().get(measure)).reduce(BigDecimal.ZERO, BigDecimal::max);
-    return further.stream().map(each -> each.room().get(measure)).reduce(largest, BigDecimal::add);
+    return further.stream().map(each -> each.room().get(measure)).reduce(largestOf(own, measure), BigDecimal::add);
+  }
+
+  private static BigDecimal largestOf(List<Vacancy> places, QueueResource measure) {
+    return places.stream().map(each -> each.room().get(measure)).reduce(BigDecimal.ZERO, BigDecimal::max);
+  }
+
+  /** Returns whether the places have at least this much room, and reads no more of them than it needs. */
+  private static boolean addUpTo(BigDecimal amount, Stream<Vacancy> places, QueueResource measure) {
+    BigDecimal lacking = amount;
+    for (Iterator<Vacancy> rest = places.iterator(); lacking.signum() > 0 && rest.hasNext();) {
+      lacking = lacking.subtract(rest.next().room().get(measure));
+    }
+    return lacking.signum() <= 0;
   }
 
   /** Returns the place that the pod occupies. Failing that, one whose old pod has gone, since it takes that pod's quota. */

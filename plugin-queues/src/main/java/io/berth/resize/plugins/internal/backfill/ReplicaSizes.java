@@ -1,8 +1,11 @@
 package io.berth.resize.plugins.internal.backfill;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
+import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -10,14 +13,14 @@ import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
-import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.math.BigDecimal;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +31,26 @@ import java.util.stream.Stream;
  * other two are held as well. Each new pod then fills two places.
  */
 final class ReplicaSizes {
+  private static final BigDecimal UNKNOWN_SIZE = BigDecimal.valueOf(Long.MAX_VALUE);
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final PodControllers controllers;
   private final Usage<Replica> pods;
+  private final Map<String, Tally> byService = new HashMap<>();
+
+  /** The pods that a service wants to keep while it changes their size. */
+  private static final class Tally {
+    final long wanted;
+    /** The demands of the pods that have or have won a node, by UID. */
+    final Map<String, QueueAmounts> withRoom = new HashMap<>();
+    final Map<List<PodResourceClaim>, Set<String>> uidsByClaims = new HashMap<>();
+    QueueAmounts sum = QueueAmounts.ZERO;
+
+    Tally(long wanted) {
+      this.wanted = wanted;
+    }
+  }
 
   /** {@code pods} has the pods of services that are not terminating. */
   ReplicaSizes(Handle handle, SchedulerQueues queues, Usage<Replica> pods) {
@@ -41,48 +60,77 @@ final class ReplicaSizes {
     this.pods = pods;
   }
 
-  /** Returns the further places that a service needs, among those that are left after each missing pod has got one. */
-  List<Vacancy> neededAmong(NavigableSet<Vacancy> unwanted) {
-    if (unwanted.isEmpty()) {
-      return List.of();
+  /** Notes that a pod was created or deleted, or has got or lost its room. */
+  void podChanged(Replica replica, PodInfo pod) {
+    Tally tally = byService.get(replica.service());
+    if (tally == null) {
+      return;
     }
-    Vacancy first = unwanted.first();
-    BigDecimal lacking = lackingBeside(first, Vacancy::isHeld);
-    List<Vacancy> needed = new ArrayList<>();
-    for (Vacancy place = first; place != null && lacking.signum() > 0; place = unwanted.higher(place)) {
-      needed.add(place);
-      lacking = lacking.subtract(place.room().get(first.measure()));
+    tally.sum = tally.sum.minus(requireNonNullElse(tally.withRoom.remove(pod.uid()), QueueAmounts.ZERO));
+    SetMaps.remove(tally.uidsByClaims, claimsOf(pod), pod.uid());
+    Charge<Replica> charge = pods.charge(pod.uid());
+    if (charge != null && controllers.wantedIn(replica, pod) > 0) {
+      count(charge.pod(), tally);
     }
-    return needed;
   }
 
-  /** Returns what the service will need, less what its pods have and the room of the places that count. */
-  private BigDecimal lackingBeside(Vacancy old, Predicate<Vacancy> counts) {
+  /** Has the pods of a service read again when they are next needed. */
+  void forget(String service) {
+    byService.remove(service);
+  }
+
+  private Tally tallyBeside(Vacancy old) {
+    long wanted = controllers.wantedBeside(old.replica, old.pod).count();
+    return byService.compute(old.replica.service(), (unused, kept) -> kept != null && kept.wanted == wanted ? kept : newTally(old, wanted));
+  }
+
+  private Tally newTally(Vacancy old, long wanted) {
+    var tally = new Tally(wanted);
+    podsBeside(old).forEach(pod -> count(pod, tally));
+    return tally;
+  }
+
+  private void count(PodInfo pod, Tally tally) {
+    SetMaps.add(tally.uidsByClaims, claimsOf(pod), pod.uid());
+    if (hasRoom(pod)) {
+      QueueAmounts demand = demandOf(pod);
+      tally.withRoom.put(pod.uid(), demand);
+      tally.sum = tally.sum.plus(demand);
+    }
+  }
+
+  /** Returns whether the tally for the service of a place has missed a change. */
+  boolean isMiscounted(Vacancy old) {
+    Tally kept = byService.get(old.replica.service());
+    return kept != null && controllers.nextPodOf(old.replica, old.pod) != null
+        && kept.wanted == controllers.wantedBeside(old.replica, old.pod).count() && !kept.sum.equals(newTally(old, kept.wanted).sum);
+  }
+
+  /** Returns the room that the service of a place will need beyond that of its pods, or zero if its size does not change. */
+  BigDecimal neededBeside(Vacancy old) {
     PodSpec next = controllers.nextPodOf(old.replica, old.pod);
     if (next == null) {
       return BigDecimal.ZERO;
     }
-    List<Vacancy> places = queues.vacancies().of(old.replica.service());
-    QueueResource measure = old.measure();
-    BigDecimal size = sizeOf(next, old, places).get(measure);
-    Stream<QueueAmounts> ofPods = podsBeside(old).filter(this::hasRoom).map(this::demandOf);
-    QueueAmounts has = Stream.concat(ofPods, places.stream().filter(counts).map(Vacancy::room))
-        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
-    return size.multiply(BigDecimal.valueOf(controllers.wantedBeside(old.replica, old.pod).count())).subtract(has.get(measure));
+    Tally tally = tallyBeside(old);
+    return sizeOf(next, old, tally).multiply(BigDecimal.valueOf(tally.wanted)).subtract(tally.sum.get(old.measure()));
   }
 
   /** A scheduler may not read the templates of claims. Until a new pod shows their size, it may need the room of all old pods. */
-  private QueueAmounts sizeOf(PodSpec next, Vacancy old, List<Vacancy> places) {
-    var claims = next.getResourceClaims();
-    if (claims.isEmpty() || claims.equals(old.pod.pod().getSpec().getResourceClaims())) {
+  private BigDecimal sizeOf(PodSpec next, Vacancy old, Tally tally) {
+    List<PodResourceClaim> claims = next.getResourceClaims();
+    if (claims.isEmpty() || claims.equals(claimsOf(old.pod))) {
       var draft = new Pod();
       draft.setSpec(next);
-      return queues.accounting().amountsOf(handle.effectiveRequests().of(draft).incoming());
+      return queues.accounting().amountsOf(handle.effectiveRequests().of(draft).incoming()).get(old.measure());
     }
-    return podsBeside(old).filter(pod -> claims.equals(pod.pod().getSpec().getResourceClaims())).map(this::demandOf)
-        .filter(demand -> demand.get(old.measure()).signum() > 0).findFirst()
-        .orElseGet(() -> Stream.concat(podsBeside(old).map(this::demandOf), places.stream().map(each -> each.charge))
-            .reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    return tally.uidsByClaims.getOrDefault(claims, Set.of()).stream().flatMap(uid -> Stream.ofNullable(pods.charge(uid))).map(Charge::pod)
+        .map(pod -> demandOf(pod).get(old.measure())).filter(size -> size.signum() > 0)
+        .findFirst().orElse(UNKNOWN_SIZE);
+  }
+
+  private static List<PodResourceClaim> claimsOf(PodInfo pod) {
+    return pod.pod().getSpec().getResourceClaims();
   }
 
   private Stream<PodInfo> podsBeside(Vacancy old) {
@@ -98,7 +146,9 @@ final class ReplicaSizes {
     Vacancy old = places.get(0);
     BigDecimal size = demandOf(pod).get(old.measure());
     if (controllers.nextPodOf(old.replica, old.pod) != null) {
-      return lackingBeside(old, each -> each.heir == null).add(size).signum() <= 0;
+      BigDecimal open = queues.vacancies().of(old.replica.service()).stream().filter(each -> each.heir == null)
+          .map(each -> each.room().get(old.measure())).reduce(BigDecimal.ZERO, BigDecimal::add);
+      return open.compareTo(neededBeside(old).add(size)) >= 0;
     }
     long present = pods.charges(old.replica).stream().map(Charge::pod).filter(this::hasRoom).count();
     long missing = controllers.wantedIn(old.replica, old.pod) - present;
@@ -106,12 +156,8 @@ final class ReplicaSizes {
     return missing <= 0 || room.compareTo(size.multiply(BigDecimal.valueOf(missing + 1))) >= 0;
   }
 
-  private boolean hasRoom(PodInfo pod) {
+  boolean hasRoom(PodInfo pod) {
     return !pod.nodeName().isEmpty() || handle.room().reservationOf(pod) != null;
-  }
-
-  Stream<Vacancy> heldFor(String service) {
-    return queues.vacancies().of(service).stream().filter(each -> each.state == Vacancy.State.AWAITS_OTHER_SIZE);
   }
 
   QueueAmounts demandOf(PodInfo pod) {

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /**
  * A {@link Vacancy} in the stored state. Of a place that is partly filled, only the rest is stored once its old pod has gone.
- * Until then, the next scheduler must fill it again, or it would count that pod and its heirs twice.
+ * Until then, the next scheduler fills it again with the {@link StoredHeir}s, or it would count the old pod and its heirs twice.
  *
  * @param loss the service, the old pod, its devices, when the replacement could be created, and when it is due
  */

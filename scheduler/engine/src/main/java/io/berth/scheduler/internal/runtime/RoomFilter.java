@@ -87,6 +87,11 @@ public final class RoomFilter {
     return !isSearching() && (held.replacesBefore(nominated, pod, node.name()) || held.waitsBefore(nominated, pod, node.name()));
   }
 
+  /** Returns the pods of the node that the pod's cycle need not count together with these winners. */
+  List<PodInfo> goneBeforeAll(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
+    return isSearching() ? List.of() : held.goneBeforeAll(winners, pod, node);
+  }
+
   static PodInfo winnerOf(RoomHold request) {
     return request.arriving().get(0).pod();
   }
