@@ -69,6 +69,15 @@ def gpu_rollout(nodes, strategy=USUAL, each=None, claims=False):
     return world, rolled_out(4 * nodes)
 
 
+def larger_replicas(nodes):
+    """One service gets half as many replicas of twice the size."""
+    world, (revision,) = full_gpu_cluster(nodes, RECREATE, each=None)
+    revision['spec'].update(replicas=2 * nodes, template=world.template('svc0', 16000, 2, 125, 'serving'))
+    world.step(START, apply=revision)
+    world.until = 60
+    return world, started('svc', 2 * nodes)
+
+
 def add_other_services(world, per_node):
     for i, part in enumerate(spread(world, per_node, 20)):
         world.deployment(f'other{i}', part, world.template(f'other{i}', 2000))
@@ -77,12 +86,22 @@ def add_other_services(world, per_node):
 def gate_rollout(nodes, each=None):
     """Full nodes with eight pods. Two of them belong to services of a higher priority, whose surge pods may preempt."""
     world = World(nodes, 16)
+    parts = spread(world, 2, each)
     world.step(START, apply=[world.deployment(f'svc{i}', part, world.template(f'svc{i}', 2000, priority=125), USUAL)
-                             for i, part in enumerate(spread(world, 2, each))])
+                             for i, part in enumerate(parts)])
     add_other_services(world, 6)
     world.options.append(GATE)
     world.until = 180
-    return world, rolled_out(2 * nodes, may_evict=math.ceil(2 * nodes / 4))  # a surge is rounded up
+    surge = sum(math.ceil(len(part) / 4) for part in parts)
+
+    def faults(report):
+        """No room is coming free for the surge pods of the first step. Each other pod gets that of an old one."""
+        yield from rolled_out(2 * nodes, may_evict=surge)(report)
+        if late := sum(it['seconds'] >= START + 30 for it in report['preempted']):
+            yield f'{late} pods evicted after the first step'
+        if (evicted := len(report['preempted'])) < surge:
+            yield f'only {evicted} surge pods have evicted, so the others have counted on the same room'
+    return world, faults
 
 
 def plans(nodes):
@@ -215,6 +234,7 @@ STORIES = {
     'big-rollout': (1000, gpu_rollout),
     'big-rollout-claims': (300, partial(gpu_rollout, claims=True)),
     'big-recreate': (1000, partial(gpu_rollout, strategy=RECREATE)),
+    'larger-replicas': (1000, larger_replicas),
     'gate-many-rollouts': (1000, partial(gate_rollout, each=4)),
     'gate-big-rollout': (1000, gate_rollout),
     'plans': (300, plans),

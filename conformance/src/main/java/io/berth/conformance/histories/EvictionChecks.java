@@ -161,20 +161,6 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return latestRequestOf(uid) >= 0 && latestRequestOf(uid) < latestRequestOf(otherUid);
   }
 
-  /** Returns whether a pod has won the other's node earlier or awaits the same pods, and one of their requests has no victims. */
-  boolean hasWaitedBefore(String uid, PodInfo other) {
-    if (latestRequestOf(uid) < 0 || latestRequestOf(other.uid()) < 0) {
-      return false;
-    }
-    List<Promise> both = List.of(promises.get(latestRequestOf(uid)), promises.get(latestRequestOf(other.uid())));
-    PodInfo own = both.get(0).room.winners().get(0);
-    boolean waitAlike = own.priority() == other.priority()
-        && both.stream().map(each -> each.reservation.request().awaited().stream().map(PodInfo::uid).sorted().distinct().toList())
-            .distinct().count() == 1;
-    return (hasWonBefore(uid, other.uid()) || waitAlike) && own.nodeName().equals(other.nodeName())
-        && both.stream().anyMatch(each -> each.room.victims().isEmpty());
-  }
-
   private int latestRequestOf(String uid) {
     return IntStream.range(0, promises.size()).filter(i -> promises.get(i).room.isFor(uid)).max().orElse(-1);
   }
@@ -545,10 +531,11 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
             && promise.room.winners().stream().anyMatch(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))));
   }
 
-  /** Beside queues, a preemptor holds its topology domains too, against the same priorities as its node. */
+  /** Beside queues or plans, a preemptor holds its topology domains too, against the same priorities as its node. */
   private boolean mayBeInDomainOfPreemptor(Question question) {
     int priority = requireNonNullElse(question.pod().getSpec().getPriority(), 0);
-    return hasQueues() && held().stream().anyMatch(promise -> withoutNode(promise)
+    boolean holdsDomains = hasQueues() || themes.stream().anyMatch(OpscheRun.class::isInstance);
+    return holdsDomains && held().stream().anyMatch(promise -> withoutNode(promise)
         .filter(winner -> !winner.uid().equals(question.pod().getMetadata().getUid()))
         .filter(winner -> winner.priority() >= priority || promise.room.victims().stream().anyMatch(pod -> pod.priority() >= priority))
         .anyMatch(winner -> wouldDrawAway(winner, question) || sharesDomainOfRule(winner, question)));

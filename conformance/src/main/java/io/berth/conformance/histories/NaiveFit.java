@@ -55,7 +55,7 @@ final class NaiveFit {
     List<PodInfo> beside = new ArrayList<>();
     for (PodInfo other : asks.world.nominations()) {
       if (other.nodeName().equals(node.name()) && other.priority() >= pod.priority() && !other.uid().equals(pod.uid())
-          && (asks.surely || !(ThemeRun.areSiblings(themes, pod.bean(), other.pod()) || hasWaitedBefore(pod, other)))) {
+          && (asks.surely || !ThemeRun.areSiblings(themes, pod.bean(), other.pod()))) {
         beside.add(other);
       }
     }
@@ -71,7 +71,7 @@ final class NaiveFit {
         objection = seen.careForPods(pod) ? more.affinity(pod, node) : null;
       }
       objection = objection != null ? objection : objectionOfThemes(asks, pod, node, beside);
-      if (objection != null) {
+      if (objection != null && (asks.surely || !leavesNomineesTheirRoom(asks, more, beside, pod, node))) {
         return objection + " (beside nominated pods)";
       }
     }
@@ -79,8 +79,24 @@ final class NaiveFit {
     return objection != null ? objection : objectionOfThemes(asks, pod, node, List.of());
   }
 
-  private boolean hasWaitedBefore(NaivePod pod, PodInfo nominated) {
-    return themes.stream().anyMatch(WaitsTheme.Run.class::isInstance) && EvictionChecks.among(themes).hasWaitedBefore(pod.uid(), nominated);
+  /**
+   * With the theme {@code waits}, a winner may start before the other winners of its node, if all of them fit once the leaving pods have
+   * gone. {@link WaitsTheme} checks that none of them starts late for it. After a change, the room may not suffice for all equals.
+   */
+  private boolean leavesNomineesTheirRoom(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
+    if (themes.stream().noneMatch(WaitsTheme.Run.class::isInstance)) {
+      return false;
+    }
+    EvictionChecks evictions = EvictionChecks.among(themes);
+    Set<String> leaving = new HashSet<>(asks.gone);
+    withNominees.podsOn(node.name()).stream().filter(other -> other.bean().isMarkedForDeletion() || evictions.wasVictim(other.bean()))
+        .forEach(other -> leaving.add(other.uid()));
+    List<Promise> own = evictions.held().stream().filter(promise -> promise.room.winners().stream()
+        .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node.name()))).toList();
+    if (own.stream().anyMatch(promise -> promise.excuse() != null)) {
+      nominees.stream().filter(other -> other.priority() == pod.priority()).forEach(other -> leaving.add(other.uid()));
+    }
+    return !own.isEmpty() && without(withNominees, leaving).objectionOfNode(pod, node) == null;
   }
 
   /**

@@ -41,6 +41,8 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   private final Map<String, Long> triedAt = new HashMap<>();
   /** When a pod became one that can be preempted, or that gives back more when it is: placed, or given a claim. */
   private final Map<String, Long> placedAt = new HashMap<>();
+  /** A rule may read labels, so the pods that it has refused are retried when those change. */
+  private final Set<String> refusedByRule = new HashSet<>();
   private long newPlaceAt;
   /** The nodes that lacked devices or volumes for a pod, with the plugin, in the dry runs of its current and of its last attempt. */
   private final Map<String, Map<String, String>> lacking = new HashMap<>();
@@ -97,11 +99,12 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   @Override
   public void enable(Profile.Builder profile) {
     PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionTheme.Exempt.isOn(victim.pod())
-        ? refuseExempt() : PreemptionEligibility.ELIGIBLE);
+        ? refuseExempt(preemptor) : PreemptionEligibility.ELIGIBLE);
     profile.replace(DefaultPreemption.NAME, DefaultPreemption.factory(new DefaultPreemptionArgs(10, 2), rules, this::considered));
   }
 
-  private PreemptionEligibility refuseExempt() {
+  private PreemptionEligibility refuseExempt(PodInfo preemptor) {
+    refusedByRule.add(preemptor.uid());
     PluginsTheme.throwIfAmong(others, "a victim rule");
     return PreemptionEligibility.notEligible("pods are exempt");
   }
@@ -126,7 +129,9 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
 
   @Override
   public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
-    return chosen.containsKey(pod.uid());
+    boolean isRelabelled = told != null && told.before() instanceof Pod before && told.after() instanceof Pod after
+        && !before.getMetadata().getLabels().equals(after.getMetadata().getLabels());
+    return chosen.containsKey(pod.uid()) || (isRelabelled && refusedByRule.contains(pod.uid()));
   }
 
   private void considered(

@@ -1,9 +1,16 @@
 package io.berth.conformance.histories;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.model.PodInfo;
+import io.berth.scenario.KnownCluster;
+import io.berth.scenario.World;
+import io.fabric8.kubernetes.api.model.Node;
+import java.util.List;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Lets preemptors wait for terminating pods. It needs the theme {@code preemption}. */
+/** Lets preemptors wait for terminating pods, and checks that they start when those have gone. It needs the theme {@code preemption}. */
 record WaitsTheme() implements Theme {
   static final String NAME = "waits";
 
@@ -23,6 +30,41 @@ record WaitsTheme() implements Theme {
   }
 
   static final class Run implements ThemeRun {
+    private List<ThemeRun> themes = List.of();
+
+    @Override
+    public void meet(List<ThemeRun> others) {
+      themes = others;
+    }
+
+    @Override
+    public void unfit(World world, PodInfo pod) {
+      KnownCluster known = world.known();
+      for (Promise promise : EvictionChecks.among(themes).held()) {
+        if (known != null && promise.excuse() == null && isWaitOf(pod, promise.room)
+            && promise.room.request().awaited().stream().allMatch(old -> isGone(old, known)) && !isKeptByTheme(known, promise.room)) {
+          world.violated("wait", promise + ", but the pod does not start although the pods that it awaited have gone");
+        }
+      }
+    }
+
+    private static boolean isWaitOf(PodInfo pod, Room room) {
+      return room.cause() == EvictionCause.PREEMPTION && room.isFor(pod.uid()) && room.winners().size() == 1 && room.victims().isEmpty()
+          && !room.request().awaited().isEmpty();
+    }
+
+    private static boolean isGone(PodInfo old, KnownCluster known) {
+      return known.podsOn(old.nodeName()).stream().noneMatch(pod -> pod.getMetadata().getUid().equals(old.uid()));
+    }
+
+    /** For example, its devices have yet to be released, or a plan holds it back. */
+    private boolean isKeptByTheme(KnownCluster known, Room room) {
+      PodInfo waiter = room.winners().get(0);
+      Node node = known.node(waiter.nodeName());
+      return node == null || themes.stream()
+          .anyMatch(theme -> theme.objection(new Question(Seen.by(known), waiter.pod(), node, List.of(), Set.of(), true)) != null);
+    }
+
     @Override
     public FeatureGates gates(FeatureGates gates) {
       return gates.with(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true);
