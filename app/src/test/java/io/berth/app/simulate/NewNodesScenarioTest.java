@@ -203,12 +203,29 @@ class NewNodesScenarioTest {
   }
 
   @Test
-  void theGangKeepsItsNodeIfALaterJobUsesUpTheQuotaOnAnother() throws IOException {
-    GpuOutcome outcome = play(growing(false, gang(2), "").at("3m", job("borrower", "students", 8).on("a"))
+  void onlyAsManyJobsWaitAsNodesAreStarting() throws IOException {
+    GpuOutcome outcome = play(GpuStory.nodes(2).queue("research", 16).queue("students", 0).at("0s", job("victim", "students", 8).pods(2))
+        .registers("10m", "new", "").at("10m", job("first", "research", 8), job("second", "research", 8)).starts("11m", "new"));
+
+    assertThat(outcome.minutes("preempted", "victim")).containsExactly(10);
+  }
+
+  @Test
+  void aLargeBrokenGangDoesNotIdleToSaveLittle() throws IOException {
+    GpuOutcome outcome = play(GpuStory.nodes(6).queue("research", 40).queue("students", 0).at("0s", job("victim", "students", 8).on("n5"))
+        .at("1m", gang(5)).registers("10m", "new", "").step("10m", "delete: node/n0"));
+
+    assertThat(outcome.minutes("preempted", "victim")).containsExactly(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, gang, 7", "8, other, 5"})
+  void ifALaterJobUsesUpTheQuotaTheGangKeepsItsNodeOnlyAgainstBorrowers(int quota, String winner, int minute) throws IOException {
+    GpuOutcome outcome = play(growing(false, gang(2), "").queue("vision", quota).at("270s", job("other", "vision", 8).on("a"))
         .node(16, "", "taints: [{key: large, effect: NoSchedule}]")
         .at("5m", job("later", "research", 16).spec("tolerations: [{key: large, operator: Exists}]")).starts("7m", "b"));
 
     assertThat(outcome.starts("later")).containsExactly(5);
-    assertThat(outcome.starts("gang")).containsExactly(7, 7);
+    assertThat(outcome.starts(winner)).containsOnly(minute);
   }
 }

@@ -35,17 +35,17 @@ public final class FurtherLosses {
   public static void follow(Handle handle) {
     if (handle.podGroups() instanceof PodGroupIndex groups) {
       var losses = new FurtherLosses(RoomTracker.of(handle), groups);
-      groups.onMemberLost(losses::memberLost);
+      groups.onMemberLost((gang, member) -> losses.memberLost(gang));
       losses.room.onPodChange(handle, losses::podChanged);
     }
   }
 
-  private void memberLost(IndexedGroup gang, PodInfo member) {
+  private void memberLost(IndexedGroup gang) {
     if (!room.held().isEmpty() && due.add(gang)) {
-      boolean isEvicted = room.isVictim(member) || Evictor.isMarked(member);
       room.handle().schedulingExecutor().execute(() -> {
         due.remove(gang);
-        requestsThatCannotStart(groups.current(gang)).forEach(request -> endAfterLoss(request, isEvicted));
+        IndexedGroup current = groups.current(gang);
+        requestsThatCannotStart(current).forEach(request -> endAfterLoss(request, current));
       });
     }
   }
@@ -59,8 +59,8 @@ public final class FurtherLosses {
         .filter(request -> request.manager != Manager.PLUGIN).toList();
   }
 
-  private void endAfterLoss(OpenReservation request, boolean isEvicted) {
-    if (isEvicted) {
+  private void endAfterLoss(OpenReservation request, IndexedGroup gang) {
+    if (gang.wasEvicted() || (gang.placed().isEmpty() && gang.leaving().stream().anyMatch(room::isVictim))) {
       room.revoke(request, "the gang's running members are evicted");
     } else {
       keepPlacesOf(request, "the gang has lost a further member, and asks for the room of all together");

@@ -311,6 +311,9 @@ final class NewNodes {
       if (members.contains(pod.uid())) {
         return JobRoom.Access.OPEN;
       }
+      if (queues.isOwnerAgainst(pod, () -> queues.standingOf(job.head()))) { // its team has used up the quota since
+        return JobRoom.Access.LAST_RESORT;
+      }
       boolean goesFirst = queues.priority(pod) > priority || parts.lostMembers().isReplacement(pod) || parts.laterPods().isFor(pod);
       return goesFirst && !standing.isOwnerAgainst(queues.standingOf(pod)) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
     };

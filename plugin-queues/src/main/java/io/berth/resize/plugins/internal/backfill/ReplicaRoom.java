@@ -74,6 +74,13 @@ final class ReplicaRoom {
     List<Part> parts = places.stream().map(this::partOf).distinct().toList();
     parts.forEach(this::updatePart);
     parts.forEach(this::dropUnusedNodes);
+    recountHoldsOfGangs(places);
+  }
+
+  /** The quota that a gang's hold keeps follows its places. What an heir has got stays with it when the place is removed. */
+  private void recountHoldsOfGangs(Collection<Vacancy> places) {
+    places.stream().filter(each -> each.heir == null || vacancies.contains(each)).flatMap(each -> lostMembers.holdOf(each.pod).stream())
+        .distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
   }
 
   private void dropUnusedNodes(Part part) {
@@ -102,13 +109,12 @@ final class ReplicaRoom {
     });
   }
 
-  /** Leaves out the room that a gang holds already, or queues would count it twice. The quota of such a hold follows its places. */
+  /** Leaves out the room that a gang holds already, or queues would count it twice. */
   private void updatePart(Part part) {
     List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
     holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
-    all.stream().flatMap(each -> lostMembers.holdOf(each.pod).stream()).distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
   }
 
   /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */

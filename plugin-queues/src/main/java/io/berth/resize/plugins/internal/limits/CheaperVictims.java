@@ -10,6 +10,7 @@ import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.MemberPlaces;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
@@ -63,9 +64,14 @@ public record CheaperVictims(Instant deadline) {
         .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
   }
 
-  /** Returns why the job waits for starting nodes instead, or {@code null}. Servers and sessions do not, since people wait for them. */
-  public @Nullable Refusal startingNodesInsteadOf(Choice choice, SchedulerQueues queues, Handle handle) {
-    if (!isMuchLess(Loss.NONE, choice.price().loss()) || !queues.starting().areAnyAwaited()) {
+  /**
+   * Returns why the job waits for starting nodes instead, or {@code null}. Servers and sessions do not, since people wait for them.
+   *
+   * @param awaited the nodes that other jobs wait for; those of this job are added
+   */
+  public @Nullable Refusal startingNodesInsteadOf(Choice choice, Set<String> awaited, SchedulerQueues queues, Handle handle) {
+    PodGroupState gang = handle.podGroups().of(choice.placed().get(0));
+    if (!queues.starting().areAnyAwaited() || !isMuchLess(idleTimeOf(gang, queues), choice.price().loss())) {
       return null;
     }
     Set<String> cleared = choice.victims().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
@@ -75,9 +81,19 @@ public record CheaperVictims(Instant deadline) {
     }
     PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
     NodeInfo anchor = requireNonNull(handle.planning().currentSnapshot().node(largest.nodeName()));
-    List<String> nodes = new MemberPlaces(queues, handle.podGroups().of(largest), anchor)
-        .startingNodesFor(members.stream().map(pod -> pod.withNodeName("")).toList(), Set.of());
-    return nodes == null ? null : PreemptionRefusals.startingNodes(nodes, deadline);
+    List<String> nodes = new MemberPlaces(queues, gang, anchor)
+        .startingNodesFor(members.stream().map(pod -> pod.withNodeName("")).toList(), awaited);
+    if (nodes == null) {
+      return null;
+    }
+    awaited.addAll(nodes);
+    return PreemptionRefusals.startingNodes(nodes, deadline);
+  }
+
+  /** Returns what the wait costs the running members of a broken gang. */
+  private static Loss idleTimeOf(@Nullable PodGroupState gang, SchedulerQueues queues) {
+    double gpus = gang == null || gang.hasMinimum() ? 0 : gang.placed().stream().mapToDouble(queues.gpus()::countOf).sum();
+    return new Loss(gpus * (double) LONGEST_WAIT.toSeconds(), 0, Loss.NONE.effect());
   }
 
   /** Returns whether the first loss is under half of the second, and the difference matters. */

@@ -278,9 +278,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       return;
     }
     Refusal objection = !mayMeetObjection(pod) ? null
-        : objectionsByShape
-            .computeIfAbsent(queues.pending().shapeOf(pod), shape -> Optional.ofNullable(objectionToPreemption(job, pod, steps)))
-            .orElse(null);
+        : objectionsByShape.computeIfAbsent(List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle)),
+            shapeAndAge -> Optional.ofNullable(objectionToPreemption(job, pod, steps))).orElse(null);
     ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);
     if (objection == null) {
@@ -342,7 +341,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (found == null) {
       return null;
     }
-    Refusal wait = waitForNodes.map(rule -> rule.startingNodesInsteadOf(found, queues, handle)).orElse(null);
+    Refusal wait = waitForNodes.map(rule -> rule.startingNodesInsteadOf(found, new HashSet<>(), queues, handle)).orElse(null);
     if (wait != null) {
       return wait;
     }

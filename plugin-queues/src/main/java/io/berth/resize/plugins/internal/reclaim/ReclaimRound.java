@@ -25,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +49,7 @@ final class ReclaimRound {
   private final Map<String, Givers> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
+  private final Set<String> awaitedNodes = new HashSet<>();
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
@@ -216,7 +218,7 @@ final class ReclaimRound {
     Function<Instant, Optional<Choice>> search = horizon -> attempt.lookingAheadTo(horizon).run() instanceof ReclaimAttempt.Found later
         ? Optional.of(later.choice()) : Optional.empty();
     Refusal wait = mayWait.filter(rule -> !job.isResize() && !job.heldByOwnQueue())
-        .map(rule -> rule.startingNodesInsteadOf(found.choice(), shared.queues, job.handle()))
+        .map(rule -> rule.startingNodesInsteadOf(found.choice(), awaitedNodes, shared.queues, job.handle()))
         .or(() -> mayWait.filter(rule -> found.metProtection()).map(rule -> rule.insteadOf(found.choice(), search)))
         .orElse(null);
     if (wait != null) {

@@ -38,9 +38,9 @@ final class ServerNodes {
     this.cheapest = cheapest;
   }
 
-  /** Returns a choice among these units that is nearer to other servers, or else the cheapest choice. One that loses nothing stays. */
+  /** Returns a choice among these units that is nearer to other servers, or else the cheapest choice. */
   Choice choose(List<PricedUnit> units, Function<List<PricedUnit>, VictimSearch.Result> search) {
-    if (cheapest.price().loss().gpuSeconds() == 0 || packing.serverGpusOf(pod) == 0 || hasPreferencesAboutPods()) {
+    if (cheapest.units().isEmpty() || packing.serverGpusOf(pod) == 0 || hasPreferencesAboutPods()) {
       return cheapest;
     }
     Choice best = cheapest;
@@ -66,7 +66,8 @@ final class ServerNodes {
   }
 
   private static boolean isAffordable(VictimPrice price, VictimPrice cheapest) {
-    return price.lastResorts() <= cheapest.lastResorts() && price.highestPriority() <= cheapest.highestPriority()
+    boolean losesNeedlessly = cheapest.loss().gpuSeconds() == 0 && price.loss().gpuSeconds() > 0;
+    return !losesNeedlessly && price.lastResorts() <= cheapest.lastResorts() && price.highestPriority() <= cheapest.highestPriority()
         && !CheaperVictims.isMuchLess(cheapest.loss(), price.loss());
   }
 
