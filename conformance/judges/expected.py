@@ -23,11 +23,17 @@ def deciding(options):
 class ExpectedFailures:
     """The lines for the running judge and its options."""
 
-    def __init__(self, berth):
+    def __init__(self, *positional):
         own = Path(sys.argv[0]).resolve()
-        given = deciding(' '.join(word for word in sys.argv[1:] if word != berth))
-        self.listed = {int(seed): (set(kinds.split()), cause) for check, options, seed, kinds, cause in rows()
-                       if HOME / check == own and deciding(options) == given}
+        given = deciding(' '.join(word for word in sys.argv[1:] if word not in positional))
+        self.listed, self.stories = {}, {}
+        for check, options, seed, kinds, cause in rows():
+            if HOME / check == own and deciding(options) == given:
+                story, _, part = kinds.partition(': ')
+                if part:
+                    self.stories[int(seed), story] = part, cause
+                else:
+                    self.listed[int(seed)] = set(kinds.split()), cause
         self.met, self.is_outdated = 0, False
 
     def excuses(self, seed, kinds):
@@ -35,6 +41,9 @@ class ExpectedFailures:
         if seed not in self.listed:
             return False
         listed, cause = self.listed[seed]
+        return self.compare(seed, listed, kinds, cause)
+
+    def compare(self, seed, listed, kinds, cause):
         if set(kinds) == listed:
             self.met += 1
             print(f'seed {seed} fails as expected: {cause}', flush=True)
@@ -43,6 +52,11 @@ class ExpectedFailures:
         print(f'FAIL seed {seed} is in {LIST.name} with {" ".join(sorted(listed))}, but '
               + ('fails in another way' if kinds else 'passes; remove its line'), flush=True)
         return False
+
+    def excuses_story(self, seed, story, faults):
+        """As excuses, for a judge of named stories. A line's kind is the story's name, a colon, and a part of each of its faults."""
+        part, cause = self.stories.get((seed, story), (None, None))
+        return part is not None and self.compare(seed, {part}, {part if part in fault else fault for fault in faults}, cause)
 
     def last_line(self, count, failed):
         return (f'{count - failed - self.met} passed, {failed} failed' + f', {self.met} failed as expected' * bool(self.met)

@@ -22,6 +22,7 @@ class Pod:
     node: str = None
     leaves: float = NEVER     # the start of its termination
     gone: float = NEVER
+    released: float = NEVER   # its claim may outlive it
     freed: float = NEVER
     evicted: object = None
 
@@ -45,11 +46,16 @@ class Run:
     def __init__(self, world, report):
         self.world, self.pods, self.requests, self.joined = world, [], [], {}
         self.scaled = {}  # the position in the timeline of a script's scaling, by workload and time
-        alive, hashes, asked = {}, {}, iter(report.get('requests', []))
+        self.drained = []  # the time and position of each drain
+        alive, departed, hashes, asked = {}, {}, {}, iter(report.get('requests', []))
         for index, event in enumerate(report['timeline']):
             what, at, name = event['what'], event['seconds'], event.get('pod')
             if what == 'step' and event['text'].startswith('scale '):
                 self.scaled[event['text'].split()[1].split('/')[-1], at] = index
+            if what == 'step' and event['text'].startswith('drain '):
+                self.drained.append((at, index))
+            if what == 'claimReleased' and event['text'] in departed:
+                departed.pop(event['text']).released = at
             if what == 'nodeJoined':
                 self.joined[event['node']] = index, at
             if what in ('running', 'arrived'):
@@ -62,8 +68,8 @@ class Run:
             if what in ('running', 'bound'):
                 alive[name].bound, alive[name].placed, alive[name].node = at, index, event['node']
             elif what in ('gone', 'ended') and name in alive:
-                pod = alive.pop(name)
-                pod.gone, pod.freed = at, index
+                pod = departed[name] = alive.pop(name)
+                pod.gone, pod.released, pod.freed = at, at, index
                 pod.leaves = max(pod.bound, at - pod.load.grace) if pod.node and what == 'gone' else at
             elif what == 'roomRequested':
                 entry = next(asked)
@@ -80,7 +86,7 @@ class Run:
                 pod.evicted = request
         self.after = self.successors()
         # (pod, node, from, until): a pod has a claim to the node that it gets, and to one on which room was made for it
-        self.claims = [(pod, pod.node, pod.arrived, pod.gone) for pod in self.pods if pod.node]
+        self.claims = [(pod, pod.node, pod.arrived, pod.released) for pod in self.pods if pod.node]
         for request in self.requests:
             request.nodes = {pod if pod in request.winners else self.after.get(pod): node for pod, node in request.nodes.items()}
             # The room of a replacement is promised from the request on, also before that pod exists.
@@ -167,15 +173,18 @@ class Run:
         return best
 
     def successors(self):
-        """The pod that replaced each victim: a StatefulSet's has its name, and any other arrives at the eviction, or for a Job later."""
+        """The pod that replaced each victim: a StatefulSet's has its name, and any other arrives at the eviction, or for a Job later.
+        Equal pods of one instant do not say which pod they replace, so a plan's victim gets the one that takes its planned node."""
         found = {}
-        for pod in sorted((pod for pod in self.pods if pod.evicted), key=lambda pod: pod.evicted.index):
+        for pod in sorted((pod for pod in self.pods if pod.evicted), key=lambda pod: (pod.evicted.at, not pod.evicted.plan, pod.evicted.index)):
             named = pod.load.kind == 'StatefulSet'
             if named and int(pod.name.split('-')[1]) >= pod.load.wanted(pod.gone):  # it was scaled down meanwhile
                 found[pod] = None
                 continue
-            found[pod] = next((new for new in self.of(pod.load) if new.born > pod.evicted.index and new not in found.values() and (
-                new.name == pod.name if named else new.arrived < pod.leaves + 2 and new.revision == pod.revision)), None)
+            heirs = [new for new in self.of(pod.load) if new.born > pod.evicted.index and new not in found.values() and (
+                new.name == pod.name if named else new.arrived < pod.leaves + 2 and new.revision == pod.revision)]
+            planned = [new for new in heirs if new.arrived == heirs[0].arrived and new.node and new.node == pod.evicted.nodes.get(pod)]
+            found[pod] = next(iter(planned + heirs), None)
         return found
 
     def waiting(self):
@@ -228,6 +237,7 @@ def judge(world, report):
         elif run.would_fit(request, done + SLACK):
             figures['nearly vain'] += 1
         undisturbed = not any(at < since <= done + SLACK for _, since, _ in world.closings)
+        undisturbed &= not any(since == at and index > request.index for since, index in run.drained)
         if all(pod.bound > done + SLACK for pod in winners):
             dropped = all(pod.gone <= done + SLACK for pod in winners)
             if undisturbed and not any(at < since <= done + SLACK for pod in winners for since in pod.load.rolls + [t for t, _ in pod.load.replicas]):

@@ -101,7 +101,8 @@ final class ClaimPreFilter {
     if (claims.isEmpty() && special == null) {
       return new Outcome(ClaimsState.EMPTY, null);
     }
-    List<WideHold> wide = jobHolds.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of()
+    boolean isEmptyCluster = jobHolds.view().assumes(Assumption.EMPTY_CLUSTER);
+    List<WideHold> wide = isEmptyCluster ? List.of()
         : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
     wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
@@ -130,6 +131,8 @@ final class ClaimPreFilter {
         wanting.add(claim.toAllocate(manager.allocator()));
       } else if (isBlocked(claim)) {
         blocked.set(i);
+      } else if (isEmptyCluster && booked.get(claim.uid()) == null) { // its devices are not free for the pod's other claims
+        allocated = allocated.with(requireNonNull(claim.allocation()).taken());
       }
     }
     boolean specialWants = special != null && !special.isAllocated();

@@ -133,6 +133,23 @@ class ConstrainedJobsScenarioTest {
     assertThat(story.simulate(folder, "--timeline")).contains("completed: preemption for default/gang-").doesNotContain("abandoned");
   }
 
+  /** The owner needs the four idle GPUs and those of the borrower. A search that counted the claim twice would see none as idle. */
+  @Test
+  void aJobReclaimsBesideTwoPodsThatShareAClaim() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(16, "").add(SHARED).queue("a", 8).queue("b", 0).queue("c", 8)
+        .at("0s", job("pair", "c", 0).sharedClaim("shared").gang(2), job("borrower", "b", 4)).at("1h", job("owner", "a", 8));
+
+    assertThat(GpuOutcome.of(story, "1h5m", folder).starts("owner")).containsExactly(60);
+  }
+
+  @Test
+  void aPodThatIsTooLargeTogetherWithItsAllocatedClaimIsToldSo() throws IOException {
+    GpuStory story = GpuStory.nodeWithClaims().add(SHARED).queue("a", 16)
+        .at("0s", job("first", "a", 0).sharedClaim("shared")).at("1m", job("me", "a", 1).sharedClaim("shared"));
+
+    assertThat(GpuOutcome.of(story, "2m", folder).message("me")).contains("even when all are free");
+  }
+
   @Test
   void nothingIsPreemptedForAGangWhoseClaimIsOnALostNode() throws IOException {
     GpuOutcome outcome = GpuOutcome.of(gangThatSharesAClaim(30).step("10m", "lose: n0"), "20m", folder);

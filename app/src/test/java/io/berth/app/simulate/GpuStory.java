@@ -20,6 +20,7 @@ final class GpuStory {
   private String fairShareArg = "";
   private UnaryOperator<String> editOfConfig = text -> text;
   private boolean claims;
+  private boolean extendedResource;
   private int nodes;
 
   GpuStory() {
@@ -48,6 +49,15 @@ final class GpuStory {
     GpuStory story = new GpuStory().add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}");
     story.claims = true;
     List.of(1, 4, 8).forEach(count -> story.template("gpu-" + count, "deviceClassName: gpu, count: " + count));
+    return story;
+  }
+
+  /** Returns a story whose pods ask for {@code nvidia.com/gpu}, which a device class provides. */
+  static GpuStory withExtendedResource() {
+    GpuStory story = new GpuStory()
+        .add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {extendedResourceName: nvidia.com/gpu}}");
+    story.claims = true;
+    story.extendedResource = true;
     return story;
   }
 
@@ -133,7 +143,7 @@ final class GpuStory {
   }
 
   GpuStory at(String time, Work... created) {
-    return step(time, "create: " + Stream.of(created).map(work -> work.yaml(claims)).toList());
+    return step(time, "create: " + Stream.of(created).map(work -> work.yaml(claims && !extendedResource)).toList());
   }
 
   GpuStory step(String time, String action) {
@@ -142,7 +152,7 @@ final class GpuStory {
   }
 
   GpuStory apply(String time, Work changed) {
-    return step(time, "apply: " + changed.yaml(claims));
+    return step(time, "apply: " + changed.yaml(claims && !extendedResource));
   }
 
   /** Replaces a part of the shipped configuration. */

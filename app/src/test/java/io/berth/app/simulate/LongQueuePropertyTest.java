@@ -4,11 +4,13 @@ import static io.berth.app.simulate.GpuStory.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.simulate.GpuStory.Work;
+import io.berth.testkit.internal.ListedSeeds;
 import io.berth.testkit.internal.Sweep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -26,11 +28,10 @@ import tools.jackson.databind.JsonNode;
  *       find nothing more to do. This shows a lost wake-up, unless another job has taken the room meanwhile.
  *   <li>The long queue must make each decision of the short one, up to its first other binding or victim. This fails for a few stories in
  *       a hundred, whose timelines must be read. With fewer failed cycles, a job starts before a round or a review of turns instead of
- *       after it, and so another job may win a turn (seed 1062) or the quota (1196). A gang may also just get other nodes (2298).
+ *       after it, and so another job may win a turn or the quota.
  * </ol>
  *
- * <p>Seeds 3211, 5060 and 5079 fail the first check, for causes that {@code docs/known-faults.md} lists. In 5178, the checking mode finds
- * too few places in the table of a search.
+ * <p>{@code conformance/expected-failures.txt} has the failures among the 200 stories from seed 5001.
  */
 @ExtendWith(CheckedShortcuts.class)
 class LongQueuePropertyTest {
@@ -46,22 +47,33 @@ class LongQueuePropertyTest {
   private static final int END = 1200;
 
   @TempDir private Path folder;
+  private Supplier<GpuStory> withDevices = GpuStory::withClaims;
 
   private record Decision(String what, String job, String node, double seconds) {
     boolean isAmong(List<Decision> others) {
-      return others.stream().anyMatch(other -> what.equals(other.what) && job.equals(other.job) && node.equals(other.node)
-          && Math.abs(seconds - other.seconds) <= TOLERATED_SECONDS);
+      return countIn(others) > 0;
+    }
+
+    /** The members of a gang that share a node have equal decisions. */
+    long countIn(List<Decision> others) {
+      return others.stream().filter(other -> what.equals(other.what) && job.equals(other.job) && node.equals(other.node)
+          && Math.abs(seconds - other.seconds) <= TOLERATED_SECONDS).count();
     }
   }
 
   static IntStream seeds() {
+    Integer only = Integer.getInteger("berth.seed");
     int first = Integer.getInteger("longQueue.seed", 1);
-    return IntStream.range(first, first + Integer.getInteger("longQueue.runs", Sweep.share(4)));
+    return only != null ? IntStream.of(only) : IntStream.range(first, first + Integer.getInteger("longQueue.runs", Sweep.share(4)));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noJobStartsLaterInALongQueue(int seed) throws IOException {
+    ListedSeeds.read().check(getClass(), seed, () -> compareQueues(seed));
+  }
+
+  private void compareQueues(int seed) throws IOException {
     List<Decision> inShort = decisionsOf(play(seed, SHORT, END));
     JsonNode longRun = play(seed, LONG, END);
     List<Decision> inLong = decisionsOf(longRun);
@@ -72,8 +84,8 @@ class LongQueuePropertyTest {
           .as("decisions that only a restart brings about, after the long queue lacks %s", missing).isEmpty();
     }
 
-    double firstOtherChoice =
-        inLong.stream().filter(each -> !each.isAmong(inShort)).mapToDouble(Decision::seconds).min().orElse(Double.MAX_VALUE);
+    double firstOtherChoice = inLong.stream().filter(each -> each.countIn(inLong) > each.countIn(inShort))
+        .mapToDouble(Decision::seconds).min().orElse(Double.MAX_VALUE);
     assertThat(inShort).isNotEmpty().filteredOn(each -> each.seconds + TOLERATED_SECONDS < firstOtherChoice)
         .allMatch(each -> each.isAmong(inLong), "made in the long queue too");
   }
@@ -119,6 +131,18 @@ class LongQueuePropertyTest {
     assertThat(decisionsOf(play(3288, SHORT, 190))).contains(new Decision("preempted", "j3", "n2", 181));
   }
 
+  @Test
+  void aJobPreemptsBesideAPreemptorWhoseVictimHasAnExtendedResource() throws IOException {
+    withDevices = GpuStory::withExtendedResource;
+    aJobPreemptsBesideThePreemptorOfAnotherQueue();
+  }
+
+  /** The turn of j3 is tried for a time at which the winner j4 has ended. The checking mode fails if a table still counts its GPU then. */
+  @Test
+  void aSearchInsideATrialKeepsNoRoomForAWinnerThatHasEndedThere() throws IOException {
+    assertThat(decisionsOf(play(5178, SHORT, 510))).contains(new Decision("bound", "j4", "n0", 505));
+  }
+
   /** Returns the first time after which no pod comes or goes for a while. An event during a restart would begin another race. */
   private static double firstCalm(JsonNode timeline, double from) {
     double calm = from;
@@ -162,9 +186,9 @@ class LongQueuePropertyTest {
   }
 
   /** The nodes differ in size, so that few choices are ties. */
-  private static GpuStory story(int seed, int waiting) {
+  private GpuStory story(int seed, int waiting) {
     var random = new SplittableRandom(seed);
-    GpuStory story = random.nextBoolean() ? GpuStory.withClaims() : new GpuStory();
+    GpuStory story = random.nextBoolean() ? withDevices.get() : new GpuStory();
     story.node(8, "zone: a").node(4, "zone: a").node(9, "zone: b").queue("a", 12, random.nextBoolean() ? -1 : 16, "").queue("b", 8);
     story.at("0s", IntStream.range(0, waiting).mapToObj(i -> job("w-" + i, "b", 0).cpus(100 + i)).toArray(Work[]::new));
     for (int i = 0; i < 14; i++) {

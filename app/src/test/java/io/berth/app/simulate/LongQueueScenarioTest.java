@@ -36,6 +36,18 @@ class LongQueueScenarioTest {
         .toArray(Work[]::new);
   }
 
+  @Test
+  void aGangTakesAFreedNodeByPreemptingElsewhereInItsZone() throws IOException {
+    Work me = job("me", "a", 4).gang(2).priority("urgent").spec("""
+        affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+          {topologyKey: zone, labelSelector: {matchLabels: {app: low}}}]}}""");
+    GpuStory story = new GpuStory().node(8, "zone: a").node(1, "zone: a").queue("a", 16)
+        .at("0s", job("z", "a", 8).priority("urgent").runs("3m"), job("low", "a", 1).on("n1"))
+        .at("30s", different(16)).at("1m", me);
+
+    assertThat(GpuOutcome.of(story, "4m", folder).minutes("preempted", "low")).containsExactly(3);
+  }
+
   /** A job that could preempt has a third cycle, after the check of its victims. */
   @ParameterizedTest
   @CsvSource({"1, train, false, 1", "2, train, false, 1", "1, best-effort, false, 3", "1, train, true, 2"})

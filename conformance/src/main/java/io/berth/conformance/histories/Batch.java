@@ -60,7 +60,7 @@ final class Batch {
       HistoryRun.Result result = failures.get(seed);
       if (result == null) {
         out.println("seed " + seed + " is in expected-failures.txt, but passes; remove its line");
-      } else if (listed.rule().equals(result.rule())) {
+      } else if (listed.matches(result)) {
         out.println("seed " + seed + " fails as expected: " + listed.cause());
         failures.remove(seed);
       }

@@ -11,7 +11,13 @@ import java.util.TreeMap;
 final class ExpectedFailures {
   private ExpectedFailures() {}
 
-  record Listed(String rule, String cause) {}
+  /** The kind is a rule, which a colon and a part of the message may follow. */
+  record Listed(String kind, String cause) {
+    boolean matches(HistoryRun.Result result) {
+      String[] parts = kind.split(": ", 2);
+      return parts[0].equals(result.rule()) && (parts.length == 1 || result.message().contains(parts[1]));
+    }
+  }
 
   /** Reads the file that the launcher names. */
   static Map<Long, Listed> of(CommandLine command) throws IOException {

@@ -2,10 +2,10 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
+import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
@@ -19,10 +19,13 @@ import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,8 @@ final class PlanChecks implements WorldObserver {
   private final NaiveFit fit;
   private final EvictionChecks evictions;
   private final Consumer<String> count;
+  /** The UIDs of the pods whose last cycle no run has restricted. The plugin keeps them from preempting while room is coming free. */
+  private final Set<String> mayAwaitRoom = new HashSet<>();
   private @Nullable KnownCluster own;
   private @Nullable NaivePlan plan;
   private PlanState state = PlanState.IDLE;
@@ -174,6 +179,15 @@ final class PlanChecks implements WorldObserver {
   }
 
   @Override
+  public void unfit(World here, PodInfo pod, KnownCluster known) {
+    if (args.mode() == Mode.SCHEDULING_FAILURE && plan == null && !isBlocked()) {
+      mayAwaitRoom.add(pod.uid());
+    } else {
+      mayAwaitRoom.remove(pod.uid());
+    }
+  }
+
+  @Override
   public void unreserved(World here, PodInfo pod, String node, KnownCluster known) {
     if (known.equals(own) && plan != null) {
       plan.refund(pod);
@@ -218,22 +232,26 @@ final class PlanChecks implements WorldObserver {
 
   private void checkNothingHeld(World here) {
     for (PendingPod pod : PendingPods.after(here)) {
-      if (Opsche.NAME.equals(pod.gatedBy()) || (pod.place() == PendingPod.Place.UNSCHEDULABLE && pod.rejectedBy().contains(Opsche.NAME))) {
+      boolean isRejected = pod.place() == PendingPod.Place.UNSCHEDULABLE && pod.rejectedBy().contains(Opsche.NAME);
+      if (Opsche.NAME.equals(pod.gatedBy()) || (isRejected && !mayAwaitRoom.contains(pod.pod().uid()))) {
         check(false, "I6", "pod " + pod.key() + " is held back");
       }
     }
     for (Step step : justReleased) {
       boolean nominated =
           world.nominations().stream().anyMatch(pod -> pod.uid().equals(step.pod().uid()) && pod.nodeName().equals(step.to()));
-      check(!nominated || waitsForCordon(step, Objects.requireNonNull(own)), "I6", "pod " + step.pod() + " keeps its nomination");
+      check(!nominated || waitsForAwayNode(step, Objects.requireNonNull(own)), "I6", "pod " + step.pod() + " keeps its nomination");
     }
   }
 
-  /** A cordon may pass, so the room goes from the plan to a request of its own. {@link EvictionChecks} judges that like any other. */
-  private boolean waitsForCordon(Step step, KnownCluster known) {
-    boolean isCordoned = known.all(ResourceKind.NODES).stream()
-        .anyMatch(node -> node.getMetadata().getName().equals(step.to()) && Boolean.TRUE.equals(node.getSpec().getUnschedulable()));
-    return isCordoned && evictions.held().stream().filter(promise -> promise.reservation.request().isResumed())
+  /**
+   * A node that would reject the pod even if it were empty may return, so the room goes from the plan to a request of its own.
+   * {@link EvictionChecks} judges that like any other.
+   */
+  private boolean waitsForAwayNode(Step step, KnownCluster known) {
+    Set<String> all = known.podsOn(step.to()).stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
+    boolean isAway = fit.objectionWithout(world, known, step.pod().info().pod(), step.to(), all) != null;
+    return isAway && evictions.held().stream().filter(promise -> promise.reservation.request().isResumed())
         .flatMap(promise -> promise.room.winners().stream()).anyMatch(winner -> winner.uid().equals(step.pod().uid()));
   }
 

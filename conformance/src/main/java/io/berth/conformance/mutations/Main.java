@@ -21,7 +21,7 @@ public final class Main {
 
       Puts small faults into the source, one at a time, and looks whether random histories find each: all mutations
       of conformance/mutants, or those that are named. The sources themselves are not touched. A history counts only
-      if it passes on the unchanged source.
+      if it passes on the unchanged source. A mutation that names a test is left to that test.
 
         --count N       how many histories are run until a mutation counts as missed (1000)
         --seed S        the first one's seed; the others follow (1)
@@ -103,11 +103,18 @@ public final class Main {
     ExecutorService pool = Executors.newFixedThreadPool(threads);
     try {
       int found = 0;
+      int missed = 0;
       for (Mutation mutation : mutations) {
-        found += isFound(mutation, pool, threads) ? 1 : 0;
+        if (!mutation.test().isEmpty()) {
+          out.println("left " + mutation.name() + " to " + mutation.test());
+        } else if (isFound(mutation, pool, threads)) {
+          found++;
+        } else {
+          missed++;
+        }
       }
-      out.println(found + " found, " + (mutations.size() - found) + " missed");
-      return found == mutations.size() ? 0 : 1;
+      out.println(found + " found, " + missed + " missed");
+      return missed == 0 ? 0 : 1;
     } finally {
       pool.shutdownNow();
     }

@@ -8,10 +8,11 @@ import java.util.List;
  * @param name one word
  * @param what is wrong then, in a sentence
  * @param themes that histories need to find it, separated by commas; empty for none
+ * @param test the class that fails with it, if histories rarely find it; else empty
  * @param file relative to the root of the sources
  * @param edits in the order of the file
  */
-record Mutation(String name, String what, String themes, String file, List<Edit> edits) {
+record Mutation(String name, String what, String themes, String test, String file, List<Edit> edits) {
   Mutation {
     edits = List.copyOf(edits);
   }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>{@code with} may be left out. What follows {@code -} is looked for as it stands, several lines as one text; it is replaced by what
- * follows {@code +}, if anything does. Several such pairs may follow each other.
+ * follows {@code +}, if anything does. Several such pairs may follow each other. A line {@code test NAME} leaves the mutation to a test.
  */
 final class MutationFile {
   private final List<Mutation> mutations = new ArrayList<>();
@@ -31,6 +31,7 @@ final class MutationFile {
   private String name = "";
   private String what = "";
   private String themes = "";
+  private String test = "";
   private String file = "";
 
   private MutationFile() {}
@@ -72,6 +73,8 @@ final class MutationFile {
       what = line.substring("what ".length()).strip();
     } else if (line.startsWith("with ")) {
       themes = line.substring("with ".length()).strip();
+    } else if (line.startsWith("test ")) {
+      test = line.substring("test ".length()).strip();
     } else if (line.startsWith("in ")) {
       file = line.substring("in ".length()).strip();
     } else if (!line.isBlank() && !line.startsWith("#")) {
@@ -95,12 +98,13 @@ final class MutationFile {
       if (what.isEmpty() || file.isEmpty() || edits.isEmpty()) {
         throw new IllegalArgumentException("mutation " + name + " does not say what is wrong, in which file, and how");
       }
-      mutations.add(new Mutation(name, what, themes, file, edits));
+      mutations.add(new Mutation(name, what, themes, test, file, edits));
     }
     edits.clear();
     name = "";
     what = "";
     themes = "";
+    test = "";
     file = "";
   }
 }

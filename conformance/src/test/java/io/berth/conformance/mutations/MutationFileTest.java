@@ -18,6 +18,7 @@ class MutationFileTest {
       # a note
       mutation first
       what something is missing
+      test ATest
       in a/src/main/java/x/y/A.java
       -int a;
       -
@@ -39,10 +40,10 @@ class MutationFileTest {
     assertThat(read)
         .containsExactly(
             new Mutation(
-                "first", "something is missing", "", "a/src/main/java/x/y/A.java",
+                "first", "something is missing", "", "ATest", "a/src/main/java/x/y/A.java",
                 List.of(new Edit("int a;\n\nint b;", "int c;"), new Edit("  d();", ""))),
             new Mutation(
-                "second", "it is the other way round", "dra,preemption", "a/src/main/java/x/B.java",
+                "second", "it is the other way round", "dra,preemption", "", "a/src/main/java/x/B.java",
                 List.of(new Edit("if (a < b)", "if (b < a)"))));
     assertThat(read.get(0).className()).isEqualTo("x.y.A");
     assertThat(read.get(0).applyTo("int a;\n\nint b;\n  d();\n")).isEqualTo("int c;\n\n");

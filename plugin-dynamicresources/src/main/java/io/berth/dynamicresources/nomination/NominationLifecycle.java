@@ -355,11 +355,14 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       return;
     }
     NodeInfo info = handle.snapshot().node(node);
-    Set<String> staying = Stream.ofNullable(info).flatMap(each -> each.pods().stream()).filter(other -> !handle.room().isVictim(other))
-        .map(PodInfo::uid).collect(Collectors.toSet());
-    List<PodInfo> leaving = RoomTracker.of(handle).leavingFor(pod).stream()
-        .filter(other -> other.nodeName().equals(node) && !staying.contains(other.uid())).toList();
+    RoomTracker room = RoomTracker.of(handle);
+    List<PodInfo> leaving = room.leavingFor(pod).stream().filter(other -> other.nodeName().equals(node))
+        .filter(other -> info == null || info.pod(other.uid()) == null || room.isVictim(other)).toList();
     Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
+    if (prepared.lacksDevices() && info != null && room.isManaged(pod)) { // a preemptor that took its devices has left those of its victims
+      List<PodInfo> all = Stream.concat(leaving.stream(), info.pods().stream().filter(room::isVictim)).toList();
+      prepared = computeHold(new Simulation(demand.get()), pod, info, all);
+    }
     if (NominatedDevices.hasDevices(prepared.hold)) {
       addNomination(pod, node, prepared);
     }

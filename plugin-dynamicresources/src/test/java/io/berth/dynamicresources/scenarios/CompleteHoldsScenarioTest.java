@@ -28,6 +28,8 @@ import io.berth.simulator.faults.WriteFault;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** All that a winner counts on is held for it, or no pod is evicted. */
 final class CompleteHoldsScenarioTest {
@@ -40,8 +42,11 @@ final class CompleteHoldsScenarioTest {
 
   /** Opens a request as a plugin with its own search would. */
   private void requestRoom(Stage stage, String winner, String victim) {
-    RoomRequest request =
-        RoomRequest.builder("Test", EvictionCause.RECLAIM).place(info(stage, winner), "n").evict(info(stage, victim), "").build();
+    requestRoom(stage, EvictionCause.RECLAIM, winner, victim);
+  }
+
+  private void requestRoom(Stage stage, EvictionCause cause, String winner, String victim) {
+    RoomRequest request = RoomRequest.builder("Test", cause).place(info(stage, winner), "n").evict(info(stage, victim), "").build();
     stage.world().time().executor().execute(() -> {
       if (stage.world().scheduler().room().open(request, new RoomListener() {}) instanceof RoomService.Opening.Refused refused) {
         refusals.add(refused.status().message());
@@ -90,6 +95,17 @@ final class CompleteHoldsScenarioTest {
         .arrives(user("winner", 0, "c").cpu("1")).when("d2 seems free", stage -> requestRoom(stage, "winner", "bystander"))
         .after(ofSeconds(5)).then(evicted("slow")).after(DevicePreemptions.SLOW)
         .then(stage -> assertThat(stage.devicesAllocatedTo("a")).containsExactly("n/d2")).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RECLAIM", "PLAN_EVICTION"})
+  void aWinnerGetsTheDeviceOfAnEarlierPreemptorThatHasTakenItsOwn(EvictionCause cause) {
+    nodeWith("d1", "d2").with(claims("d")).arrives(user("slow", 0, "a").terminationGracePeriodSeconds(25))
+        .arrives(user("quick", 50, "b").terminationGracePeriodSeconds(5)).arrives(user("preemptor", 10, "c"))
+        .arrives(user("rival", 0, "d"), user("winner", 0, "shared"))
+        .when("d2 is requested", stage -> requestRoom(stage, cause, "winner", "quick")).after(ofSeconds(60))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("c")).containsExactly("n/d2"))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("shared")).containsExactly("n/d1")).run();
   }
 
   /** The pod {@code sharer} fits on the other node, where the preemptor cannot follow it. */

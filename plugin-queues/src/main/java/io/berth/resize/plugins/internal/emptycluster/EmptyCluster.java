@@ -99,7 +99,7 @@ public final class EmptyCluster {
     follow(ResourceKind.of(StorageClass.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
     SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
       claims = informer;
-      ObjectChanges.follow(informer, NodeNeeds::isAllocated, (before, after) -> forgetCoresWithoutRoom());
+      ObjectChanges.follow(informer, NodeNeeds::isAllocated, eachVersion(this::allocationChanged));
     });
   }
 
@@ -170,9 +170,10 @@ public final class EmptyCluster {
     }
   }
 
-  /** The needs of their members may have changed, although the pods have not. */
-  private void forgetCoresWithoutRoom() {
-    ofCores.values().removeIf(verdict -> !(verdict instanceof Verdict.Fits));
+  /** The needs of a gang may have changed, although its pods have not. One that fits may depend on the devices of a shared claim. */
+  private void allocationChanged(ResourceClaim claim) {
+    boolean isShared = !OwnerReferences.hasControllerOfKind(claim, "Pod");
+    ofCores.values().removeIf(verdict -> isShared || !(verdict instanceof Verdict.Fits));
   }
 
   public PodNeeds needsOf(PodInfo pod) {

@@ -255,14 +255,14 @@ final class JobNeeds {
     free[gpuColumn] = Math.max(0, free[gpuColumn]); // a device may have failed under its pod
     leaving.getOrDefault(node.name(), List.of()).forEach(pod -> free(room, pod.pod(), pod.gpus(), 1));
     if (countsGpus && winners.containsKey(node.name())) { // the devices that are held for winners count instead of their victims'
-      room.free(inventory.queues.gpus().usesOf(node.pods().stream().filter(this::isUncountedVictimWithClaims).toList()), 1);
+      room.free(inventory.queues.gpus().usesOf(node.pods().stream().filter(this::isUncountedVictim).toList()), 1);
     }
     takeRoomOfWinners(room, winners.getOrDefault(node.name(), List.of()), used);
     return room;
   }
 
-  private boolean isUncountedVictimWithClaims(PodInfo pod) {
-    return NodeNeeds.hasClaims(pod) && inventory.handle.room().isVictim(pod)
+  private boolean isUncountedVictim(PodInfo pod) {
+    return inventory.handle.room().isVictim(pod)
         && leaving.getOrDefault(pod.nodeName(), List.of()).stream().noneMatch(counted -> counted.pod().uid().equals(pod.uid()));
   }
 

@@ -90,7 +90,8 @@ public final class PlanningTrials implements Trials {
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
     boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, job.head());
-    boolean hasEnded = view.endedWinners().stream().anyMatch(ended -> ended.uid().equals(winner.uid()));
+    List<PodInfo> goneInHost = TrialView.current(handle).gone(); // a search may run inside another trial
+    boolean hasEnded = Stream.concat(view.endedWinners().stream(), goneInHost.stream()).anyMatch(ended -> ended.uid().equals(winner.uid()));
     return !job.head().isSystemCritical() && !yields && !hasEnded;
   }
 

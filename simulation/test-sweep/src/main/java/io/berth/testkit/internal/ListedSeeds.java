@@ -1,0 +1,47 @@
+package io.berth.testkit.internal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the outcome of a seeded test with {@code conformance/expected-failures.txt}. */
+public final class ListedSeeds {
+  private static final String FILE = "conformance/expected-failures.txt";
+
+  private final List<String> lines;
+
+  /** The assertions for one seed. */
+  public interface Assertions {
+    void run() throws IOException;
+  }
+
+  private record Listed(String partOfMessage, String cause) {}
+
+  public ListedSeeds(List<String> lines) {
+    this.lines = List.copyOf(lines);
+  }
+
+  /** Reads the list, from the folder of a top-level module. */
+  public static ListedSeeds read() throws IOException {
+    return new ListedSeeds(Files.readAllLines(Path.of("..", FILE)));
+  }
+
+  /** Runs the assertions. They must fail as listed if the seed is listed for this test, and pass otherwise. */
+  public void check(Class<?> test, long seed, Assertions assertions) throws IOException {
+    Optional<Listed> listed = lines.stream().map(line -> line.split(" *\\| *", 5))
+        .filter(fields -> fields[0].equals(test.getSimpleName()) && fields[2].equals(Long.toString(seed)))
+        .map(fields -> new Listed(fields[3], fields[4])).findFirst();
+    try {
+      assertions.run();
+    } catch (AssertionError failure) {
+      Listed expected = listed.filter(line -> String.valueOf(failure.getMessage()).contains(line.partOfMessage)).orElseThrow(() -> failure);
+      System.out.println("seed " + seed + " fails as expected: " + expected.cause);
+      return;
+    }
+    if (listed.isPresent()) {
+      throw new AssertionError("seed " + seed + " is in " + FILE + ", but passes; remove its line");
+    }
+  }
+}
