@@ -49,12 +49,22 @@ public final class Hold {
     return cause instanceof OverBound;
   }
 
-  /** Returns the limit or quota that holds the pod, or {@code null} if the cause is another one. */
+  /**
+   * Returns the limit or quota that holds the pod, or {@code null} if the cause is another one.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public @Nullable Bound bound() {
     return cause instanceof OverBound over ? over.bound : null;
   }
 
-  /** Returns whether the request would exceed the {@link #bound} even in an empty queue, so that waiting cannot help. */
+  /**
+   * Returns whether the request would exceed the {@link #bound} even in an empty queue, so that waiting cannot help.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public boolean exceedsBoundAlone() {
     return cause instanceof OverBound over && over.request.compareTo(over.max) > 0;
   }

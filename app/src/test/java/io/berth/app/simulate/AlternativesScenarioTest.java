@@ -181,4 +181,12 @@ class AlternativesScenarioTest {
 
     assertThat(GpuOutcome.of(story, "1m", folder).starts("me")).hasSize(starts);
   }
+
+  @Test
+  void aJobIsToldThatItsLargerAlternativeExceedsTheLimit() throws IOException {
+    GpuStory story = GpuStory.nodeWithClaims().alternatives("either", GpuStory.gpusOfNodes(1, 0), "deviceClassName: gpu, count: 2")
+        .queue("a", 1, 1, "").at("0s", me());
+
+    assertThat(GpuOutcome.of(story, "1m", folder).message("me")).startsWith("On the free nodes, the job would exceed the limit of queue a");
+  }
 }

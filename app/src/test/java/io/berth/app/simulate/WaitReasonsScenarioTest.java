@@ -294,4 +294,21 @@ class WaitReasonsScenarioTest {
         .map(entry -> entry.get("text").asString()).toList();
     assertThat(messages).hasSizeGreaterThan(20).containsOnly(messages.get(0)).noneMatch(text -> text.contains("checked first"));
   }
+
+  @Test
+  void aPreemptionIsExplainedByThePrioritiesInTheJobsLabels() throws IOException {
+    GpuStory story = nodes(1).queue("a", 8).at("0s", job("x", "a, priorityClassName: best-effort", 8))
+        .at("20m", job("me", "a, priorityClassName: urgent", 8));
+
+    assertThat(story.until("22m").simulate(folder)).contains("priority 75 over 10");
+  }
+
+  @Test
+  void aPauseOfEvictionsIsStatedAlthoughAFilterDecides() throws IOException {
+    GpuStory story = nodes(1).queue("a", 8).at("0s", deployment("x", "a", 1).spec("nodeName: n0"))
+        .at("5m", me(1).priority("urgent").spec(APART_FROM_X));
+
+    assertThat(message(report(story.until("30m")))).startsWith("The job is rejected by InterPodAffinity")
+        .containsPattern("No pod is evicted for the job until 2026-\\S+, because its last evictions were in vain");
+  }
 }

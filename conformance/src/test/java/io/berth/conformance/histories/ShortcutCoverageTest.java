@@ -50,6 +50,9 @@ final class ShortcutCoverageTest {
       if (unreached.stream().anyMatch(place -> place.contains("Forecast"))) { // only pods without a queue use one
         play(seed, "preemption,waits,workloads");
       }
+      if (unreached.stream().anyMatch(place -> place.contains("PlacementSurvey"))) { // it needs a pod affinity
+        play(seed, "queues,constraints");
+      }
     }
 
     assertThat(unreached).as("comparisons that never ran").isEmpty();

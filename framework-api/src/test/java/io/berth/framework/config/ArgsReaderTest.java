@@ -120,4 +120,12 @@ class ArgsReaderTest {
     assertThat(reader.duration("ever")).isNull();
     assertThatThrownBy(reader::finish).hasMessageContaining("longer than 292 years");
   }
+
+  @Test
+  void anErrorNamesQuotesOrAnExcessiveLengthAsItsCause() {
+    ArgsReader reader = ArgsReader.of("DemoArgs", Map.of("flag", "true", "time", "9999999h"));
+    reader.bool("flag", false);
+    reader.duration("time");
+    assertThatThrownBy(reader::finish).hasMessageContainingAll("true or false, without quotes", "longer than 292 years");
+  }
 }

@@ -29,8 +29,10 @@ import io.berth.resize.plugins.internal.accounting.UnusedReservations;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
+import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -254,7 +256,23 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (rejectedBy.stream().map(kinds::kindOf).anyMatch(RejectionKind.PLAN::equals)) {
       return HeldRoomRefusals.FOR_PLAN;
     }
-    return others.isEmpty() ? Refusal.NOT_NEEDED : PlacementRefusals.filtered(others);
+    if (!others.isEmpty()) {
+      return PlacementRefusals.filtered(others);
+    }
+    return rejectedBy.contains(QueueCapacity.NAME) ? chargedTooMuch(pod, finding.room) : Refusal.NOT_NEEDED;
+  }
+
+  /** Explains the wait of a pod that its queue admits at its smallest charge, but not at its charge on a node with room. */
+  private Refusal chargedTooMuch(PodInfo pod, FreeRoom room) {
+    QueuePod counted = queues == null ? null : queues.counted(pod);
+    if (queues == null || counted == null || !queues.accounting().demandDependsOnNode(counted)) {
+      return Refusal.NOT_NEEDED;
+    }
+    var capacity = new CapacityCheck(queues.accounting());
+    return capacity.hold(counted) != null ? Refusal.NOT_NEEDED : room.nodes().stream().filter(node -> room.slots(node.free()) > 0)
+        .flatMap(node -> Stream.ofNullable(capacity.hold(counted, node.info().name()))).filter(Hold::isOverBound).findFirst()
+        .map(hold -> WaitMessage.CHARGED_TOO_MUCH.refusal(hold.queue(), requireNonNull(hold.bound()), hold.queue()))
+        .orElse(Refusal.NOT_NEEDED);
   }
 
   /** Equal pods share the answer, like a finding. The members of a gang fail in a row, and each answer costs a pass over all nodes. */
@@ -266,8 +284,12 @@ public final class PlacementSurvey implements Refusals.Survey {
     dropOutdated(snapshot);
     PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
     boolean selectsItself = terms.stream().allMatch(term -> term.selector().matches(pod.labels()));
-    return unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
+    boolean isUnmet = unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
         unused -> isMetNeitherByGangNorByCluster(pod, gang));
+    if (snapshot.nodes().size() < LARGE_CLUSTER) { // a larger one keeps the answer for a second on purpose
+      ShortcutCheck.of(handle).expectSame("that a pod's affinity is unmet", isUnmet, () -> isMetNeitherByGangNorByCluster(pod, gang));
+    }
+    return isUnmet;
   }
 
   private boolean isMetNeitherByGangNorByCluster(PodInfo pod, @Nullable PodGroupState gang) {
