@@ -57,6 +57,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Whether the tests of a module compute each shortcut again; see ShortcutCheck. -->
     <berth.checkShortcuts>false</berth.checkShortcuts>
+    <excludedGroups>slow</excludedGroups>
     <!-- The root of the repository. Modules that lie one folder deeper set it themselves. -->
     <berth.root>${project.basedir}/..</berth.root>
     <!-- Tests and Javadoc end before the optimising compiler pays off, as does Maven (.mvn/jvm.config). Without that compiler, the code
@@ -375,6 +376,29 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tests with the tag "slow" run with -Dberth.sweep, and in the classes that -Dtest names. -->
+      <id>sweep</id>
+      <activation>
+        <property>
+          <name>berth.sweep</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
     <profile>
       <!-- Libraries only, without tests: mvn -Pquick install -->
       <id>quick</id>

@@ -6,9 +6,15 @@ on:
 permissions:
   contents: read
 jobs:
-  tests:
+  weekly:
+    name: ${{ matrix.job }}
+    strategy:
+      fail-fast: false
+      matrix:
+        job: [tests, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers, quotas, kueue, e2e,
+          kubelet, image]
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 180
     steps:
       - uses: actions/checkout@v7
         with:
@@ -16,89 +22,21 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 25
-          cache: maven
-      - run: .ci/scheduled tests
-  fresh-seeds: # a failure here is a new finding, and need not be a regression
-    runs-on: ubuntu-latest
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - run: .ci/scheduled
-  releases:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - run: .ci/scheduled releases
-  e2e:
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
+          java-version: ${{ matrix.job == 'tests' && 25 || 17 }}
           cache: maven
       - uses: actions/setup-go@v7
         with:
           go-version-file: conformance/upstream/go.mod
           cache: false # CI's cache has the same key, and should not grow by the kubelet and the specs
-      # The nodes run in user namespaces, which Ubuntu restricts.
-      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: .ci/scheduled e2e
-      - if: ${{ !cancelled() }}
-        run: .ci/scheduled kubelet
-  controllers:
-    strategy:
-      fail-fast: false
-      matrix:
-        stories: ["'quota-*'", "'[!q]*' 'queues-*'"] # those with quotas wait for about 35 minutes
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-java@v5
+      - uses: azure/setup-helm@v4
         with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - uses: actions/setup-go@v7
-        with:
-          go-version-file: conformance/upstream/go.mod
-          cache: false
-      - run: .ci/scheduled controllers ${{ matrix.stories }}
-  site:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
-      - uses: actions/setup-go@v7
-        with:
-          go-version-file: conformance/upstream/go.mod
-          cache: false
-      - run: .ci/scheduled kueue
-      - if: ${{ !cancelled() }}
+          version: v4.2.0
+      - run: sudo apt-get update # promtool comes from the package lists
+      - if: matrix.job == 'e2e' || matrix.job == 'kubelet' # the nodes run in user namespaces, which Ubuntu restricts
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - if: matrix.job != 'image'
+        run: .ci/scheduled ${{ matrix.job }}
+      - if: matrix.job == 'image'
         run: sudo --preserve-env=JAVA_HOME env "PATH=$PATH" .ci/scheduled image
   readme:
     strategy:

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -140,6 +141,7 @@ class SchedulingBenchmarkTest {
     return Sweep.share(List.of("backlog-gpu-cluster", "gang-backlog-gpu-cluster", "backlog", "gang-backlog"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("backlogs")
   void aFullClusterBindsAsManyPodsAsEnd(String name) throws InterruptedException {

@@ -13,6 +13,7 @@ import io.berth.testkit.PodFixture;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which node and which victims, as in pkg/scheduler/framework/plugins/defaultpreemption/default_preemption_test.go, v1.38.0-rc.0. */
@@ -87,6 +88,7 @@ class CandidatesParityTest {
     assertPreempts(bench.cycle(pod("p").cpu("1").priority(10_000)), bench, "n1", "a");
   }
 
+  @Tag("slow")
   @Test
   void aNodeThatFitsNobodyIsNotTriedAndTheMessageCountsIt() {
     var bench = new Bench().nodes(node("never").cpu("1"), node("n1").cpu("1"), node("n2").cpu("1"))

@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ResizeAdmissionPropertyTest {
   private static final int PODS = 8;
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(RequestRule.class)
   void serialResizesAreAdmittedExactlyWhileAllBoundsHold(RequestRule requestRule) {
@@ -67,6 +69,7 @@ final class ResizeAdmissionPropertyTest {
     assertThat(reasons).containsExactly("Fits", "NoGrowth", "NonPreemptibleOverQuota", "OverLimit");
   }
 
+  @Tag("slow")
   @Test
   void theLedgerPreventsTheOvershootsOfBestEffortInRandomInterleavings() {
     EffectiveRequests rule = EffectiveRequests.upstream();

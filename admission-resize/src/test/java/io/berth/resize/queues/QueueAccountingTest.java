@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -243,6 +244,7 @@ final class QueueAccountingTest {
     assertThat(hold(member("b").cpu("1"))).contains("queue q10000 over its CPU limit");
   }
 
+  @Tag("slow")
   @Test
   void eachQueueOfALongCycleHasAShortMessage() {
     IntStream.range(0, 50_000).forEach(level -> put(KaiQueue.of("q" + level, "q" + (level + 1) % 50_000)));

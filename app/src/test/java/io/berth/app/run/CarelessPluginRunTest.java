@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -70,6 +71,7 @@ final class CarelessPluginRunTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void logAndEndpointNameThePluginAndTheCause() throws Exception {
     try (MockApiServer server = new MockApiServer()) {

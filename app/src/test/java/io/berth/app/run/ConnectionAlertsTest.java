@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +39,7 @@ final class ConnectionAlertsTest {
 
   @TempDir private Path folder;
 
+  @Tag("slow")
   @Test
   void aStandbyThatIsCutOffCannotBeScrapedOnTheSecurePort() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();

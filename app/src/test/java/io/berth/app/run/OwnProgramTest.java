@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -87,6 +88,7 @@ final class OwnProgramTest {
     return server;
   }
 
+  @Tag("slow")
   @Test
   void runBindsAsThePluginDecidesAndServesItsMetrics() throws Exception {
     try (MockApiServer server = cluster()) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,7 @@ class FinalStateTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void everyYesHoldsOnAClusterWithoutThoseNodes() {
     int[] yeses = new int[3];

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +123,7 @@ class GangCasesTest {
     assertThat(run("saved-pods-succeeded", "fair-share", "--timeline").out()).contains("train-4 bound to").doesNotContain("train-0");
   }
 
+  @Tag("slow")
   @Test
   void thousandsOfSmallMembersLeaveAWholeNodeToTheLastOne() {
     String node = "{apiVersion: v1, kind: Node, metadata: {name: n%d}, status: {allocatable: {cpu: '100', pods: '110'}}}";

@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -50,6 +51,7 @@ class GpuAdviceTest {
         .findFirst().orElse("");
   }
 
+  @Tag("slow")
   @Test
   void aHigherQuotaIsAdvisedExactlyIfItStartsTheJob() {
     int advised = 0;

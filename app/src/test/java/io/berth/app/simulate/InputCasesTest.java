@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ class InputCasesTest {
     assertThat(ran.err()).contains("error: " + folder.resolve("broken.yaml"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"csv-quoted, Replayed 3 pods on 3 nodes", "openb-gpu-without-model, 1 pod: 1 placed"})
   void tracesAreReplayed(String name, String result) {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -170,6 +171,7 @@ class JobLogCommandTest {
     assertThat(Ran.berth("simulate", "--help").out()).containsSubsequence("job logs:", "--job-log", "Output:", "Other options:\n  -h,");
   }
 
+  @Tag("slow")
   @Test
   void unusedColumnsMayBeLargerThanTheLimitOfTheHeap() throws IOException, InterruptedException {
     String log = file("note,".repeat(95) + HEADER + (("x".repeat(20) + ",").repeat(95) + "1h,research,1,60\n").repeat(10_000));

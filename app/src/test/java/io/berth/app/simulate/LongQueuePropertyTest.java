@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>{@code conformance/expected-failures.txt} has the failures among the 200 stories from seed 5001.
  */
+@Tag("slow")
 @ExtendWith(CheckedShortcuts.class)
 class LongQueuePropertyTest {
   /** The longest back-off of a pod, and a round of reclaims. */
@@ -70,7 +72,7 @@ class LongQueuePropertyTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noJobStartsLaterInALongQueue(int seed) throws IOException {
-    ListedSeeds.read().check(getClass(), seed, () -> compareQueues(seed));
+    ListedSeeds.read().check(getClass(), seed, () -> compareQueues(seed)).ifPresent(System.out::println);
   }
 
   private void compareQueues(int seed) throws IOException {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.minutes("rejected", "new")).as("the messages of the cycles and of the round").hasSize(10);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, -1, false", "true, -1, false", "false, 64, false", "false, -1, true", "true, 64, true"})
   void onlyTheFirstJobThatFitsHasACycle(boolean claims, int limit, boolean lowerPriority) throws IOException {
@@ -110,6 +112,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.starts("late")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aJobPreemptsAsSoonAsAnEndLeavesOnlyLowerPrioritiesOnANode(boolean claims) throws IOException {
@@ -303,6 +306,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("me")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aPlanGathersTheFreedRoomForJobsThatHadNoCycle(boolean claims) throws IOException {

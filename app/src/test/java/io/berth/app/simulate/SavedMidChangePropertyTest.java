@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -44,6 +45,7 @@ class SavedMidChangePropertyTest {
   private final Map<String, Integer> counts = new TreeMap<>();
   private final List<String> failures = new ArrayList<>();
 
+  @Tag("slow")
   @Test
   void noPodStaysPendingBecauseOfAYes() {
     askAndCarryOut(52, Question.values()); // a yes to each question

@@ -7,6 +7,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +50,7 @@ class UnequalGpusScenarioTest {
   }
 
   /** Each review of a turn allocates its shares anew. If that counted as a change, two turns would wake each other's pods without a pause. */
+  @Tag("slow")
   @Test
   void turnsThatHoldSharesComeToRest() throws IOException {
     GpuStory story = oneGpuOnEachNode(80, 80, 40, 40).queue("p", 1).queue("q", 1).queue("r", 1).queue("b", 0)

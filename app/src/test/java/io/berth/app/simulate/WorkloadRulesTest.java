@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,6 +138,7 @@ class WorkloadRulesTest {
     assertThat(ran.err()).contains("Rollout default/x: is left out", "'template'", "invalid memory size 1Gi", "lots");
   }
 
+  @Tag("slow")
   @Test
   void anExpressionThatCostsTooMuchLeavesItsObjectOut() throws IOException {
     String loops = "[0,1,2,3,4,5,6,7,8,9].map(x, ".repeat(9) + "1" + ")".repeat(9);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -75,6 +76,7 @@ final class WebhookCommandTest {
     assertThat(err.toString()).contains("deletes every Queue");
   }
 
+  @Tag("slow")
   @Test
   void aNewBundleReplacesThePods() throws IOException {
     var first = only(manifests("--ca-bundle", file("-----BEGIN CERTIFICATE-----a")), Deployment.class);

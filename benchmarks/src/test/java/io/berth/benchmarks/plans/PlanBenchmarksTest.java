@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A short share of {@code benchmarks/opsche-solvers product} and {@code benchmarks/plans-by-hand}. */
@@ -29,6 +30,7 @@ class PlanBenchmarksTest {
     assertThat(comparison.clusters()).contains(ClusterGenerator.mixed(0, 20, false));
   }
 
+  @Tag("slow")
   @Test
   void theDefaultSearchKeepsUpWithCpSatOnPodsOfEightGpus() throws IOException {
     assertThat(new PlanComparison(FOLDER).compare("-place-30", out)).as("%s", text).isTrue();

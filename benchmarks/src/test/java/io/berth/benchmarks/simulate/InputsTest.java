@@ -13,6 +13,7 @@ import java.io.Writer;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class InputsTest {
   }
 
   /** The case script-steps-quadratic: each step used to copy and search the list of all pods. */
+  @Tag("slow")
   @Test
   void theWorkOfAScriptGrowsLinearlyWithItsSteps() throws IOException {
     run(inputs.script(50));
@@ -53,6 +55,7 @@ class InputsTest {
   }
 
   /** The case many-claims-quadratic. Nodes grow with the pods, so work for each pair of them would grow a hundredfold. */
+  @Tag("slow")
   @Test
   void theWorkOfPodsWithClaimsGrowsLinearly() throws IOException {
     run(inputs.claims(80));

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.webhook.http.ServingCertificate;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class WebhookProcessTest {
+  @Tag("slow")
   @Test
   void theWebhookListsTwoPagesOfPodsAndAnswersEveryReviewCorrectly() throws Exception {
     var workload = new QueueWorkload(10, 510);

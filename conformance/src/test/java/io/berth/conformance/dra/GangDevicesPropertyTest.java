@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Seeded gangs with alternatives, partitions, shares and constraints, in all formats, judged against an exhaustive search. */
@@ -40,6 +41,7 @@ class GangDevicesPropertyTest {
   private final List<String> pendingOrEvicting = new ArrayList<>();
   private final List<String> withoutVictims = new ArrayList<>();
 
+  @Tag("slow")
   @Test
   void aGangThatFitsStartsWithoutVictimsAndNoOtherDoes() {
     int fitting = 0;

@@ -15,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs each history twice, the second time with a counter in each refusal. {@code -Dreworded.first} and {@code .count} choose the seeds. */
 final class RewordedRefusalsPropertyTest {
+  @Tag("slow")
   @Test
   void aCounterInEveryRefusalChangesNoDecision() {
     long first = Long.getLong("reworded.first", 1);

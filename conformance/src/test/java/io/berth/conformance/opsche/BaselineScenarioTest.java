@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A share of what {@code conformance/opsche-baseline} runs. */
@@ -18,6 +19,7 @@ class BaselineScenarioTest {
   private final ByteArrayOutputStream written = new ByteArrayOutputStream();
   private final Baseline baseline = new Baseline(new PrintStream(written, true, StandardCharsets.UTF_8));
 
+  @Tag("slow")
   @Test
   void theDefaultProfileIsAsLoadedAsThePapersAndLatencyRises() {
     int failed = baseline.run(List.of(16), List.of(8, 16), List.of(1), List.of(1L));
@@ -28,6 +30,7 @@ class BaselineScenarioTest {
     assertThat(failed).isZero();
   }
 
+  @Tag("slow")
   @Test
   void withFourPrioritiesAsManyPodsAreDeletedAndEvictionsGrowWithTheLoad() {
     int failed = baseline.run(List.of(16), List.of(8), List.of(4), List.of(1L));

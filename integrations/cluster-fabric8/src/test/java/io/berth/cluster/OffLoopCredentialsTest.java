@@ -8,10 +8,12 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.OAuthTokenProvider;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class OffLoopCredentialsTest {
   /** fabric8 calls a token provider wherever it would run a credential plugin, and not only once a minute. */
+  @Tag("slow")
   @Test
   void credentialsAreReadAndRenewedOffTheEventLoopAndReachEachRequest() throws InterruptedException {
     var onLoop = new AtomicBoolean();

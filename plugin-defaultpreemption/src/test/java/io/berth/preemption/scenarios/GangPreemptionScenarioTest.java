@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroupBuilder;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Preemption for gangs, and gangs as victims, in Kubernetes' format. */
@@ -95,6 +96,7 @@ class GangPreemptionScenarioTest {
         .after(Duration.ofMinutes(3)).then(bound("g", 2)).run();
   }
 
+  @Tag("slow")
   @Test
   void anElasticMemberTakesItsRoomWhileAnEarlierOneStillWaitsForItsVictim() {
     for (int slow = 0; slow < 2; slow++) {
@@ -131,6 +133,7 @@ class GangPreemptionScenarioTest {
         .arrives(members("g", 2, (pod, i) -> pod.priority(10).preemptionPolicy("Never"))).after(GONE).then(evicted()).run();
   }
 
+  @Tag("slow")
   @Test
   void aGangTakesItsRoomWithoutABackoff() {
     upstream(nodes(1, 1)).with(group("g", 2))

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the search with and without pruning. {@code -Dpruning.runs=N} sets the number of worlds. */
@@ -17,6 +18,7 @@ class PruningPropertyTest {
   private static final int RUNS = Integer.getInteger("pruning.runs", 1500);
   private static final long NEVER = Long.MAX_VALUE;
 
+  @Tag("slow")
   @Test
   void pruningChangesNoDeviceNoRefusalAndNoError() {
     Map<String, Integer> seen = new TreeMap<>();

@@ -3,6 +3,7 @@ package io.berth.dynamicresources.cel;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ class ExpensiveExpressionsTest {
 
   private final CelCompiler compiler = new CelCompiler(CelFeatures.STORED);
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {
       // Loops in loops.

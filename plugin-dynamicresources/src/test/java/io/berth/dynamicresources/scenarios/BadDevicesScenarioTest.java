@@ -40,6 +40,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -294,6 +295,7 @@ class BadDevicesScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @Test
   void anExpressionThatNeverEndsIsEnded() {
     String numbers = IntStream.range(0, 100).mapToObj(Integer::toString).reduce((a, b) -> a + "," + b).orElseThrow();

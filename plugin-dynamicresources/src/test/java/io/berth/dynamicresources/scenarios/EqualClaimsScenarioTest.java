@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In a long queue, one pod is retried for all that claim the same devices through a template. */
@@ -76,6 +77,7 @@ class EqualClaimsScenarioTest {
     };
   }
 
+  @Tag("slow")
   @Test
   void aFreeDeviceCostsTwoAttempts() {
     backlog()
@@ -86,6 +88,7 @@ class EqualClaimsScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @Test
   void aPodWhoseClaimIsAllocatedByAnotherWriterNoLongerWaitsForTheFirst() {
     backlog().when("a late write of an earlier leader arrives", stage -> {

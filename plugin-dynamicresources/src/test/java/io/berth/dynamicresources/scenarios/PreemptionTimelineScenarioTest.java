@@ -25,6 +25,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WatchFault;
 import io.berth.simulator.faults.WriteFault;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +228,7 @@ class PreemptionTimelineScenarioTest {
   }
 
   /** No time is too long: as with a victim that does not end, the preemptor waits. */
+  @Tag("slow")
   @Test
   void aNominationDoesNotExpire() {
     preempted(false)
@@ -240,6 +242,7 @@ class PreemptionTimelineScenarioTest {
   }
 
   /** Nothing of it is remembered: the preemptor may lose what was freed, or preempt once more, and gets a device in the end. */
+  @Tag("slow")
   @Test
   void theSchedulerMayStartAnewInEachRow() {
     for (int row = 0; row <= 4; row++) {

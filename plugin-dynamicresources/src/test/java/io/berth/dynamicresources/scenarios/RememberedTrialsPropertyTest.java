@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -72,18 +73,21 @@ class RememberedTrialsPropertyTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void theSameHappensWithAndWithoutMemory(long seed) {
     compare(seed, filters -> story(seed, 0, filters));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void theSameHappensWithAndWithoutMemoryWherePodsPreemptForDevices(long seed) {
     compare(seed, filters -> story(seed, 80, filters));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 4})
   void theSameHappensWithAndWithoutMemoryWhateverElseHappens(long seed) {

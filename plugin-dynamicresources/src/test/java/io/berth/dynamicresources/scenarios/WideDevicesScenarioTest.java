@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,6 +62,7 @@ final class WideDevicesScenarioTest {
         .then(stage -> assertThat(stage.pod("rival")).isScheduled()).run();
   }
 
+  @Tag("slow")
   @Test
   void aSinglePodSaysThatItDoesNotPreemptForThem() {
     oneDeviceInUse().arrives(pod("both").cpu("4").priority(50).claims("both")).after(ofSeconds(5)).then(stage -> {

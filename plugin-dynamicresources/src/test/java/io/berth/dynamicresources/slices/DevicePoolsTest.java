@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DevicePoolsTest {
@@ -175,6 +176,7 @@ class DevicePoolsTest {
     assertThat(changed.poolsFor("n1", NO_LABELS)).isSameAs(before);
   }
 
+  @Tag("slow")
   @Test
   void whatSelectorsSayOfADeviceOutlivesChangesThatTheyDoNotSee() throws Exception {
     CelCompiler cel = new CelCompiler(CelFeatures.STORED);

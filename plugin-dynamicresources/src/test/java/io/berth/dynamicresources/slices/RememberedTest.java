@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceBuilder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is remembered of devices and nodes has an end, and what has been forgotten is found out again. */
@@ -47,6 +48,7 @@ class RememberedTest {
   }
 
   /** More expressions than a compiler keeps, and more than a device remembers, round after round under new numbers. */
+  @Tag("slow")
   @Test
   void whatHasBeenForgottenIsFoundOutAgain() throws Exception {
     int kept = 2 * SelectorMemo.LARGEST;

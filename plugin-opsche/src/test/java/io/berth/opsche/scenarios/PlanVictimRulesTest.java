@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plans under an embedder's rule. The first letter of a pod's name is its team. */
@@ -136,6 +137,7 @@ class PlanVictimRulesTest {
     assertThat(steps(plan(PlanVictimRulesTest::sameTeam, Goal.PLACE_PENDING, firstNodeNotCut))).containsExactly("a1>", "a>n2");
   }
 
+  @Tag("slow")
   @Test
   void inRandomClustersAPlanIsFoundIfAnyPodCanPreemptItsOwnTeam() {
     for (int seed = 0; seed < 60; seed++) {

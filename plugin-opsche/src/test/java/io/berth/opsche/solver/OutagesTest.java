@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +92,7 @@ class OutagesTest {
   }
 
   /** Each of six nodes has two pods and room for a third, so any two nodes can be emptied with four moves. */
+  @Tag("slow")
   @Test
   void emptyingTakesTheNodesWithTheFewestOutages() {
     for (int seed = 0; seed < 60; seed++) {

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BindingScenarioTest {
@@ -222,6 +223,7 @@ class BindingScenarioTest {
     assertThat(harness.cluster.events()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void twoThousandPodsInPreBindNeedNoThread() {
     List<CompletableFuture<Status>> stages = new ArrayList<>();

@@ -32,6 +32,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Plugins with signatures get a kept ranking. The same plugins without signatures take the plain path, which is the reference. */
@@ -133,6 +134,7 @@ class KeptRankingPropertyTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void withTheSameSeedEachPodGetsTheNodeOfThePlainPath() {
     for (int seed = 0; seed < Sweep.share(8); seed++) {

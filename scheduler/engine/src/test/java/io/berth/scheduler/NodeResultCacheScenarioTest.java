@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeResultCacheScenarioTest {
@@ -138,6 +139,7 @@ class NodeResultCacheScenarioTest {
     assertThat(harness.given(pod("b").cpu("2").obj()).nodeOf("b")).isEqualTo("n1");
   }
 
+  @Tag("slow")
   @Test
   void aRecycledTableKeepsNoResultOfItsEarlierSignature() {
     FreeCpu plugin = new FreeCpu(true);
@@ -151,6 +153,7 @@ class NodeResultCacheScenarioTest {
     assertThat(plugin.filtered).containsExactlyInAnyOrder("n0", "n1", "n2", "n3");
   }
 
+  @Tag("slow")
   @Test
   void randomHistoriesPlacePodsAsWithoutTheCache() {
     for (int seed = 0; seed < Sweep.share(10); seed++) {
@@ -203,6 +206,7 @@ class NodeResultCacheScenarioTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void pluginsWithoutASignatureGetTheSameCallsAsWithoutTheCache() {
     for (int seed = 0; seed < Sweep.share(10); seed++) {

@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.ServiceBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -63,6 +64,7 @@ final class UnavailableKindsScenarioTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void preEnqueueHoldsAPodThatWasListedBeforeTheObjectThatHoldsIt() {
     start(optional().enable("Gate", handle -> new ClosedByAService("Gate", handle.informer(SERVICES))));

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class NarrowedWatchScenarioTest {
@@ -133,6 +134,7 @@ final class NarrowedWatchScenarioTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aReplayInATestPlaysThePluginsObjects() throws Exception {
     var file = new ByteArrayOutputStream();

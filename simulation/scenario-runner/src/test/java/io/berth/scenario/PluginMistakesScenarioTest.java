@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -146,6 +147,7 @@ class PluginMistakesScenarioTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void endlessRetriesFailWithPodAndPlugin() {
     assertThatThrownBy(() -> Scenario.withNodes(node("n1").cpu("1")).using("Restless", Restless::new).schedule(pod("p")))

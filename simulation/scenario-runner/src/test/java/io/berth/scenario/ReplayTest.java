@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,6 +74,7 @@ class ReplayTest {
         .hasMessageContainingAll("n1: NodeResourcesFit: Insufficient cpu", "what happened:", "recorded: c was bound to n2");
   }
 
+  @Tag("slow")
   @Test
   void podsOfOtherSchedulersStayWhereTheyWere() throws Exception {
     ReplayOutcome replay = Replay.of(recording()).profile(profile -> DefaultPlugins.builder("other")).run();

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class WorldTest {
@@ -149,6 +150,7 @@ class WorldTest {
     assertThat(world.story().toString()).contains("scheduler is closed");
   }
 
+  @Tag("slow")
   @Test
   void theSameCallsTellTheSameStory() {
     assertThat(tellAStory()).isEqualTo(tellAStory());

@@ -13,12 +13,14 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever happens to a watch on the way, what it has told is in the end what is there. */
 class WatchFaultsPropertyTest {
   private static final int PODS = 6;
 
+  @Tag("slow")
   @Test
   void aWatchEndsUpWithWhatIsThereWhateverHappensToIt() {
     SeededCases.of(300).check(WatchFaultsPropertyTest::check);

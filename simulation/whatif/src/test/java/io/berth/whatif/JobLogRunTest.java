@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -264,6 +265,7 @@ class JobLogRunTest {
     assertThat(result.guesses()).singleElement().asString().contains("jobs.csv:3: the job cannot run");
   }
 
+  @Tag("slow")
   @Test
   void gpusOfADraDriverGiveTheSameResultsAsThoseOfADevicePlugin() throws IOException {
     String fleet = nodeWithDevices("n1") + nodeWithDevices("n2") + QUEUES + """
@@ -353,6 +355,7 @@ class JobLogRunTest {
         .anyMatch(guess -> guess.contains("KaiPodGroups"));
   }
 
+  @Tag("slow")
   @Test
   void aWaitOfYearsTakesNoMoreAttemptsThanOneOfAMonth() throws IOException {
     assertThat(attemptsInAWaitOf(1500)).isPositive().isEqualTo(attemptsInAWaitOf(31));
@@ -365,6 +368,7 @@ class JobLogRunTest {
     return attempts.get();
   }
 
+  @Tag("slow")
   @Test
   void underBackfillALineOfEqualJobsTakesAttemptsInProportionToItsLength() throws IOException {
     assertThat(attemptsInALineOf(24)).isPositive().isLessThan(3 * attemptsInALineOf(12));

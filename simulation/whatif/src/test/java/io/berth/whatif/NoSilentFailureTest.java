@@ -29,6 +29,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -200,6 +201,7 @@ class NoSilentFailureTest {
     assertThat(cluster.plan(request.withSolver(crashing)).pluginExceptions()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void aSolverThatNeverAnswersIsStoppedAndThenGivenUp() {
     var stopped = new AtomicBoolean();

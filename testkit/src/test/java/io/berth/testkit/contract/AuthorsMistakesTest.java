@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,12 +23,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kit passes a correct plugin, and fails the same plugin with one mistake, naming the remedy. */
 final class AuthorsMistakesTest {
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"Enqueue", "Reserve", "PreEnqueue", "Permit", "PreBind"})
   void aCorrectPluginPasses(String kit) throws ReflectiveOperationException {
     assertThat(failures(kit(kit, Mistake.NONE))).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       Enqueue    | NO_NODE_LABEL_EVENT    | Node/UpdateNodeLabel, but does not wake it

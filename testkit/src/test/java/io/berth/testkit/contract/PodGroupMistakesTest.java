@@ -33,6 +33,7 @@ import io.fabric8.kubernetes.api.model.Namespace;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -135,12 +136,14 @@ final class PodGroupMistakesTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"Source", "Placement", "PostFilter"})
   void aCorrectPluginPasses(String kit) throws ReflectiveOperationException {
     assertThat(failures(kit(kit, Mistake.NONE))).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       Source     | UNREPORTED_CHANGE  | call handle.podGroups().changed

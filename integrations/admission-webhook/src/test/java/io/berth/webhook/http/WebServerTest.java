@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -141,6 +142,7 @@ final class WebServerTest {
     assertThatIOException().isThrownBy(() -> WebServer.on(LOOPBACK, server.port()).start()).withMessageContaining(inUse);
   }
 
+  @Tag("slow")
   @Test
   void presentsARotatedCertificateOnceBothFilesMatch(@TempDir Path folder) throws IOException {
     var first = ServingCertificate.selfSigned(List.of("localhost"));
@@ -170,6 +172,7 @@ final class WebServerTest {
     assertThat(callTrusting(certificate)).startsWith("200");
   }
 
+  @Tag("slow")
   @Test
   void aCertificateWithoutAnIssuerNameIsRefusedWithAdvice() throws IOException {
     String nameless = """

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import java.io.ByteArrayInputStream;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 class ReaderLimitsTest {
   private static final String NODE = "apiVersion: v1\nkind: Node\nmetadata:\n  name: n1\n";
 
+  @Tag("slow")
   @Test
   void aLongValueIsReadUpToTheLimit() {
     String value = "x".repeat(9_000_000) + "\ud83d\ude00".repeat(2_000);
@@ -24,6 +26,7 @@ class ReaderLimitsTest {
         "in.yaml:5: document 1: a line of a value is too long (more than 10000000 characters); shorten the value on or after this line");
   }
 
+  @Tag("slow")
   @Test
   void manyRepeatedKeysAreRead() {
     String keys = IntStream.range(0, 30_000).mapToObj(i -> "    k" + i + ": a\n    k" + i + ": b\n").collect(Collectors.joining());

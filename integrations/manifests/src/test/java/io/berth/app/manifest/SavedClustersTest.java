@@ -26,6 +26,7 @@ import java.util.zip.ZipOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.apache.commons.compress.archivers.tar.TarConstants;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +208,7 @@ class SavedClustersTest {
         .containsExactly("a.zst: is compressed with zstd; unpack it first; Berth reads gzip, tar and zip");
   }
 
+  @Tag("slow")
   @Test
   void anArchiveThatUnpacksToTooMuchIsRefused() throws IOException {
     var packed = new ByteArrayOutputStream();

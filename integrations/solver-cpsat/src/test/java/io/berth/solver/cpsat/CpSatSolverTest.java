@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CpSatSolverTest {
@@ -165,6 +166,7 @@ class CpSatSolverTest {
     assertThat(solver.search(problem, Cancellation.NEVER).steps()).isEqualTo(plan.steps());
   }
 
+  @Tag("slow")
   @Test
   void aStopFromInsideTheNativeSearchEndsARunOfOneDayWithTheBestPlanSoFar() {
     var signal = new StopSignal();

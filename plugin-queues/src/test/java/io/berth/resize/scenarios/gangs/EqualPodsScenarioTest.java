@@ -58,6 +58,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -204,6 +205,7 @@ class EqualPodsScenarioTest {
         pod -> stage.cluster().updateStatus(ResourceKind.PODS, pod.edit().editStatus().withPhase("Succeeded").endStatus().build()));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void whenAJobEndsTheFirstIsPlacedAndOnlyTheSecondFails(Setup setup) {
@@ -241,6 +243,7 @@ class EqualPodsScenarioTest {
         .then(stage -> assertThat(failedAttempts).isEqualTo(MANY)).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aNewNodeIsFilled(Setup setup) {
@@ -263,6 +266,7 @@ class EqualPodsScenarioTest {
         .after(SETTLE).then(bound("w70-", 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void aGangWhoseMinimumIsLoweredNoLongerWaitsForTheFirst() {
     backlog(Setup.GANGS_IN_QUEUES, MANY).when("a small node comes", stage -> stage.create(node("small").cpu("1"))).after(SETTLE)
@@ -344,6 +348,7 @@ class EqualPodsScenarioTest {
         .after(SETTLE).then(bound("w1-", 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void whenAHoldEndsOnlyTheFirstOfThePodsThatItKeptOutIsRetried() {
     cluster(Setup.QUEUES, nodes(2))
@@ -358,6 +363,7 @@ class EqualPodsScenarioTest {
         .then(stage -> assertThat(failedAttempts).isLessThan(10)).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"DEFAULT", "GANGS"})
   void podsAreBoundInTheSameOrderAndSecondAsWhenAllAreRetried(Setup setup) {
@@ -381,6 +387,7 @@ class EqualPodsScenarioTest {
   }
 
   /** Jobs end, come and are deleted. They preempt, reclaim and have room held. More seeds: {@code -Dberth.sweep -DequalPods.runs=20}. */
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("sweptSetups")
   void noJobWaitsBesideRoomThatFits(Setup setup) {

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,7 @@ final class ConstrainedSearchScenarioTest {
         .toList();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"RECLAIM", "PREEMPTION"})
   void aSpreadGangTakesTheCheapestVictimsOfEachDomain(BusyNodes.Remedy remedy) {
@@ -42,6 +44,7 @@ final class ConstrainedSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("young0", 2L, "young1", 2L, "young2", 2L));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"RECLAIM", "PREEMPTION"})
   void spreadReplicasCountTheWinnersBeforeThem(BusyNodes.Remedy remedy) {
@@ -86,6 +89,7 @@ final class ConstrainedSearchScenarioTest {
     assertThat(BusyNodes.messageOf(nodes.podsOf("urgent").get(0))).contains("reclaim").doesNotContain("loan", "raise the quota");
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0} with a quota of {1} evicts {2}")
   @CsvSource({"leastLostWork, 0, 0", "leastLostWork, 4, 1", "kai, 0, 1"})
   void onlyALoanUnderLeastLostWorkKeepsABudget(String policy, int quota, long victims) {

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -130,6 +131,7 @@ class NeedlessEvictionsScenarioTest {
     scenario.after(ofMinutes(30)).then(stage -> assertThat(stage.world().removed()).noneMatch(name -> name.startsWith("running"))).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "limit {0}")
   @ValueSource(ints = {16, -1})
   void nothingIsPreemptedForAGangWhileAnOwnerWaitsThatWouldReclaimIt(int limit) {

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -119,6 +120,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("wide", 16L, "single", 17L));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void eachOfManyWorkersFindsTheYoungJobOfANode(BusyNodes.Remedy remedy) {
@@ -219,6 +221,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("elastic", 1L, "single", 1L));
   }
 
+  @Tag("slow")
   @Test
   void aBurstOfOwnersIsServedWithinSeconds() {
     nodes.runEach("small", nodes.prepare(BusyNodes.Remedy.RECLAIM, 100), range(0, 100), 8, 1, 1);

@@ -7,6 +7,7 @@ import io.berth.simulator.internal.ClusterKinds;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class MixedDayScenarioTest {
   }
 
   /** Both days are long enough for each controller to be stopped and started several times. */
+  @Tag("slow")
   @Test
   void theSameSeedGivesTheSameDayByteForByte() {
     MixedDay one = day(1, WHOLE_SHIFT);
@@ -35,6 +37,7 @@ class MixedDayScenarioTest {
     assertMended(1, one);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(longs = {2, 3})
   void whateverHappenedDuringTheDayItIsMendedInTheEvening(long seed) {

@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.api.model.Toleration;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodesScenarioTest {
@@ -201,6 +202,7 @@ class NodesScenarioTest {
     assertThat(cluster.node("n").getSpec().getUnschedulable()).isTrue();
   }
 
+  @Tag("slow")
   @Test
   void ofTooManyPodsThatHaveEndedTheOldestGo() {
     for (int i = 0; i < 12_503; i++) {

@@ -15,6 +15,7 @@ import java.util.NoSuchElementException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -109,6 +110,7 @@ class BadRecordingTest {
     assertThatThrownBy(reader::nextPart).hasMessage("is damaged: line 202 is no JSON object");
   }
 
+  @Tag("slow")
   @Test
   void aDamagedLineIsNamed() throws IOException {
     refused(zipped(HEADER + "x\n"), "is damaged: line 2 is no JSON object");
@@ -121,6 +123,7 @@ class BadRecordingTest {
     refused(zipped(HEADER + "{\"at\":9223372036854775807,\"end\":1}\n"), "line 2 has a time more than 285 years after the start");
   }
 
+  @Tag("slow")
   @Test
   void anEndlessLineIsRefused() throws IOException {
     var in = new ByteArrayInputStream(zipped(HEADER + "x".repeat(33 << 20)));

@@ -28,8 +28,8 @@ public final class ListedSeeds {
     return new ListedSeeds(Files.readAllLines(Path.of("..", FILE)));
   }
 
-  /** Runs the assertions. They must fail as listed if the seed is listed for this test, and pass otherwise. */
-  public void check(Class<?> test, long seed, Assertions assertions) throws IOException {
+  /** Runs the assertions, which must fail as listed, or pass if the seed is not listed. Returns the line to print for a listed failure. */
+  public Optional<String> check(Class<?> test, long seed, Assertions assertions) throws IOException {
     Optional<Listed> listed = lines.stream().map(line -> line.split(" *\\| *", 5))
         .filter(fields -> fields[0].equals(test.getSimpleName()) && fields[2].equals(Long.toString(seed)))
         .map(fields -> new Listed(fields[3], fields[4])).findFirst();
@@ -37,11 +37,11 @@ public final class ListedSeeds {
       assertions.run();
     } catch (AssertionError failure) {
       Listed expected = listed.filter(line -> String.valueOf(failure.getMessage()).contains(line.partOfMessage)).orElseThrow(() -> failure);
-      System.out.println("seed " + seed + " fails as expected: " + expected.cause);
-      return;
+      return Optional.of("seed " + seed + " fails as expected: " + expected.cause);
     }
     if (listed.isPresent()) {
       throw new AssertionError("seed " + seed + " is in " + FILE + ", but passes; remove its line");
     }
+    return Optional.empty();
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ExplanationsTest {
@@ -98,6 +99,7 @@ class ExplanationsTest {
     assertThat(twoCycles(100).all().get(0)).extracting(Explanations.Explained::cycle).containsExactly(2);
   }
 
+  @Tag("slow")
   @Test
   void ofVeryManyCyclesOneOfSoManyIsExplainedAndNoMore() {
     List<Integer> asked = new ArrayList<>();
@@ -122,6 +124,7 @@ class ExplanationsTest {
     assertThat(explanations.all().keySet()).contains(3, 13, 23, 33, 43, 243).doesNotContain(1, 2, 5);
   }
 
+  @Tag("slow")
   @Test
   void whoWaitsAtTheEndAndWasLeftOutIsExplainedThen() {
     var explanations = withNodes(10_000);

@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A heap against a list that is sorted each time. */
 final class PodHeapPropertyTest {
+  @Tag("slow")
   @Test
   void aHeapGivesPodsInTheOrderOfASortedListWhateverKeysChange() {
     for (long seed = 0; seed < 100; seed++) {
