@@ -331,7 +331,7 @@ def deep_tree(c):
             left[it.queue] += it.gpus * any(pod.startswith(it.name + '-') and at <= last for pod, at in played.bound.items())
         largest = lambda leaf: max(it.gpus for it in played.victims if it.queue == leaf)
         yield from [f'{leaf} has lost a job within its quota' for leaf in {it.queue for it in played.victims} if left[leaf] + largest(leaf) <= 8 * each]
-        yield from [f'{gang} is told: {played.message(gang)[:130]}' for gang in gangs if played.kind(gang) in ('OnlyALoan', 'AboveShare')][:1]
+        yield from [f'{gang} is told: {played.message(gang)[:400]}' for gang in gangs if played.kind(gang) in ('OnlyALoan', 'AboveShare')][:1]
     gangs = [c.submit(f'gang{i}', leaf, each, gpus=8) for i, leaf in enumerate(leaves[:6])]
     return Expected(work=c.least_work(lent, len(lent), c.places(8)), more=unsafe)
 
@@ -443,9 +443,9 @@ def promised_time(c):
 
     def untrue(played):
         for text in set(played.messages('gang')):
-            if (time := re.search(r'from 2026-01-01T00:(\d\d):(\d\d)', text[:200])) and 'if that makes' not in text \
+            if (time := re.search(r'from 2026-01-01T00:(\d\d):(\d\d)', text)) and 'if that makes' not in text \
                     and abs(60 * int(time[1]) + int(time[2]) - due) > 5:
-                yield f'can reclaim in second {due:.0f}, and is told: {text[:120]}'
+                yield f'can reclaim in second {due:.0f}, and is told: {text[:300]}'
     return Expected(['gang'], within=due + 60, more=untrue)
 
 

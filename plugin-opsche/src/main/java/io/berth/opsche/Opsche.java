@@ -39,6 +39,7 @@ import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -122,6 +123,7 @@ public final class Opsche
     this.parts = parts;
     this.enforcer = parts.enforcer();
     Refusals.of(handle).enableFor(handle.profileName());
+    Refusals.of(handle).explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
     StoredState.of(handle).enable();
     RemedyOrder.of(handle).beforeEachCycle(() -> awaitingRoom = "");
   }

@@ -62,7 +62,7 @@ class GpuAdviceTest {
       int[] quotas = {used[0] - random.nextInt(2), random.nextInt(7), random.nextInt(5)};
       int demand = 1 + random.nextInt(3);
       String message = messageOfNew(teams(quotas, used, demand));
-      if (message.contains("so the job cannot reclaim")) {
+      if (message.contains("cannot reclaim; wait")) {
         quotas[0] = used[0] + demand;
         boolean helps = messageOfNew(teams(quotas, used, demand)).isEmpty();
         assertThat(message.contains("raise the quota")).as("seed " + seed + ": " + message).isEqualTo(helps);

@@ -198,8 +198,9 @@ class GpuServicesScenarioTest {
     GpuStory rollout = oneNode(false, quota, limit).at("0s", llm(Style.SURGE)).apply("20m", llm(Style.SURGE).spec(NEW_VERSION));
     GpuStory scaleUp = oneNode(false, quota, limit).at("0s", llm(Style.SURGE)).apply("20m", llm(Style.SURGE).pods(3));
 
-    assertThat(play(rollout).message("llm")).contains("the rollout cannot go on").containsOnlyOnce("the rollout cannot go on")
-        .contains("maxSurge: 0");
+    String message = play(rollout).message("llm");
+    assertThat(message).containsOnlyOnce("the rollout cannot go on").contains("maxSurge: 0");
+    assertThat(message.contains("extra pod of a rolling update")).isEqualTo(message.contains("held back by QueueCapacity"));
     assertThat(play(scaleUp).message("llm")).doesNotContain("rollout");
     assertThat(play(rollout.apply("22m", llm(Style.NO_SURGE).spec(NEW_VERSION))).starts("llm")).containsExactly(0, 0, 23, 24);
   }

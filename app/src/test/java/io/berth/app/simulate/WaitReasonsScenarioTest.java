@@ -119,7 +119,7 @@ class WaitReasonsScenarioTest {
         situation("another job's turn without a start", "RoomHeld", "its start is not known",
             turnAfter(nodes(1), job("x", "a", 4)).at("20m", me(1).deadline(120)).until("22m")),
         situation("no deadline", "RoomHeld",
-            "until 2026-01-01T02:47:10Z. If this job is short, it could start now with an activeDeadlineSeconds",
+            "until 2026-01-01T02:47:10Z. That job starts by then",
             turnAfter(nodes(1), job("x", "a", 4).deadline(10_000)).at("20m", me(1)).until("22m")),
         situation("no deadline, with claims", "RoomHeld", "with an activeDeadlineSeconds",
             turnAfter(nodeWithClaims(), job("x", "a", 4).deadline(10_000)).at("20m", me(1)).until("22m")),
@@ -215,7 +215,7 @@ class WaitReasonsScenarioTest {
     GpuStory story = nodes(1).queue("a", 0).queue("b", 8).at("0s", job("x", "b", 8)).at("20m", me(4)).until("22m");
 
     assertThat(message(report(story))).startsWith("Too few GPUs are free").containsSubsequence(
-        "4 more would exceed its fair share of 0, so the job cannot reclaim", "The job starts when", "You can wait for pods to end.");
+        "It still starts when", "4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end.");
   }
 
   @ParameterizedTest
@@ -237,6 +237,13 @@ class WaitReasonsScenarioTest {
 
     assertThat(mine(report(story).get("timeline")).filter(entry -> entry.get("seconds").asDouble() >= 22 * 60).map(JsonNode::toString))
         .isNotEmpty().noneMatch(text -> text.contains("delay"));
+  }
+
+  @Test
+  void onlyAGangThatLacksPodsIsCalledIncomplete() throws IOException {
+    assertThat(message(report(nodes(1).queue("a", 8).at("0s", me(1).gang(2).pods(1)).until("1m")))).contains("the gang is not complete");
+    Work invalid = me(1).gang(2).annotated(ONE_RACK.replace("racks", "missing"));
+    assertThat(message(report(nodes(1).queue("a", 8).at("0s", invalid).until("1m")))).contains("the gang cannot be tried yet");
   }
 
   @Test
@@ -308,7 +315,7 @@ class WaitReasonsScenarioTest {
     GpuStory story = nodes(1).queue("a", 8).at("0s", deployment("x", "a", 1).spec("nodeName: n0"))
         .at("5m", me(1).priority("urgent").spec(APART_FROM_X));
 
-    assertThat(message(report(story.until("30m")))).startsWith("The job is rejected by InterPodAffinity")
-        .containsPattern("No pod is evicted for the job until 2026-\\S+, because its last evictions were in vain");
+    assertThat(message(report(story.until("30m")))).contains("The job is rejected by InterPodAffinity")
+        .containsPattern("not tried again until 2026-\\S+ \\(its last evictions were in vain");
   }
 }

@@ -12,6 +12,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares the list of causes in {@code waiting.md} with the scheduler's texts. */
 class WaitingGuideTest {
@@ -58,10 +60,36 @@ class WaitingGuideTest {
     assertThat(quotes()).allMatch(quote -> Stream.of(WaitMessage.values()).anyMatch(quote::isFrom));
   }
 
+  /** The guide may change together with a message, but these phrases may not. */
+  @ParameterizedTest
+  @ValueSource(strings = {
+    "Queue … uses …, and … more would exceed its fair share of …, so the job cannot reclaim; ….",
+    "…, but its nodes have … free; wait for pods to end, or request less.",
+    "It is the job's turn, and it can start by …",
+    "No node is large enough: the pod requests …, and the largest node that it may use has …",
+    "No pod is evicted for the job, because it would borrow room that queue … waits for",
+    "Queue … can reclaim its … from …, when a borrower's … ends.",
+    "Queue … cannot reclaim its …, because the borrowers' disruption budgets allow no eviction",
+    "Queue … would get … only as a loan, and …",
+    "The free room is fragmented, and a plan may not move … of the pods in the way, one of which …",
+    "The free room is held for …, whose turn it is, until …",
+    "…, but no such domain holds more than … even when empty",
+    "The job can evict other pods from …, when its own preemptionDelay ends",
+    "The job evicts no pod, because its preemptionPolicy is Never",
+    "The job has won room…, and gets it when the pods that are leaving have ended",
+    "The job is passed over, because it needs the room of pods that do not end, such as notebooks or servers",
+    "The job is rejected by …, for the reason that follows",
+    "…, but the free room is fragmented: … in all, and …",
+    "The nodes with … free lack the … that the pod also requests",
+    "The pod waits for …, which is due by …"})
+  void aPhraseOfAReleasedManualKeepsItsWords(String phrase) {
+    assertThat(WaitMessage.values()).anyMatch(message -> textOf(message).contains(phrase));
+  }
+
   @Test
   void everyMessageEndsWithOneSentenceOfAdviceAndHasNoPrivateWord() {
     assertThat(Stream.of(WaitMessage.values()).map(WaitingGuideTest::textOf)).allSatisfy(text -> {
-      assertThat(text.substring(text.lastIndexOf(". ") + 2)).matches("(You can|If|Ask|No action|.*; wait) .*\\.");
+      assertThat(text.substring(text.lastIndexOf(". ") + 2)).matches("(You can|If|Ask|No action|.*;) .*\\.");
       assertThat(text).doesNotContain("brake", "bounds", "winner", "the hold");
     });
   }

@@ -73,8 +73,7 @@ final class PlanMachine implements Enforcer {
   }
 
   private static Restriction held(String reason) {
-    String explained = reason + "; such a plan moves pods between nodes to make room, and ends by itself, so no action is needed";
-    return new Restriction.Held(Status.unresolvable(explained).withPlugin(SnapshotReader.PLUGIN));
+    return new Restriction.Held(Status.unresolvable(reason).withPlugin(SnapshotReader.PLUGIN));
   }
 
   @Override

@@ -135,7 +135,8 @@ final class LimitingRules {
     Pin pin = requireNonNull(pinned.get(0).pin());
     String example = pin.isVictimRule() ? "is protected by a rule" : pin.description().replaceFirst(" \\(.*", "");
     boolean isLiftable = Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
-    String advice = isLiftable ? "ask an administrator to make those pods movable" : "ask an administrator for more nodes";
+    String advice =
+        isLiftable ? "ask an administrator to allow such restarts (the setting movable)" : "ask an administrator for more nodes";
     List<String> details = pinned.stream().limit(PlanRefusals.LISTED_PODS)
         .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
     return Optional.of(WaitMessage.PODS_PINNED.refusal(PlanRefusals.SEARCHED, pinned.size(), example, advice)

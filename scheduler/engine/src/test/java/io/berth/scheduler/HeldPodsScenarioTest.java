@@ -232,6 +232,15 @@ class HeldPodsScenarioTest {
   }
 
   @Test
+  void aHoldKeepsItsTimeWhenAnotherReleaseHasIntroducedItWithOtherWords() {
+    String hold = "held in PreEnqueue by Quota: team web is full (since 2025-12-24T00:00:00Z)";
+    start(new PodBuilder(pod("p").obj()).editOrNewStatus().addNewCondition().withType("PodScheduled").withStatus("False")
+        .withReason("SchedulingHeld").withMessage("Other words. It is " + hold).endCondition().endStatus().build(), quota());
+    harness.advance(ofSeconds(5));
+    assertThat(conditions()).containsExactly("SchedulingHeld: " + hold);
+  }
+
+  @Test
   void exceptionInPreEnqueueBecomesTheReason() {
     start(new Gate("Quota", () -> {
       throw new IllegalStateException("oops");

@@ -97,7 +97,8 @@ final class WinnerBrake {
     }
     Instant end = failures.until.truncatedTo(ChronoUnit.SECONDS);
     Refusals.of(room.handle()).record(pod, Remedy.EVICTION,
-        WaitMessage.EVICTIONS_PAUSED.refusal("brake", end, failures.cause).endingAt(failures.until));
+        WaitMessage.EVICTIONS_PAUSED.refusal("brake", end, failures.cause).endingAt(failures.until)
+            .withClause("evicting other pods has not helped, so that is not tried again until " + end + " (" + failures.cause + ")"));
     ProtectionEnds.of(room.handle()).reportProtection(failures.until);
     boolean hasSentence = Refusals.of(room.handle()).isEnabledFor(pod);
     String reason = hasSentence ? "while the job's evictions are paused" : "until " + end + ", because " + failures.cause;

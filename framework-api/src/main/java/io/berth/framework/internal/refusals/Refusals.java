@@ -39,6 +39,7 @@ public final class Refusals {
   private final Map<String, Answers> byUid = new HashMap<>();
   private final Set<String> profiles = new HashSet<>();
   private final Set<String> foldingProfiles = new HashSet<>();
+  private final Map<String, WaitMessage> holdMessages = new HashMap<>();
   private final List<Listener> listeners = new ArrayList<>();
   private Consumer<String> onWaitEnded = uid -> {};
   private UnaryOperator<Refusal> wording = UnaryOperator.identity();
@@ -120,6 +121,11 @@ public final class Refusals {
 
   public boolean foldsReports(PodInfo pod) {
     return foldingProfiles.contains(pod.schedulerName());
+  }
+
+  /** Sets the plain words for all holds of a plugin. */
+  public void explainHoldsOf(String plugin, WaitMessage message) {
+    holdMessages.put(plugin, message);
   }
 
   public void setSurvey(Survey value) {
@@ -243,7 +249,12 @@ public final class Refusals {
     RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;
     answers.put(Remedy.ADMISSION,
         ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), blocked.message()));
-    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? survey.explainHold(blocked) : "");
+    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainHold(blocked) : "");
+  }
+
+  private String explainHold(PodWait blocked) {
+    return blocked.holds().keySet().stream().flatMap(plugin -> Stream.ofNullable(holdMessages.get(plugin))).findFirst()
+        .map(WaitMessage::text).orElseGet(() -> survey.explainHold(blocked));
   }
 
   private Answers answersOf(PodInfo pod) {

@@ -9,13 +9,21 @@ package io.berth.framework.internal.refusals;
 public enum WaitMessage {
   // The job cannot run as it is.
   QUEUE_UNUSABLE(RefusalKind.INVALID_QUEUE,
-      "The pod cannot be admitted to a queue, from which a team gets its quota.",
+      "The pod cannot be admitted to a queue.",
       "It waits until the cause that follows is removed.",
-      "You can correct that cause, or show it to an administrator."),
+      "If that lasts, check the workload's queue label, usually kai.scheduler/queue, or ask an administrator."),
   GANG_INCOMPLETE(RefusalKind.GANG_INCOMPLETE,
       "The pods of this job must start together, as a gang, and the gang is not complete.",
-      "They wait until the missing pods or objects exist.",
-      "If that lasts, check that the workload creates its group and at least its minimum of pods."),
+      "They wait until enough of them exist.",
+      "If that lasts, check the workload's events, and that its parallelism or replicas reach the gang's minimum."),
+  GANG_BLOCKED(RefusalKind.GANG_INCOMPLETE,
+      "The pods of this job must start together, as a gang, and the gang cannot be tried yet.",
+      "They wait until the cause that follows is removed.",
+      "If that lasts, correct it in the workload or its PodGroup, or ask an administrator."),
+  PLAN_UNDER_WAY(RefusalKind.BLOCKED,
+      "The scheduler is rearranging pods to make room.",
+      "This pod is tried again when that is done.",
+      Common.NO_ACTION),
   NO_NODES(RefusalKind.NO_SUITABLE_NODE,
       "%s has no node.",
       "The job waits until one joins.",
@@ -77,34 +85,36 @@ public enum WaitMessage {
       "It waits until the taint is removed.",
       "You can wait for a repair, or add nodes."),
   GANG_TOO_LARGE(RefusalKind.GANG_TOO_LARGE,
-      "%s, but its nodes hold only %s even when empty.",
-      "Its pods must start together, so they wait until more nodes join.",
-      "You can lower its minimum, or add nodes."),
+      "The job's pods must all start together, as a gang. %s, but its nodes hold only %s even when empty.",
+      "They wait until more nodes join.",
+      "You can use fewer or smaller pods, and lower its minimum to match, or add nodes."),
   DOMAINS_TOO_SMALL(RefusalKind.GANG_TOO_LARGE,
-      "%s, but no such domain holds more than %s even when empty.",
-      "Its pods must start together, so they wait until more nodes join.",
-      "You can check the topology that it requires, or lower its minimum."),
+      "The job's pods must all start together (a gang), on nodes with the same value of a label (a domain). %s, but no such domain "
+          + "holds more than %s even when empty.",
+      "Waiting for other jobs to end does not help.",
+      "You can use fewer or smaller pods, or check the topology that it requires in the workload's annotations or PodGroup."),
   UNMET_AFFINITY(RefusalKind.FILTERED,
       "No suitable node is near a pod that matches the job's required pod affinity.",
       "The job waits for such a pod, even if capacity comes free.",
       "You can start that pod, or correct the affinity."),
   FILTERED(RefusalKind.FILTERED,
-      "The job is rejected by %s, for the reason that follows.",
-      "It waits until a node meets that rule.",
-      "You can check whether the job needs the rule."),
+      "A scheduling rule keeps the job off the nodes.",
+      "It waits until that rule allows a node.",
+      "The job is rejected by %s, for the reason that follows; correct that in the pod template if you can, or ask an "
+          + "administrator."),
   FILTERED_WITHOUT_VICTIMS(RefusalKind.FILTERED,
       "Evicting other queues' jobs would not help. Queue %s cannot reclaim its %s, because %s.",
-      "The job waits until a node meets that rule.",
-      "You can check whether the job needs the rule."),
+      "The job waits until that reason no longer holds.",
+      "You can correct it in the pod template, or ask an administrator."),
 
   // Its queue is at its limit or above its share.
   AT_LIMIT(RefusalKind.QUEUE_LIMIT,
       "Queue %s has too little left of its limit, which applies even if nodes are free.",
-      "The job can start when other pods of that queue end.",
-      "You can stop some of them, or ask an administrator to raise the limit."),
+      "The job cannot start before other pods of that queue end, or give up what is reserved for them.",
+      "You can wait, or ask an administrator to raise the limit in the Queue."),
   AT_QUOTA(RefusalKind.QUEUE_LIMIT,
       "Queue %s has too little left of its guaranteed quota, and a non-preemptible job may not borrow more.",
-      "The job can start when other non-preemptible pods of that queue end.",
+      "It cannot start before other such pods of that queue end, or give up what is reserved for them.",
       Common.RAISE_QUOTA_OR_BORROW),
   LARGER_THAN_LIMIT(RefusalKind.QUEUE_LIMIT,
       "The job alone requests more than the limit of queue %s.",
@@ -121,24 +131,24 @@ public enum WaitMessage {
   SURGE(RefusalKind.QUEUE_LIMIT,
       "Queue %s has too little left of its %s for this extra pod of a rolling update.",
       "The old pods stay until it runs, so the update is stuck until the queue has room.",
-      "You can set maxSurge: 0 and maxUnavailable: 1 in the Deployment."),
+      "You can set maxSurge: 0 and maxUnavailable: 1 in the Deployment, which then runs one replica short during an update."),
   RECLAIM_ABOVE_QUOTA(RefusalKind.QUEUE_LIMIT,
       "Queue %s uses %s for non-preemptible pods, and %s more would exceed its quota of %s.",
       "The job can start when some of those pods end.",
       Common.RAISE_QUOTA_OR_BORROW),
   ABOVE_SHARE(RefusalKind.ABOVE_SHARE,
-      "Queue %s uses %s, and %s more would exceed its fair share of %s, so the job cannot reclaim capacity by evicting the jobs of "
-          + "other queues.",
-      Common.WHEN_FREE,
-      "You can %s."),
+      "No other team's job is evicted for it, since its queue is not entitled to that much while the cluster is this busy.",
+      "It still starts when running pods free enough capacity.",
+      "Queue %s uses %s, and %s more would exceed its fair share of %s, so the job cannot reclaim; %s."),
   ONLY_A_LOAN(RefusalKind.ONLY_A_LOAN,
-      "The job exceeds its queue's guaranteed quota, which restricts what it may evict. Queue %s would get %s only as a loan, and %s.",
-      Common.WHEN_FREE,
+      "The job exceeds its own queue's guaranteed quota, so it may not evict the other teams' jobs that are running now. Queue %s "
+          + "would get %s only as a loan, and %s.",
+      "The job starts when running pods free enough capacity, and may itself be evicted later.",
       "You can %s."),
   OWNER_WAITS(RefusalKind.OWNER_WAITS,
       "No pod is evicted for the job, because it would borrow room that queue %s waits for.",
       "That queue is within its guaranteed quota and goes first; this job starts when more capacity comes free.",
-      "You can wait for pods to end, or ask an administrator to raise the quota."),
+      "You can wait for pods to end, or ask an administrator to raise the quota of the job's own queue."),
   OWNER_WAITS_FOR_PARENT(RefusalKind.OWNER_WAITS,
       "No pod is evicted for the job, because its parent queue would exceed its quota with room that queue %s waits for.",
       "That queue goes first; this job starts when more capacity comes free.",
@@ -148,15 +158,15 @@ public enum WaitMessage {
   BORROWERS_PROTECTED(RefusalKind.VICTIMS_PROTECTED,
       "Other queues' jobs have borrowed capacity, and may not be evicted yet.",
       "Queue %s can reclaim its %s from %s, when a borrower's %s ends.",
-      Common.NO_ACTION),
+      Common.WAIT_UNTIL_THEN),
   LOWER_PRIORITIES_PROTECTED(RefusalKind.VICTIMS_PROTECTED,
       "The jobs that it could evict have started too recently.",
       "The job can preempt from %s, when the minimum run time of a job with a lower priority ends.",
-      Common.NO_ACTION),
+      Common.WAIT_UNTIL_THEN),
   SEVERAL_PROTECTED(RefusalKind.VICTIMS_PROTECTED,
-      "The jobs that it could evict have started too recently.",
+      "The jobs that it could evict are still protected.",
       "The job can evict other pods from %s, when enough of them have had their minimum run time.",
-      Common.NO_ACTION),
+      Common.WAIT_UNTIL_THEN),
   OWN_DELAY(RefusalKind.EVICTIONS_DELAYED,
       "The job is set to wait before it evicts others.",
       "The job can evict other pods from %s, when its own preemptionDelay ends.",
@@ -174,7 +184,7 @@ public enum WaitMessage {
       "The job can reclaim its room from %s, when maxEvictionsPerMinute allows further evictions.",
       Common.NO_ACTION),
   EVICTIONS_PAUSED(RefusalKind.EVICTIONS_DELAYED,
-      "No pod is evicted for the job until %s, because %s.",
+      "Evicting other pods has not helped the job to start. No pod is evicted for the job until %s, because %s.",
       "It can still take free room before then.",
       "You can ask an administrator to look into that cause."),
   FURTHER_LOSSES(RefusalKind.EVICTIONS_DELAYED,
@@ -207,14 +217,15 @@ public enum WaitMessage {
       "It is repeated when the cluster changes.",
       "You can wait for pods to end, or submit a smaller job."),
   PODS_PINNED(RefusalKind.PODS_UNMOVABLE,
-      "The job would fit only if running pods moved to other nodes. The free room is fragmented, and a plan may not move %s of the "
-          + "pods in the way, one of which %s.",
+      "The job fits only if the scheduler restarts other pods on other nodes (a plan). The free room "
+          + "is fragmented, and a plan may not move %s of the pods in the way, one of which %s.",
       "The job starts when enough pods have ended.",
-      "You can use smaller pods, or %s."),
+      "You can wait, request less for each pod, or %s."),
   MOVES_LIMITED(RefusalKind.PODS_UNMOVABLE,
-      "The job would fit only if running pods moved to other nodes. The free capacity is spread over several nodes, and %s.",
+      "The job fits only if the scheduler restarts other pods on other nodes (a plan). The free "
+          + "capacity is spread over several nodes, and %s.",
       "The job starts when enough pods have ended.",
-      "You can use smaller pods, or %s."),
+      "You can wait, request less for each pod, or %s."),
 
   // Capacity is reserved.
   ROOM_WON(RefusalKind.ROOM_COMING_FREE,
@@ -248,11 +259,11 @@ public enum WaitMessage {
   TURN(RefusalKind.OWN_TURN,
       "Capacity is reserved for this job as it comes free.",
       "It is the job's turn, and it starts when the pods in its way have ended, at a time that is not known.",
-      "You can wait, or ask the owners of the pods on %s when they end."),
+      "You can wait; the owners of the pods on %s may know how long those will run."),
   HELD_FOR_TURN_WITH_START(RefusalKind.ROOM_HELD,
-      "Another job is ahead in line.",
-      "The free room is held for %s, whose turn it is, until %s.",
-      "If this job is short, it could start now with an activeDeadlineSeconds that ends before then."),
+      "Another job is ahead in line. The free room is held for %s, whose turn it is, until %s.",
+      "That job starts by then, and this one when further capacity comes free.",
+      "If this job is short, it could start now with an activeDeadlineSeconds in its pod template that stops it before that time."),
   HELD_FOR_TURN(RefusalKind.ROOM_HELD,
       "Another job is ahead in line. The free room is held for %s, whose turn it is.",
       "This job waits behind that one; its start is not known, so even a job with a deadline cannot use the room meanwhile.",
@@ -263,7 +274,7 @@ public enum WaitMessage {
       Common.WAIT_OR_ADD_NODES),
   HELD_FOR_REPLACEMENT(RefusalKind.ROOM_HELD,
       "Another workload is replacing a pod. The free room is held for %s.",
-      "This job starts when other capacity comes free, or if the replacement does not come within a few minutes.",
+      "This job starts when other capacity comes free, or if the replacement fails to come.",
       Common.WAIT_OR_ADD_NODES),
   HELD_FOR_NEW_NODES(RefusalKind.ROOM_HELD,
       "The free room is held for %s, whose other nodes are starting, until %s at the latest.",
@@ -316,7 +327,9 @@ public enum WaitMessage {
     static final String WAIT_OR_ADD_NODES = "You can wait for pods to end, or ask an administrator for more nodes.";
     static final String WAIT_OR_REQUEST_LESS = "You can wait for pods to end, or request less.";
     static final String RAISE_QUOTA_OR_BORROW =
-        "You can ask an administrator to raise the quota, or accept evictions with the label kai.scheduler/preemptibility: preemptible.";
+        "You can ask an administrator to raise the quota, or accept evictions: label the workload "
+            + "kai.scheduler/preemptibility: preemptible, or set that in its PodGroup.";
+    static final String WAIT_UNTIL_THEN = "You can wait until then.";
   }
 
   private final RefusalKind kind;
@@ -343,7 +356,7 @@ public enum WaitMessage {
 
   /** Returns a text with further words at the end of its second part, before the full stop. */
   public static String qualifyEnd(String text, String words) {
-    int end = text.lastIndexOf(". ");
+    int end = text.contains(". ") ? text.lastIndexOf(". ") : text.length();
     return text.substring(0, end) + words + text.substring(end);
   }
 }

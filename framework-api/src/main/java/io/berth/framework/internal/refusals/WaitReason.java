@@ -95,9 +95,8 @@ public record WaitReason(List<Entry> entries, String ofHold) {
     Refusal first = deciding().orElseThrow();
     String lack = first.kind().presumesShortage() ? shortage() : "";
     // A pause of the job's evictions can last for hours, so it is stated even if another cause decides.
-    String pause = of(Remedy.EVICTION).filter(answer -> answer.kind().isTimed() && !answer.equals(first))
-        .map(answer -> " " + answer.sentence()).orElse("");
-    return lack + first.sentence() + pause;
+    return lack + of(Remedy.EVICTION).filter(answer -> answer.kind().isTimed() && !answer.equals(first))
+        .map(pause -> WaitMessage.qualifyEnd(first.sentence(), "; " + pause.clause())).orElse(first.sentence());
   }
 
   /** The words have no figures, and are the same for a full and a fragmented cluster, since each change of a message costs a write. */

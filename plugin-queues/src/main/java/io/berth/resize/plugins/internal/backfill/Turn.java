@@ -288,7 +288,7 @@ final class Turn {
     Instant now = handle.timers().now();
     if (!now.isBefore(expiry())) {
       ends.giveUpOn(awaited.values());
-      return new End(state == State.FREE ? "it has not started in its room" : "no awaited pod has ended in time");
+      return new End(state == State.FREE ? "it has not started although its capacity was free" : "no awaited pod has ended in time");
     }
     if (state != State.OBSTRUCTED) {
       obstructedAt = departed.isEmpty() ? now : lastEndAt;

@@ -474,7 +474,7 @@ public final class Turns implements HeldRoom.TurnGiver {
       Turn.End end = job == null ? new Turn.End("it no longer waits for room") : turn.renew(job);
       if (end == null && holders.keySet().stream().anyMatch(turn::sharesRoomWith)) {
         List<Turn> earlier = List.copyOf(holders.keySet());
-        end = new Turn.End("it competes with an earlier turn now", NoTurn.until(() -> !turns.containsAll(earlier)));
+        end = new Turn.End("an earlier job needs the same capacity now", NoTurn.until(() -> !turns.containsAll(earlier)));
       }
       if (end == null) {
         holders.put(turn, requireNonNull(job));

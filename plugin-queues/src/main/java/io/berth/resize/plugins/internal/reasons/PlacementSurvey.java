@@ -22,6 +22,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -225,9 +226,11 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (reason != null && hold != null) {
       return HoldMessages.explain(hold, reason);
     }
-    return wait.stage() == PodWait.Stage.PRE_ENQUEUE && wait.isHeldBy(PodGroupSource.GANG_SCHEDULING)
-        ? WaitMessage.GANG_INCOMPLETE.text()
-        : "";
+    if (wait.stage() != PodWait.Stage.PRE_ENQUEUE || !wait.isHeldBy(PodGroupSource.GANG_SCHEDULING)) {
+      return "";
+    }
+    boolean lacksPods = handle.podGroups().of(wait.pod()) instanceof IndexedGroup gang && gang.missingQuorum(wait.pod()) != null;
+    return (lacksPods ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_BLOCKED).text();
   }
 
   @Override

@@ -52,7 +52,7 @@ public final class ReclaimRefusals {
       return "wait for pods to end";
     }
     String whose = toRaise.equals(List.of(ownQueue)) ? "" : " of " + Figures.named("queue", toRaise, toRaise.size());
-    return "wait for pods to end, or ask an administrator to raise the quota" + whose;
+    return "wait for pods to end, or raise the quota" + whose;
   }
 
   /** A queue that stays within its quota lacks its share only because the cluster is too small, so a higher quota would not help it. */

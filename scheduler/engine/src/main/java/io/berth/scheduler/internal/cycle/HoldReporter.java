@@ -14,7 +14,7 @@ import org.slf4j.event.Level;
 final class HoldReporter implements BlockedPods.Reporter {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.HeldPods");
-  /** A stored format: a new leader keeps a condition that has its own text before these words. */
+  /** A stored format: a new leader keeps the time of a condition that has the same hold before these words. */
   private static final String SINCE = " (since ";
 
   private final CycleContext context;
@@ -55,22 +55,20 @@ final class HoldReporter implements BlockedPods.Reporter {
       DecisionLog.at(Level.INFO, LOG, context.timers())
           .log("pod {} is {}", pod.key(), withSince(wait, wait.message()).replaceAll("[\\p{Cc}\\p{Cf}]", " "));
     }
+    String earlier = statuses.messageOfEarlierRun(pod);
+    // Another release may have introduced the same hold with other words.
+    String message =
+        earlier.contains(wait.message() + SINCE) ? text + earlier.substring(earlier.lastIndexOf(SINCE)) : withSince(wait, text);
     // A pod with scheduling gates keeps the reason SchedulingGated, which the API server has set.
-    if (pod.schedulingGates().isEmpty() && !isShownSinceEarlierRun(pod, wait, text)) {
+    if (pod.schedulingGates().isEmpty() && !message.equals(earlier)) {
       if (withEvent) {
         renew(wait, text);
       }
-      statuses.held(pod, withSince(wait, text), onFailure);
+      statuses.held(pod, message, onFailure);
       if (context.refusals().reasonOf(wait).beforeHold().isPresent()) { // observers know the hold's own reason already
         context.observer().reasonChanged(pod, text);
       }
     }
-  }
-
-  /** Earlier releases wrote the reason of a hold without plain words before it. Such a condition keeps its time too. */
-  private boolean isShownSinceEarlierRun(PodInfo pod, PodWait wait, String text) {
-    return statuses.isHeldSinceEarlierRun(pod, text + SINCE)
-        || (statuses.isHeldSinceEarlierRun(pod, wait.message() + SINCE) && context.refusals().reasonOf(wait).beforeHold().isEmpty());
   }
 
   @Override

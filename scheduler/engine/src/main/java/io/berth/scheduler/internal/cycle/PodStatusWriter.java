@@ -69,10 +69,9 @@ final class PodStatusWriter {
     patches.write(pod, new PodStatusPatch(List.of(newCondition(pod, HELD, message)), null), onFailure);
   }
 
-  /** Returns whether a scheduler before this one has written a hold whose message starts with this cause. */
-  boolean isHeldSinceEarlierRun(PodInfo pod, String cause) {
-    PodCondition old = PodConditions.find(pod.pod(), POD_SCHEDULED);
-    return !lastReasons.containsKey(pod.uid()) && old != null && old.getMessage() != null && old.getMessage().startsWith(cause);
+  /** Returns the message that a scheduler before this one has written, or the empty string. */
+  String messageOfEarlierRun(PodInfo pod) {
+    return lastReasons.containsKey(pod.uid()) ? "" : messageOf(pod);
   }
 
   private PodCondition newCondition(PodInfo pod, String reason, String message) {
