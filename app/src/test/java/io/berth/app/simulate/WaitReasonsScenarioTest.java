@@ -246,6 +246,18 @@ class WaitReasonsScenarioTest {
     assertThat(message(report(nodes(1).queue("a", 8).at("0s", invalid).until("1m")))).contains("the gang cannot be tried yet");
   }
 
+  @ParameterizedTest
+  @CsvSource({"30s, no pods are being moved for it yet", "3m, has found no pods to move for it"})
+  void withoutQueuesThePlannersAnswerOpensTheMessage(String until, String words) {
+    Ran ran = new Sample().add("{apiVersion: v1, kind: Node, metadata: {name: n0}, status: {allocatable: {cpu: 1}}}")
+        .add("""
+            {apiVersion: v1, kind: Pod, metadata: {name: me},
+             spec: {containers: [{name: c, image: x, resources: {limits: {cpu: 2}}}]}}""")
+        .simulate("--config=../examples/config/opsche.yaml", "--until", until);
+
+    assertThat(ran.out()).containsSubsequence("The job fits on no node", words, "It is tried again", "0/1 nodes are available");
+  }
+
   @Test
   void aDeferredResizeNamesWhatItsNodeLacks() throws IOException {
     GpuStory story = lent(job("x", "b", 1).cpus(60)).at("0s", notebook("me", "a", 1)).step("20m", "resize: pod/me-0, requests: {cpu: 16}");

@@ -173,7 +173,8 @@ final class FailureTrigger implements Trigger {
       return noPlan(pod);
     }
     refusals.planned(pod);
-    return new PostFilterResult(Status.of(Code.SUCCESS, "plan: making room on node " + own.to()), NominatingInfo.NOOP);
+    String message = "plan: making room on node " + own.to() + "; the pod starts when the pods in its way have left, and needs no action";
+    return new PostFilterResult(Status.of(Code.SUCCESS, message), NominatingInfo.NOOP);
   }
 
   private void ended(PodInfo pod, PlanState outcome) {

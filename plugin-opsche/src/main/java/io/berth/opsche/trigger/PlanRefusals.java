@@ -34,7 +34,7 @@ final class PlanRefusals {
   private static final String TERMINATING = "terminating";
   private static final String YOUNG = "young";
   static final int LISTED_PODS = 20;
-  static final Refusal NO_PLAN = Refusal.of(RefusalKind.NO_PLAN, SEARCHED, "No placement plan makes room for the job.")
+  static final Refusal NO_PLAN = WaitMessage.NO_PLAN.refusal(SEARCHED)
       .withClause("no placement plan makes room for the pod.");
 
   private final Handle handle;
@@ -136,7 +136,7 @@ final class PlanRefusals {
   }
 
   private static Refusal withoutPlan(String subject, String clause) {
-    return Refusal.of(RefusalKind.NO_PLAN, subject, "The job has no plan: " + clause).withClause(clause);
+    return WaitMessage.NO_PLAN_YET.refusal(subject, clause.endsWith(".") ? clause : clause + ".").withClause(clause);
   }
 
   private Optional<Refusal> last(PodInfo pod) {

@@ -81,7 +81,7 @@ public enum RefusalKind {
     };
   }
 
-  /** Returns whether the kind can open a message. That a search has found nothing is no cause of a wait by itself. */
+  /** Returns whether the kind explains a wait. That a search has found nothing is no cause of a wait by itself. */
   boolean isCause() {
     return this != NO_VICTIMS && this != NO_PLAN;
   }

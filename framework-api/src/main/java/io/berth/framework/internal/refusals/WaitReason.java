@@ -115,7 +115,9 @@ public record WaitReason(List<Entry> entries, String ofHold) {
    * @param endsWithClause whether the cycle's text ends with the answer of a PostFilter plugin, so that a comma follows it
    */
   public String message(String ofCycle, boolean endsWithClause) {
-    String message = deciding().filter(first -> first.kind().isCause()).map(first -> summary() + " ").orElse("") + ofCycle;
+    // Without queues or backfill, nothing finds the cause, and the planner's answer is all that is known.
+    boolean hasSummary = deciding().filter(first -> first.kind().isCause() || first.kind() == RefusalKind.NO_PLAN).isPresent();
+    String message = (hasSummary ? summary() + " " : "") + ofCycle;
     String separator = endsWithClause ? ", " : ". ";
     for (Remedy remedy : WITH_CLAUSES) {
       String clause = of(remedy).map(this::clauseOf).orElse("");
