@@ -266,6 +266,17 @@ class ServiceControllersScenarioTest {
     assertThat(outcome.starts("llm")).containsExactly(0, 10, 20);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {5, 12})
+  void aRestartRemembersATerminatingHeirOfAPartOfAPlace(int minuteOfRestart) throws IOException {
+    String allAtOnce = "rollingUpdate: {maxSurge: 0, maxUnavailable: 2}";
+    GpuStory story = new GpuStory().node(32, "").queue("serving", 6).add(quotaOfService(7)).at("0s", llm(Style.NO_SURGE, 1, 4, 600))
+        .apply("10m", llm(Style.NO_SURGE, 2, 3, 600).strategy(allAtOnce))
+        .apply("11m", llm(Style.NO_SURGE, 2, 3, 600).strategy(allAtOnce).spec(NEW_VERSION)).at("13m", notebook("book", "serving", 1));
+
+    assertThat(GpuOutcome.withRestart(Duration.ofMinutes(minuteOfRestart), story, "19m", folder).starts("book")).containsExactly(13);
+  }
+
   /** The kubelet grants a resize while no scheduler runs, so no scheduler can keep it from held CPUs. */
   @Test
   void aReplicaReclaimsElsewhereIfTheKubeletHasGivenItsCpusToAResize() throws IOException {

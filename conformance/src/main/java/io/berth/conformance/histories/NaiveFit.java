@@ -1,5 +1,6 @@
 package io.berth.conformance.histories;
 
+import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
@@ -81,7 +82,7 @@ final class NaiveFit {
 
   /**
    * With the theme {@code waits}, a winner may start before the other winners of its node, if all of them fit once the leaving pods have
-   * gone. {@link WaitsTheme} checks that none of them starts late for it. After a change, the room may not suffice for all equals.
+   * gone. {@link WaitsTheme} checks that no waiter starts late for it. After a change or fault, the room may not suffice for all equals.
    */
   private boolean leavesNomineesTheirRoom(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
     if (themes.stream().noneMatch(WaitsTheme.Run.class::isInstance)) {
@@ -93,10 +94,14 @@ final class NaiveFit {
         .forEach(other -> leaving.add(other.uid()));
     List<Promise> own = evictions.held().stream().filter(promise -> promise.room.winners().stream()
         .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node.name()))).toList();
-    if (own.stream().anyMatch(promise -> promise.excuse() != null)) {
+    if (own.stream().anyMatch(promise -> promise.has(Excuse.CHANGE) || promise.has(Excuse.FAULT) || promise.has(Excuse.RESTART))) {
       nominees.stream().filter(other -> other.priority() == pod.priority()).forEach(other -> leaving.add(other.uid()));
     }
-    return !own.isEmpty() && without(withNominees, leaving).objectionOfNode(pod, node) == null;
+    boolean hasWaiter = evictions.held().stream().anyMatch(promise -> promise.room.victims().isEmpty()
+        && promise.room.winners().stream().anyMatch(winner -> winner.nodeName().equals(node.name())));
+    List<PodInfo> counted = nominees.stream().filter(other -> !leaving.contains(other.uid())).toList();
+    return !own.isEmpty() && hasWaiter && without(withNominees, leaving).objection(pod, node) == null
+        && objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
   }
 
   /**

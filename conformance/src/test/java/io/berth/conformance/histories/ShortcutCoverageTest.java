@@ -17,6 +17,7 @@ import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.Fixtures;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -67,10 +68,15 @@ final class ShortcutCoverageTest {
         .enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
     Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).strict().singleThreaded(time, time.executor()).build();
     ShortcutCheck.set(scheduler.room(), true);
-    ShortcutCheck.observe(scheduler.room(), this::ran);
     cluster.createAll(
-        List.of(Fixtures.node("n").obj(), KaiQueue.of("team", ""), Fixtures.pod("p").label("kai.scheduler/queue", "team").obj()));
+        List.of(Fixtures.node("n").obj(), KaiQueue.of("team", "")));
     scheduler.start();
+    Pod replica = Fixtures.pod("db-0").label("kai.scheduler/queue", "team").ownerReference("apps/v1", "StatefulSet", "db").on("n").obj();
+    cluster.createAll(List.of(replica));
+    time.advance(Duration.ofSeconds(1));
+    cluster.delete(replica);
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    cluster.createAll(List.of(Fixtures.pod("later").label("kai.scheduler/queue", "team").obj()));
     time.advance(Duration.ofSeconds(1));
   }
 

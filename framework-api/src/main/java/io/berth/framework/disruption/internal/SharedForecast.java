@@ -5,11 +5,10 @@ import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.resource.Resources;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,16 +16,16 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one {@link RoomForecast} that serves all preemptors. It keeps the seat of each waiting pod, or that it got none. The seats are forgotten
- * when more room is coming free, or a pod arrives that goes before others. Each request takes some of the room, so every answer is checked
- * against the present cluster:
+ * when a pod arrives that goes before others. The room changes with each request, so every answer is checked against the present cluster:
  *
  * <ol>
- *   <li>A pod with a seat gets it if a trial on that node confirms it.
+ *   <li>A pod with a seat gets it if a trial on that node confirms it. If the room has grown, all earlier pods must have seats too.
  *   <li>A pod without one gets none if no node has the resources for it, beside the seats of the pods before it.
- *   <li>Otherwise the forecast is repeated with the known seats, which spares their pods the search for a node.
+ *   <li>Otherwise the forecast is repeated. Unless the room has grown, the known seats spare their pods the search for a node.
  *   <li>If that finds room while an earlier pod has none, the room may have grown, and is shared out anew.
  * </ol>
  *
@@ -41,6 +40,8 @@ final class SharedForecast {
   private Map<String, PodInfo> known = Map.of();
   private List<PodInfo> countedOn = List.of();
   private int lowestPriority = Integer.MAX_VALUE;
+  /** Whether more room is coming free than was shared out. */
+  private boolean hasGrown;
   private Instant expiry = Instant.MIN;
 
   SharedForecast(Handle handle) {
@@ -66,38 +67,45 @@ final class SharedForecast {
   }
 
   private Optional<PodInfo> fromKnownSeats(PodInfo pod, List<PodInfo> gone, Function<Map<String, PodInfo>, RoomForecast> forecastFrom) {
-    if (handle.timers().now().isBefore(expiry) && isSameRoom(gone)) {
+    List<PodInfo> added = handle.timers().now().isBefore(expiry) ? addedIn(gone) : null;
+    if (added != null) {
       countedOn = gone;
-      Optional<PodInfo> confirmed = knownSeatOf(pod).filter(placed -> fitsWithoutNeighbours(placed, gone));
-      if (confirmed.isPresent()) {
+      hasGrown = hasGrown || !added.stream().allMatch(other -> handle.room().isVictim(other) && staysFull(other.nodeName(), gone));
+      Optional<PodInfo> confirmed =
+          knownSeatOf(pod).filter(placed -> (!hasGrown || areAllSeatedBefore(pod)) && fitsWithoutNeighbours(placed, gone));
+      if (confirmed.isPresent() || (known.containsKey(pod.uid()) && lacksResources(pod, gone))) {
         return confirmed;
       }
-      if (known.containsKey(pod.uid()) && lacksResources(pod, gone)) {
-        return Optional.empty();
-      }
-      Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(known), pod, gone);
-      if (seat.isEmpty() || before(pod).noneMatch(other -> other.nodeName().isEmpty())) {
-        return seat;
+      if (!hasGrown) {
+        Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(known), pod, gone);
+        if (seat.isEmpty() || areAllSeatedBefore(pod)) {
+          return seat;
+        }
       }
     }
     Optional<PodInfo> seat = runAndKeep(forecastFrom.apply(Map.of()), pod, gone);
     expiry = handle.timers().now().plus(KEPT_FOR);
+    hasGrown = false;
     return seat;
   }
 
+  private boolean areAllSeatedBefore(PodInfo pod) {
+    return before(pod).noneMatch(other -> other.nodeName().isEmpty());
+  }
+
   /**
-   * Returns whether these pods leave the room that was shared out. An earlier preemptor with slower victims may have counted on pods that
-   * this one does not wait for. Further victims change nothing if their winners take their room.
+   * Returns the pods that the last answer did not count on, or {@code null} if it counted on others too. That happens if its preemptor had
+   * slower victims.
    */
-  private boolean isSameRoom(List<PodInfo> gone) {
-    Map<String, PodInfo> added = new HashMap<>(2 * gone.size());
+  private @Nullable List<PodInfo> addedIn(List<PodInfo> gone) {
+    Map<String, PodInfo> added = new LinkedHashMap<>(2 * gone.size());
     gone.forEach(pod -> added.put(pod.uid(), pod));
     for (PodInfo earlier : countedOn) {
       if (added.remove(earlier.uid()) == null && RoomTracker.latest(handle, earlier) != null) {
-        return false;
+        return null;
       }
     }
-    return added.values().stream().allMatch(pod -> handle.room().isVictim(pod) && staysFull(pod.nodeName(), gone));
+    return List.copyOf(added.values());
   }
 
   /** Returns whether the winners and the seats on a node leave too little for any further pod. */
@@ -107,12 +115,16 @@ final class SharedForecast {
     gone.stream().filter(pod -> pod.nodeName().equals(name) && room.isPlaced(pod)).forEach(spare::remove);
     known.values().stream().filter(pod -> pod.nodeName().equals(name) && needsItsSeat(pod)).forEach(pod -> spare.add(pod, name));
     NodeInfo node = handle.planning().currentSnapshot().node(name);
-    return node == null || oneOfEachSize(known.values().stream()).noneMatch(pod -> spare.mayFit(pod).test(node));
+    if (node == null || oneOfEachSize(known.values().stream()).noneMatch(pod -> spare.mayFit(pod).test(node))) {
+      return true;
+    }
+    return oneOfEachSize(known.values().stream().filter(this::needsItsSeat)) // the count knows neither devices nor constraints
+        .noneMatch(pod -> fitsWithoutNeighbours(pod.withNodeName(name), gone));
   }
 
   private static Stream<PodInfo> oneOfEachSize(Stream<PodInfo> pods) {
-    Set<Resources> sizes = new HashSet<>();
-    return pods.filter(pod -> sizes.add(pod.resources().incoming()));
+    Set<List<?>> sizes = new HashSet<>();
+    return pods.filter(pod -> sizes.add(List.of(pod.resources().incoming(), pod.pod().getSpec().getResourceClaims())));
   }
 
   private Optional<PodInfo> knownSeatOf(PodInfo pod) {

@@ -45,6 +45,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
@@ -114,44 +115,50 @@ final class LostReplicas {
 
   /** Adds the replicas that have begun to terminate before this scheduler could see it, and their heirs. Call it before the first cycle. */
   void takeOver() {
-    Map<String, Vacancy> stored = vacancies.all().collect(Collectors.toMap(place -> place.pod.uid(), place -> place));
+    Set<Vacancy> stored = vacancies.all().collect(Collectors.toSet());
     for (PodInfo old : queues.planned().leaving()) {
       Replica replica = controllers.replicaOf(old);
       if (replica != null && old.terminating() && !Evictor.isMarked(old) && lostMembers.serves(old)) {
         lost(replica, old);
       }
     }
-    Predicate<Vacancy> isRebuilt = place -> !stored.containsKey(place.pod.uid());
+    Predicate<Vacancy> isRebuilt = place -> !stored.contains(place);
+    restoreHeirs();
     fillWithLostHeirs(isRebuilt);
     List<PodInfo> candidates = possibleHeirs();
-    candidates.forEach(pod -> heirs.fill(pod, isRebuilt));
-    restoreHeirs(stored);
+    candidates.forEach(pod -> heirs.fillWithRest(pod, isRebuilt));
     vacancies.services().forEach(service -> hold(needed.renew(service)));
     candidates.forEach(this::fillIfStateIsOutdated);
   }
 
   /** After two quick changes, the heir of a terminating pod has left a vacancy too. */
   private void fillWithLostHeirs(Predicate<Vacancy> isEligible) {
-    Map<Replica, Vacancy> firstLosses = vacancies.all().filter(isEligible).collect(
-        Collectors.toMap(place -> place.replica, place -> place, BinaryOperator.minBy(Comparator.comparingLong(Vacancy::secondOfLoss))));
+    Map<Replica, Vacancy> firstLosses = firstLossesAmong(vacancies.all().filter(isEligible));
     List<Vacancy> ofHeirs = vacancies.all()
         .filter(place -> Stream.ofNullable(firstLosses.get(place.replica)).anyMatch(first -> first.precedes(place.pod)))
         .sorted(Comparator.comparing(place -> creationOf(place.pod))).toList();
     for (Vacancy later : ofHeirs) {
-      heirs.fill(later.pod, place -> isEligible.test(place) && place.precedes(later.pod) && !later.precedes(place.pod));
+      heirs.fillWithRest(later.pod, place -> isEligible.test(place) && place.precedes(later.pod) && !later.precedes(place.pod));
     }
+  }
+
+  private static Map<Replica, Vacancy> firstLossesAmong(Stream<Vacancy> places) {
+    BinaryOperator<Vacancy> earlier = BinaryOperator.minBy(Comparator.comparingLong(Vacancy::secondOfLoss));
+    return places.collect(Collectors.toMap(place -> place.replica, place -> place, earlier, LinkedHashMap::new));
   }
 
   private static Instant creationOf(PodInfo pod) {
     return PodAges.creationOf(pod.pod()).orElse(Instant.MIN);
   }
 
-  private void restoreHeirs(Map<String, Vacancy> byOldUid) {
+  private void restoreHeirs() {
+    Map<String, Vacancy> byOldUid = vacancies.all().collect(Collectors.toMap(place -> place.pod.uid(), place -> place));
     for (StoredHeir entry : storedHeirs) {
       Vacancy place = byOldUid.get(entry.oldUid());
-      Charge<Replica> heir = pods.charge(entry.uid());
-      if (place != null && heir != null && sizes.hasRoom(heir.pod())) {
-        vacancies.fill(place, heir.pod(), entry.part());
+      Optional<PodInfo> heir = Optional.ofNullable(pods.charge(entry.uid())).map(Charge::pod).filter(sizes::hasRoom)
+          .or(() -> Optional.ofNullable(byOldUid.get(entry.uid())).map(ofLostHeir -> ofLostHeir.pod));
+      if (place != null && heir.isPresent()) {
+        vacancies.fill(place, heir.get(), entry.part());
       }
     }
     storedHeirs.clear();
@@ -159,8 +166,9 @@ final class LostReplicas {
 
   /** Returns the placed pods that were created after a loss in their position, youngest first, and the winners. */
   private List<PodInfo> possibleHeirs() {
-    Stream<PodInfo> placed = vacancies.all().map(each -> each.replica).distinct().flatMap(replica -> pods.charges(replica).stream())
-        .filter(Charge::allocated).map(Charge::pod).filter(pod -> vacancies.openTo(pod).anyMatch(each -> each.precedes(pod)))
+    Stream<PodInfo> placed = firstLossesAmong(vacancies.all()).values().stream()
+        .flatMap(first -> pods.charges(first.replica).stream().filter(Charge::allocated).map(Charge::pod).filter(first::precedes))
+        .filter(pod -> vacancies.openTo(pod).anyMatch(each -> each.precedes(pod)))
         .sorted(Comparator.comparing(LostReplicas::creationOf).reversed());
     Stream<PodInfo> winners = handle.room().reservations().stream().flatMap(request -> request.placements().stream())
         .filter(LostReplicas::isPending).map(won -> won.pod().withNodeName(won.node()));

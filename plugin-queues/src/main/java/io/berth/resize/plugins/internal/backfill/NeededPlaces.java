@@ -61,6 +61,8 @@ final class NeededPlaces {
     final NavigableSet<Vacancy> heldForOtherSize = new TreeSet<>(Vacancy.OLDEST_FIRST);
     /** The rest of those places. */
     final NavigableSet<Vacancy> unwanted = new TreeSet<>(Vacancy.OLDEST_FIRST);
+    /** The room that the service needed beyond that of its pods when those places were chosen. */
+    BigDecimal need = BigDecimal.ZERO;
   }
 
   private static final class Position {
@@ -89,7 +91,7 @@ final class NeededPlaces {
     retried = new Batch(handle, Duration.ZERO, this::takeRetriedPods, retry);
     vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), unused -> new Service()).changedPlaces.add(place));
     vacancies.identifyWith(this::replicaUnlessSurplus);
-    ShortcutCheck.of(handle).addAudit(() -> services.values().forEach(this::audit));
+    ShortcutCheck.of(handle).addAudit(() -> services.forEach(this::audit));
   }
 
   @Nullable Replica replicaUnlessSurplus(PodInfo pod) {
@@ -250,7 +252,8 @@ final class NeededPlaces {
     }
     Vacancy oldest = held.isEmpty() ? unwanted.first() : held.first();
     QueueResource measure = oldest.measure();
-    BigDecimal lacking = sizes.neededBeside(oldest).subtract(vacancies.heldBeside(oldest).get(measure));
+    service.need = sizes.neededBeside(oldest);
+    BigDecimal lacking = service.need.subtract(vacancies.heldBeside(oldest).get(measure));
     while (!unwanted.isEmpty() && lacking.signum() > 0) {
       lacking = lacking.subtract(unwanted.first().room().get(measure));
       changed.add(holdOldestUnwanted(service));
@@ -283,7 +286,8 @@ final class NeededPlaces {
   }
 
   /** Compares each position with a matching from scratch. Otherwise the next renewal would hide a missed event. */
-  private void audit(Service service) {
+  private void audit(String name, Service service) {
+    Set<Vacancy> further = furtherPlacesFromScratch(name, service.need);
     service.positions.forEach((replica, position) -> {
       List<Vacancy> open =
           vacancies.of(replica.service()).stream().filter(place -> place.replica.equals(replica) && isOpen(place)).toList();
@@ -291,7 +295,7 @@ final class NeededPlaces {
       open.forEach(place -> fresh.setOpen(place, true));
       fresh.match(position.wanted - pods.charges(replica).size());
       for (Vacancy place : open) {
-        boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && service.heldForOtherSize.contains(place);
+        boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && further.contains(place);
         Vacancy.State expected = isFurther ? Vacancy.State.AWAITS_OTHER_SIZE : fresh.stateOf(place);
         if (place.state != expected) {
           ShortcutCheck.of(handle).fail("the vacancy of pod " + place.pod.key() + " is " + place.state + " instead of " + expected);
@@ -301,6 +305,19 @@ final class NeededPlaces {
         ShortcutCheck.of(handle).fail("the sum of the pods of " + replica.service() + " is outdated");
       }
     });
+  }
+
+  private Set<Vacancy> furtherPlacesFromScratch(String service, BigDecimal need) {
+    QueueAmounts held =
+        vacancies.of(service).stream().filter(Vacancy::isWanted).map(Vacancy::room).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    Set<Vacancy> further = new LinkedHashSet<>();
+    for (Vacancy place : vacancies.of(service)) {
+      if (isOpen(place) && !place.isWanted() && held.get(place.measure()).compareTo(need) < 0) {
+        further.add(place);
+        held = held.plus(place.room());
+      }
+    }
+    return further;
   }
 
   /** Returns the pending pods of a position that have won no room. */

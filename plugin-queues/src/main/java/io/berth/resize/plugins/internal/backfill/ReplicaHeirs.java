@@ -51,12 +51,22 @@ final class ReplicaHeirs {
         return;
       }
     }
-    fill(heir, place -> true);
+    fill(heir, vacancies.filledBy(heir), place -> true);
   }
 
-  /** A winner is filled in again when it gets its node, and then takes as much as before. */
-  void fill(PodInfo heir, Predicate<Vacancy> isEligible) {
-    List<Vacancy> former = vacancies.filledBy(heir);
+  /** Fills places with the part of the pod's demand that has filled none yet. */
+  void fillWithRest(PodInfo heir, Predicate<Vacancy> isEligible) {
+    if (vacancies.filledBy(heir).stream().allMatch(place -> restOf(heir).get(place.measure()).signum() > 0)) {
+      fill(heir, List.of(), isEligible);
+    }
+  }
+
+  private QueueAmounts restOf(PodInfo heir) {
+    return vacancies.filledBy(heir).stream().map(place -> place.partOf(heir.uid())).reduce(sizes.demandOf(heir), QueueAmounts::minus);
+  }
+
+  /** A winner is filled in again when it gets its node, and then takes as much as it had of its former places. */
+  private void fill(PodInfo heir, List<Vacancy> former, Predicate<Vacancy> isEligible) {
     List<Vacancy> own = vacancies.openTo(heir).filter(isEligible).filter(ReplicaHeirs::hasRoomToPassOn).toList();
     List<Vacancy> further = furtherPlacesOf(heir).filter(isEligible).toList();
     List<Vacancy> places = Stream.of(own, former, further).flatMap(List::stream).toList();
@@ -78,7 +88,7 @@ final class ReplicaHeirs {
   private void fillBestOf(List<Vacancy> places, PodInfo heir, BigDecimal most) {
     QueueResource measure = places.get(0).measure();
     BigDecimal allowance = most;
-    QueueAmounts lacking = sizes.demandOf(heir);
+    QueueAmounts lacking = restOf(heir);
     for (Vacancy place = bestOf(places, heir); place != null; place = bestOf(places, heir)) {
       moveToNodeOf(heir, place);
       vacancies.fill(place, heir, lacking);

@@ -102,8 +102,11 @@ final class ReplicaSizes {
   /** Returns whether the tally for the service of a place has missed a change. */
   boolean isMiscounted(Vacancy old) {
     Tally kept = byService.get(old.replica.service());
-    return kept != null && controllers.nextPodOf(old.replica, old.pod) != null
-        && kept.wanted == controllers.wantedBeside(old.replica, old.pod).count() && !kept.sum.equals(newTally(old, kept.wanted).sum);
+    if (kept == null || controllers.nextPodOf(old.replica, old.pod) == null) {
+      return false;
+    }
+    Tally fresh = newTally(old, controllers.wantedBeside(old.replica, old.pod).count());
+    return kept.wanted == fresh.wanted && !(kept.sum.equals(fresh.sum) && kept.uidsByClaims.equals(fresh.uidsByClaims));
   }
 
   /** Returns the room that the service of a place will need beyond that of its pods, or zero if its size does not change. */
