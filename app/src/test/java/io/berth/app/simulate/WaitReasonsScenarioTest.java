@@ -247,7 +247,7 @@ class WaitReasonsScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30s, no pods are being moved for it yet", "3m, has found no pods to move for it"})
+  @CsvSource({"30s, no pods are being moved for it now", "3m, has found no pods to move for it"})
   void withoutQueuesThePlannersAnswerOpensTheMessage(String until, String words) {
     Ran ran = new Sample().add("{apiVersion: v1, kind: Node, metadata: {name: n0}, status: {allocatable: {cpu: 1}}}")
         .add("""

@@ -319,7 +319,7 @@ public enum WaitMessage {
       "It is tried again when pods or nodes change.",
       "You can check its requests and rules against the reasons that follow."),
   NO_PLAN_YET(RefusalKind.NO_PLAN,
-      "The job fits on no node, and no pods are being moved for it yet. The job has no plan: %s",
+      "The job fits on no node, and no pods are being moved for it now. The job has no plan: %s",
       "It is tried again later, and when pods or nodes change.",
       "If that lasts, check its requests and rules against the reasons that follow."),
   TURN_LOST(RefusalKind.PASSED_OVER,
