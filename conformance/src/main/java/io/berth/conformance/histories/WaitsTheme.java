@@ -1,14 +1,17 @@
 package io.berth.conformance.histories;
 
+import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Node;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** Lets preemptors wait for terminating pods, and checks that they start when those have gone. It needs the theme {@code preemption}. */
 record WaitsTheme() implements Theme {
@@ -31,6 +34,8 @@ record WaitsTheme() implements Theme {
 
   static final class Run implements ThemeRun {
     private List<ThemeRun> themes = List.of();
+    /** The promises that have met no other change than the deletion of a pod. That takes no room, and is how a later wait begins. */
+    private final Set<Promise> onlyMetDeletions = new HashSet<>();
 
     @Override
     public void meet(List<ThemeRun> others) {
@@ -41,11 +46,28 @@ record WaitsTheme() implements Theme {
     public void unfit(World world, PodInfo pod) {
       KnownCluster known = world.known();
       for (Promise promise : EvictionChecks.among(themes).held()) {
-        if (known != null && promise.excuse() == null && isWaitOf(pod, promise.room)
+        if (known != null && isUndisturbed(promise) && isWaitOf(pod, promise.room)
             && promise.room.request().awaited().stream().allMatch(old -> isGone(old, known)) && !isKeptByTheme(known, promise.room)) {
           world.violated("wait", promise + ", but the pod does not start although the pods that it awaited have gone");
         }
       }
+    }
+
+    @Override
+    public void roomRequested(World world, Room room) {
+      EvictionChecks.among(themes).held().stream().filter(promise -> promise.excuse() == null).forEach(onlyMetDeletions::add);
+    }
+
+    @Override
+    public void before(Action action) {
+      if (EvictionChecks.isChange(action) && !(action instanceof Action.DeletePod || action instanceof WorkloadsTheme.ScaleDown)) {
+        onlyMetDeletions.clear();
+      }
+    }
+
+    private boolean isUndisturbed(Promise promise) {
+      return Stream.of(Excuse.values()).filter(promise::has)
+          .allMatch(excuse -> excuse == Excuse.CHANGE && onlyMetDeletions.contains(promise));
     }
 
     private static boolean isWaitOf(PodInfo pod, Room room) {
