@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,6 +152,18 @@ final class NaiveFit {
       return "is not there";
     }
     return objection(new Asked(world, Seen.by(known), gone, false), without(see(known), gone), read(pod), read(node));
+  }
+
+  /** Returns whether the node exists, and would reject the pod even without any running or nominated pod. */
+  boolean rejectsWhenEmpty(World world, KnownCluster known, Pod pod, String nodeName) {
+    Node node = known.node(nodeName);
+    if (node == null) {
+      return false;
+    }
+    Set<String> all = known.podsOn(nodeName).stream().map(other -> other.getMetadata().getUid()).collect(Collectors.toSet());
+    var asks = new Asked(world, Seen.by(known), all, false);
+    NaivePod alone = asking(asks.seen, read(pod), node);
+    return without(see(known), all).objection(alone, read(node)) != null || objectionOfThemes(asks, alone, read(node), List.of()) != null;
   }
 
   /** Whether the pod would certainly fit on the node if these pods were not there. */

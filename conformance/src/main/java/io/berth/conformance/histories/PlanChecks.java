@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
@@ -180,11 +181,23 @@ final class PlanChecks implements WorldObserver {
 
   @Override
   public void unfit(World here, PodInfo pod, KnownCluster known) {
-    if (args.mode() == Mode.SCHEDULING_FAILURE && plan == null && !isBlocked()) {
+    if (args.mode() == Mode.SCHEDULING_FAILURE && plan == null && !isBlocked() && mayRoomComeFree(known)) {
       mayAwaitRoom.add(pod.uid());
     } else {
       mayAwaitRoom.remove(pod.uid());
     }
+  }
+
+  private boolean mayRoomComeFree(KnownCluster known) {
+    return !evictions.held().isEmpty() || known.pods().stream().anyMatch(pod -> pod.getMetadata().getDeletionTimestamp() != null)
+        || hasUnreleasedClaim(known);
+  }
+
+  private static boolean hasUnreleasedClaim(KnownCluster known) {
+    Set<String> alive =
+        known.pods().stream().filter(pod -> !PodStates.isEnded(pod)).map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
+    return known.all(ResourceKind.RESOURCE_CLAIMS).stream().filter(claim -> claim.getStatus() != null)
+        .flatMap(claim -> claim.getStatus().getReservedFor().stream()).anyMatch(user -> !alive.contains(user.getUid()));
   }
 
   @Override
@@ -249,8 +262,7 @@ final class PlanChecks implements WorldObserver {
    * {@link EvictionChecks} judges that like any other.
    */
   private boolean waitsForAwayNode(Step step, KnownCluster known) {
-    Set<String> all = known.podsOn(step.to()).stream().map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
-    boolean isAway = fit.objectionWithout(world, known, step.pod().info().pod(), step.to(), all) != null;
+    boolean isAway = fit.rejectsWhenEmpty(world, known, step.pod().info().pod(), step.to());
     return isAway && evictions.held().stream().filter(promise -> promise.reservation.request().isResumed())
         .flatMap(promise -> promise.room.winners().stream()).anyMatch(winner -> winner.uid().equals(step.pod().uid()));
   }

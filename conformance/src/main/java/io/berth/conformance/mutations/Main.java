@@ -28,7 +28,7 @@ public final class Main {
         --threads N     how many histories run at once (the number of processors)
         --list          says what there is
 
-      One line for each mutation; the last line is "N found, M missed". Exit status: 0 all found, 1 some missed,
+      One line for each mutation; the last line is "N found, M missed, K left to tests". Exit status: 0 all found, 1 some missed,
       2 unusable arguments, or a mutation that no longer applies to the source.""";
 
   private static final int WIDEST = 220;
@@ -113,7 +113,7 @@ public final class Main {
           missed++;
         }
       }
-      out.println(found + " found, " + missed + " missed");
+      out.println(found + " found, " + missed + " missed, " + (mutations.size() - found - missed) + " left to tests");
       return missed == 0 ? 0 : 1;
     } finally {
       pool.shutdownNow();

@@ -36,7 +36,7 @@ public final class NominationFeature {
 
   private static void measure(NominatedDevices holds, SchedulerMetrics metrics) {
     Gauge current = metrics.gauge("berth_claim_nominations", "Nominated pods for which devices are held.");
-    Counter ended = metrics.counter("berth_claim_nominations_ended_total", "NominatedDevices of devices that have ended.", "result");
+    Counter ended = metrics.counter("berth_claim_nominations_ended_total", "Holds of devices that have ended.", "result");
     current.set(0);
     holds.addListener(
         (before, after, reason) -> {
