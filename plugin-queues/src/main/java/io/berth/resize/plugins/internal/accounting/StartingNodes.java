@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +36,9 @@ public final class StartingNodes {
 
   private final Handle handle;
   private final QueueAccounting accounting;
+  /** The young nodes that offer no GPUs yet. */
   private final Map<String, Entry> young = new TreeMap<>();
+  private final Set<String> finished = new HashSet<>();
   private @Nullable Consumer<String> onStart;
 
   private enum Stage { REGISTERED, OPEN, OFFERS_GPUS }
@@ -69,11 +72,19 @@ public final class StartingNodes {
     String name = node.getMetadata().getName();
     Entry known = young.remove(name);
     if (!exists || !NodeStates.isYoung(node, handle.timers().now())) {
+      finished.remove(name);
+      return;
+    }
+    if (finished.contains(name)) {
       return;
     }
     Stage before = known == null ? Stage.REGISTERED : known.stage;
     Stage reached = Collections.max(List.of(before, stageOf(node)));
-    young.put(name, new Entry(node, Type.of(NodeInfo.of(node)), reached));
+    if (reached == Stage.OFFERS_GPUS) {
+      finished.add(name);
+    } else {
+      young.put(name, new Entry(node, Type.of(NodeInfo.of(node)), reached));
+    }
     if (onStart != null && reached != before && handle.planning().isSynced()) {
       onStart.accept(name);
     }
@@ -121,7 +132,7 @@ public final class StartingNodes {
   private Stream<Entry> unfinished() {
     Instant now = handle.timers().now();
     young.values().removeIf(entry -> !NodeStates.isYoung(entry.node, now));
-    return young.values().stream().filter(entry -> entry.stage != Stage.OFFERS_GPUS && NodeStates.mayBeStarting(entry.node, now));
+    return young.values().stream().filter(entry -> NodeStates.mayBeStarting(entry.node, now));
   }
 
   private boolean awaitsGpus(Entry entry, Set<Type> withGpus) {
