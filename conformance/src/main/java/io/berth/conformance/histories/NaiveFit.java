@@ -101,9 +101,8 @@ final class NaiveFit {
     boolean hasWaiter = evictions.held().stream().anyMatch(promise -> promise.room.victims().isEmpty()
         && promise.room.winners().stream().anyMatch(winner -> winner.nodeName().equals(node.name())));
     List<PodInfo> counted = nominees.stream().filter(other -> !leaving.contains(other.uid())).toList();
-    var question = new ThemeRun.Question(asks.seen, pod.bean(), node.bean(), counted, leaving, false);
     return !own.isEmpty() && hasWaiter && without(withNominees, leaving).objection(pod, node) == null
-        && themes.stream().allMatch(theme -> theme.lack(question) == null);
+        && objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
   }
 
   /**
