@@ -40,7 +40,7 @@ final class SharedForecast {
   private Map<String, PodInfo> known = Map.of();
   private List<PodInfo> countedOn = List.of();
   private int lowestPriority = Integer.MAX_VALUE;
-  /** Whether more room is coming free than was shared out. */
+  /** True if more room is coming free than was shared out. */
   private boolean hasGrown;
   private Instant expiry = Instant.MIN;
 
