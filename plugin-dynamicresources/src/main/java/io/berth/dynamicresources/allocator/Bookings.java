@@ -46,12 +46,6 @@ final class Bookings {
     return depth;
   }
 
-  /** The claim of the last choice. */
-  int lastClaim() {
-    Booking last = depth == 0 ? null : stack[depth - 1];
-    return last == null ? -1 : last.claim;
-  }
-
   /** A choice that has been taken back, and can be made again. */
   record Choice(int claim, Wish wish, int pool, int index) {}
 

@@ -135,11 +135,6 @@ final class SharedReach {
     return known.computeIfAbsent(nodeName, name -> new KnownPools(List.of()));
   }
 
-  /** How many nodes are remembered. */
-  int knownNodes() {
-    return known.size();
-  }
-
   /** The ids in order. */
   static List<PoolId> sorted(Set<PoolId> ids) {
     List<PoolId> list = new ArrayList<>(ids);

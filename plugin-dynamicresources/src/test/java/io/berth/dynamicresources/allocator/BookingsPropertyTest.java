@@ -11,7 +11,9 @@ import io.berth.framework.resource.ExactQuantity;
 import io.berth.testkit.SeededCases;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -24,6 +26,7 @@ class BookingsPropertyTest {
 
   private final Candidates candidates = new Candidates();
   private final Bookings bookings = new Bookings(ALL, candidates);
+  private final Deque<Integer> claimsOfChoices = new ArrayDeque<>();
   private int shares;
 
   @Test
@@ -48,14 +51,14 @@ class BookingsPropertyTest {
       ClaimState[] claims = prepare(bench, wanted);
       for (int step = 0; claims != null && step < 40; step++) {
         if (bookings.depth() > 0 && random.nextInt(3) == 0) {
-          bookings.undo(claims[bookings.lastClaim()]);
+          bookings.undo(claims[claimsOfChoices.pop()]);
         } else {
           choose(random, wanted, claims);
         }
         check(bench, slices, held, wanted, claims);
       }
       while (bookings.depth() > 0) {
-        bookings.undo(claims[bookings.lastClaim()]);
+        bookings.undo(claims[claimsOfChoices.pop()]);
         check(bench, slices, held, wanted, claims);
       }
       assertThat(candidates.isUntouched()).isTrue();
@@ -79,7 +82,7 @@ class BookingsPropertyTest {
 
   /** Any device for any request of a claim that is not before the one of the last choice. */
   private void choose(RandomGenerator random, List<ClaimToAllocate> wanted, ClaimState[] claims) {
-    int claim = Math.max(bookings.lastClaim(), random.nextInt(claims.length));
+    int claim = Math.max(claimsOfChoices.isEmpty() ? 0 : claimsOfChoices.element(), random.nextInt(claims.length));
     int request = random.nextInt(wanted.get(claim).requests().size());
     List<Wish> wishes = wanted.get(claim).requests().get(request).wishes();
     int alternative = random.nextInt(wishes.size());
@@ -98,6 +101,9 @@ class BookingsPropertyTest {
               && bookings.hasCapacity(claims[claim], wish, pool, index)
               && bookings.choose(claim, claims[claim], wish, pool, index, false);
       assertThat(bookings.depth()).isEqualTo(depth + (chosen ? 1 : 0));
+      if (chosen) {
+        claimsOfChoices.push(claim);
+      }
     } catch (SearchAborted e) {
       throw new AssertionError(e);
     }

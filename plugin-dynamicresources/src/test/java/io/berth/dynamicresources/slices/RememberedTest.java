@@ -78,10 +78,11 @@ class RememberedTest {
   @Test
   void nodesThatCameAndWentAreForgotten() {
     SharedReach reach = SharedReach.EMPTY;
+    KnownPools first = reach.known("first");
     for (int i = 0; i < SharedReach.MOST_KNOWN + 10; i++) {
       KnownPools known = reach.known("node-" + i);
       assertThat(reach.known("node-" + i)).isSameAs(known);
     }
-    assertThat(reach.knownNodes()).isLessThanOrEqualTo(SharedReach.MOST_KNOWN);
+    assertThat(reach.known("first")).isNotSameAs(first);
   }
 }

@@ -39,7 +39,6 @@ public final class QueueEvents {
       new ClusterEvent<>(EventResource.WILDCARD, ActionType.ALL, "UnschedulableTimeout");
 
   public static final ClusterEvent<PodInfo> ASSIGNED_POD_ADD = ClusterEvent.of(EventResource.ASSIGNED_POD, ActionType.ADD);
-  public static final ClusterEvent<PodInfo> ASSIGNED_POD_UPDATE = ClusterEvent.of(EventResource.ASSIGNED_POD, ActionType.UPDATE);
   public static final ClusterEvent<PodInfo> ASSIGNED_POD_DELETE = ClusterEvent.of(EventResource.ASSIGNED_POD, ActionType.DELETE);
   public static final ClusterEvent<PodInfo> UNSCHEDULED_POD_ADD = ClusterEvent.of(EventResource.UNSCHEDULED_POD, ActionType.ADD);
   public static final ClusterEvent<PodInfo> UNSCHEDULED_POD_UPDATE =
