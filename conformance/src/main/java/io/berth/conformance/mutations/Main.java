@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongFunction;
@@ -21,20 +22,21 @@ public final class Main {
 
       Puts small faults into the source, one at a time, and looks whether random histories find each: all mutations
       of conformance/mutants, or those that are named. The sources themselves are not touched. A history counts only
-      if it passes on the unchanged source. A mutation that names a test is left to that test.
+      if it passes on the unchanged source. A mutation that names a test class must make that class fail instead.
 
         --count N       how many histories are run until a mutation counts as missed (1000)
         --seed S        the first one's seed; the others follow (1)
         --threads N     how many histories run at once (the number of processors)
         --list          says what there is
 
-      One line for each mutation; the last line is "N found, M missed, K left to tests". Exit status: 0 all found, 1 some missed,
-      2 unusable arguments, or a mutation that no longer applies to the source.""";
+      One line for each mutation; the last line is "N found, M missed". Exit status: 0 all found, 1 some missed,
+      2 unusable arguments, a mutation that no longer applies to the source, or a test that fails without it.""";
 
   private static final int WIDEST = 220;
 
   private final Path root;
   private final PrintStream out;
+  private final NamedTests tests;
   private final Map<String, Long> numbers = new LinkedHashMap<>();
   private final List<String> names = new ArrayList<>();
   private boolean list;
@@ -42,6 +44,7 @@ public final class Main {
   private Main(Path root, PrintStream out) {
     this.root = root;
     this.out = out;
+    this.tests = new NamedTests(root);
     numbers.put("--count", 1000L);
     numbers.put("--seed", 1L);
     numbers.put("--threads", (long) Runtime.getRuntime().availableProcessors());
@@ -105,15 +108,13 @@ public final class Main {
       int found = 0;
       int missed = 0;
       for (Mutation mutation : mutations) {
-        if (!mutation.test().isEmpty()) {
-          out.println("left " + mutation.name() + " to " + mutation.test());
-        } else if (isFound(mutation, pool, threads)) {
+        if (isFound(mutation, pool, threads)) {
           found++;
         } else {
           missed++;
         }
       }
-      out.println(found + " found, " + missed + " missed, " + (mutations.size() - found - missed) + " left to tests");
+      out.println(found + " found, " + missed + " missed");
       return missed == 0 ? 0 : 1;
     } finally {
       pool.shutdownNow();
@@ -133,15 +134,21 @@ public final class Main {
   private boolean isFound(Mutation mutation, ExecutorService pool, int threads) throws IOException {
     Path scratch = root.resolve("conformance/target/mutants").resolve(mutation.name());
     try (Mutant mutant = Mutant.of(mutation, root, scratch)) {
-      LongFunction<String> question = Search.onlyIn(mutant.search(mutation.themes()), new FailureSearch(mutation.themes()));
-      Search.Found found = Search.first(question, number("--seed"), number("--count"), pool, threads);
-      String line =
-          found == null
-              ? "MISSED " + mutation.name() + ": " + number("--count") + " histories hold although " + mutation.what()
-              : "found " + mutation.name() + " by history " + found.history() + ": " + found.message().lines().findFirst().orElse("");
+      boolean namesTest = !mutation.test().isEmpty();
+      Optional<String> finder =
+          namesTest ? tests.firstFailure(mutation.test(), mutant.classes()) : firstFailingHistory(mutant, mutation.themes(), pool, threads);
+      String passing = namesTest ? Mutation.classOf(mutation.test()) + " passes" : number("--count") + " histories hold";
+      String line = finder.map(failure -> "found " + mutation.name() + " by " + failure)
+          .orElse("MISSED " + mutation.name() + ": " + passing + " although " + mutation.what());
       out.println(line.length() > WIDEST ? line.substring(0, WIDEST) + "..." : line);
-      return found != null;
+      return finder.isPresent();
     }
+  }
+
+  private Optional<String> firstFailingHistory(Mutant mutant, String themes, ExecutorService pool, int threads) {
+    LongFunction<String> question = Search.onlyIn(mutant.search(themes), new FailureSearch(themes));
+    return Optional.ofNullable(Search.first(question, number("--seed"), number("--count"), pool, threads))
+        .map(found -> "history " + found.history() + ": " + found.message().lines().findFirst().orElse(""));
   }
 
   private long number(String option) {

@@ -19,9 +19,11 @@ import javax.tools.ToolProvider;
 final class Mutant implements AutoCloseable {
   private static final String SEARCH = "io.berth.conformance.histories.FailureSearch";
 
+  private final Path classes;
   private final URLClassLoader loader;
 
-  private Mutant(URLClassLoader loader) {
+  private Mutant(Path classes, URLClassLoader loader) {
+    this.classes = classes;
     this.loader = loader;
   }
 
@@ -54,7 +56,12 @@ final class Mutant implements AutoCloseable {
         urls.add(Path.of(entry).toUri().toURL());
       }
     }
-    return new Mutant(new URLClassLoader(urls.toArray(new URL[0]), ClassLoader.getPlatformClassLoader()));
+    return new Mutant(classes, new URLClassLoader(urls.toArray(new URL[0]), ClassLoader.getPlatformClassLoader()));
+  }
+
+  /** Returns the folder with the classes of the mutated file. */
+  Path classes() {
+    return classes;
   }
 
   /** Answers for each seed what does not hold in its history; an empty text when everything holds. */

@@ -8,7 +8,7 @@ import java.util.List;
  * @param name one word
  * @param what is wrong then, in a sentence
  * @param themes that histories need to find it, separated by commas; empty for none
- * @param test the class that fails with it, if histories rarely find it; else empty
+ * @param test the file of the test class that fails with it, if histories rarely find it; else empty
  * @param file relative to the root of the sources
  * @param edits in the order of the file
  */
@@ -45,6 +45,10 @@ record Mutation(String name, String what, String themes, String test, String fil
 
   /** The class that the file is about, with dots. */
   String className() {
+    return classOf(file);
+  }
+
+  static String classOf(String file) {
     return file.substring(file.indexOf("java/") + "java/".length(), file.length() - ".java".length()).replace('/', '.');
   }
 }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * }</pre>
  *
  * <p>{@code with} may be left out. What follows {@code -} is looked for as it stands, several lines as one text; it is replaced by what
- * follows {@code +}, if anything does. Several such pairs may follow each other. A line {@code test NAME} leaves the mutation to a test.
+ * follows {@code +}, if anything does. Several such pairs may follow each other. A line {@code test FILE} names a test class that must find it.
  */
 final class MutationFile {
   private final List<Mutation> mutations = new ArrayList<>();

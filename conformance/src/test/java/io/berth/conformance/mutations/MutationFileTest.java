@@ -71,4 +71,10 @@ class MutationFileTest {
       assertThatCode(() -> mutation.applyTo(source)).as("update conformance/mutants").doesNotThrowAnyException();
     }
   }
+
+  @Test
+  void everyNamedTestExists() throws IOException {
+    assertThat(MutationFile.readAll(ROOT.resolve("conformance/mutants"))).extracting(Mutation::test).filteredOn(file -> !file.isEmpty())
+        .isNotEmpty().allSatisfy(file -> assertThat(ROOT.resolve(file)).isRegularFile());
+  }
 }
