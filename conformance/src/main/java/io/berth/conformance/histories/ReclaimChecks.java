@@ -162,7 +162,10 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
         staying(known, open.keySet()).stream().filter(pod -> !pod.getMetadata().getUid().equals(reclaim.pod().uid())).toList();
     var naive = divide(Seen.by(known), charged);
     checkShares(naive);
-    require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, victims), "reclaim", reclaim + ", but a limit is still in its way");
+    // A gang starts when all its victims have gone. Its earlier members are charged, so the last one is checked for the whole gang.
+    List<Pod> ofGang = charged.stream().filter(pod -> judged.contains(pod.getMetadata().getUid())).toList();
+    List<Pod> freed = ThemeRun.gangOf(others, asker) == null ? victims : ofGang;
+    require(PodStates.hasNode(asker) || naive.isWithinLimits(asker, freed), "reclaim", reclaim + ", but a limit is still in its way");
     for (Pod victim : victims) {
       List<Pod> job = membersOfJob(victim, running);
       boolean endsJob =
