@@ -13,6 +13,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
@@ -79,10 +80,15 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   @Override
   public void complete(Profile.Builder profile) {
     if (enabled) {
+      Map<String, String> args = new HashMap<>(ARGS);
+      if (others.stream().anyMatch(NewNodesTheme.Run.class::isInstance)
+          && profile.build().plugins().stream().anyMatch(each -> each.name().equals(QueueCapacity.NAME))) {
+        args.put("newNodeHold", "20s"); // shorter than START, so a hold that does not expire is a missed turn
+      }
       profile.enable(Backfill.NAME, handle -> {
         plugin = handle;
         Followers.of(handle).enableFrom(1); // the queue of a history is never long
-        return Backfill.factory(ARGS).create(handle);
+        return Backfill.factory(args).create(handle);
       });
     }
   }
@@ -122,7 +128,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
 
   private void chosen(World here, JobHold hold) {
     here.story().tell("room is held for " + hold.placements() + " after " + hold.awaited() + ", by " + hold.start());
-    count(isForLostMember(hold) ? "holds for lost members" : "choices of held room");
+    count(isForLostMember(hold) ? "holds for lost members" : isOfNewNodes(hold) ? "holds of new nodes" : "choices of held room");
     fade(holds.put(hold.job(), hold));
     if (holds.values().stream().filter(other -> !isForLostMember(other)).count() > 1) {
       count("choices of held room beside another turn");
@@ -151,11 +157,15 @@ final class BackfillRun implements ThemeRun, WorldObserver {
     return hold.placements().get(0).standIn();
   }
 
-  /** Returns the holds that may apply to the pod. */
+  private static boolean isOfNewNodes(JobHold hold) {
+    return hold.job().startsWith("the start of ");
+  }
+
+  /** Returns the holds that may apply to the pod. That of new nodes applies to a borrower of any priority. */
   private Stream<JobHold> against(Pod pod) {
     return Stream.concat(holds.values().stream(), now().equals(changedAt) ? fading.stream() : Stream.empty())
         .filter(hold -> !PodStates.isSystemCritical(pod) && !isMember(pod, hold) && !endsBefore(pod, hold.start())
-            && !outranks(pod, hold));
+            && (isOfNewNodes(hold) || !outranks(pod, hold)));
   }
 
   private static boolean isMember(Pod pod, JobHold hold) {
