@@ -32,6 +32,7 @@ class Judge:
         self.wanted, self.cause, self.held = {}, {}, {}  # by service; held has the most pods that ran during the present hold
         self.held_nodes = {}  # by service
         self.cordoned = set()
+        self.recreated = {}  # the old pods that a rollout with Recreate waits for, by service
 
     def pods_of(self, name):
         return sum(workload_of(pod) == name for pod in self.running)
@@ -48,12 +49,17 @@ class Judge:
             self.figures['minutes of missing replicas'] += lacking * seconds / 60
             self.figures['minutes of pending replicas'] += min(lacking, sum(workload_of(pod) == name for pod in self.pending)) * seconds / 60
             row = 'held idle GPU-hours' if self.held_nodes.get(name, set()) - self.cordoned else 'held cordoned GPU-hours'
-            self.figures[row] += max(0, self.held.get(name, 0) - self.pods_of(name)) * service.gpus * hours
+            idle = max(0, self.held.get(name, 0) - self.pods_of(name)) * service.gpus * hours
+            self.figures[row] += idle
+            if row == 'held idle GPU-hours' and any(pod in self.running for pod in self.recreated.get(name, ())):
+                self.figures['of them while Recreate waits'] += idle
             for pod in [pod for pod in self.pending if workload_of(pod) == name and self.cause[name] == 'rollout'][:lacking]:
                 self.pending[pod] += seconds
 
     def change(self, service, what, pods):
         """A rollout needs further GPUs if it surges, or if the service lacks a replica at its start."""
+        is_recreated = what == 'roll' and service.style in ('recreate', 'gang')
+        self.recreated[service.name] = [pod for pod in self.running if is_recreated and workload_of(pod) == service.name]
         if any(workload_of(pod) == service.name for pod in self.drained):
             what = 'drain'
         elif what == 'roll':
