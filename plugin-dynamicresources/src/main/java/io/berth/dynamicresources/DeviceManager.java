@@ -27,6 +27,7 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.devices.DeviceTotals;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.util.HashMap;
@@ -62,7 +63,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     Features features = Features.of(gates);
     RandomGenerator random = handle.random();
     classes = handle.lister(ResourceKind.DEVICE_CLASSES);
-    allocator = new Allocator(features, this::deviceClass, cel, () -> shareId(random));
+    allocator = new Allocator(features, this::deviceClass, cel, () -> shareId(random), AllowedAlternatives.of(handle));
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     slices = new SliceFeed(handle, features);
     DoublyOfferedGpus.watch(handle);

@@ -49,6 +49,7 @@ import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.internal.PlacedPodExplanation;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -164,7 +165,7 @@ public final class DynamicResources
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, UndecidedNodes.of(handle));
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
-    signatures = new FilterSignatures(manager, extendedResources);
+    signatures = new FilterSignatures(manager, extendedResources, AllowedAlternatives.of(handle));
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter);
     reserve = new ClaimReserve(manager, extendedResources, handle);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);

@@ -4,6 +4,7 @@ import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.framework.CycleState;
 import io.berth.framework.internal.TwoPartSignature;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.CapacityRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
@@ -27,8 +28,10 @@ final class FilterSignatures {
 
   private final DeviceManager manager;
   private final ExtendedResources extendedResources;
+  private final AllowedAlternatives allowed;
 
-  FilterSignatures(DeviceManager manager, ExtendedResources extendedResources) {
+  FilterSignatures(DeviceManager manager, ExtendedResources extendedResources, AllowedAlternatives allowed) {
+    this.allowed = allowed;
     this.manager = manager;
     this.extendedResources = extendedResources;
   }
@@ -55,6 +58,7 @@ final class FilterSignatures {
         return null;
       }
       parts.add(spec);
+      parts.addAll(allowed.rule().ceilingsOf(claim.key()));
       for (DeviceRequest request : spec.getDevices().getRequests()) {
         addClasses(request, parts);
         if (search.pools().mayHaveUnusablePool() && asksForAll(request)) {

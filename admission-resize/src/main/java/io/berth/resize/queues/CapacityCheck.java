@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.resize.kai.KaiPodGroup;
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -63,8 +64,7 @@ public final class CapacityCheck {
       if (!queue.bounds(member.preemptible())) {
         continue;
       }
-      QueueUsage usage = tree.usage(queue.name()).plus(reserved.apply(pod, queue.name()))
-          .plus(assumed.getOrDefault(queue.name(), QueueUsage.ZERO));
+      QueueUsage usage = usageAgainst(pod, queue);
       for (Breach breach : Breach.ofPlacement(queue, usage, demand, member.preemptible())) {
         if (breach.bound() == Bound.LIMIT) {
           return Hold.of(breach, 1);
@@ -78,6 +78,30 @@ public final class CapacityCheck {
       }
     }
     return overQuota == null ? inDoubt : Hold.of(overQuota, 1);
+  }
+
+  private QueueUsage usageAgainst(QueuePod pod, QueueInfo queue) {
+    return tree.usage(queue.name()).plus(reserved.apply(pod, queue.name())).plus(assumed.getOrDefault(queue.name(), QueueUsage.ZERO));
+  }
+
+  /**
+   * Returns the GPUs that the tightest bound leaves to a pending pod, if any bound applies to it.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public Optional<BigDecimal> gpusLeftFor(QueuePod pod) {
+    Membership member = accounting.membership(pod);
+    List<BigDecimal> left = new ArrayList<>();
+    for (QueueInfo queue : tree.path(member.queue())) {
+      for (Bound bound : Bound.values()) {
+        BigDecimal max = queue.bound(bound, QueueResource.GPU);
+        if (max != null && bound.appliesTo(member.preemptible())) {
+          left.add(max.subtract(bound.used(usageAgainst(pod, queue)).get(QueueResource.GPU)));
+        }
+      }
+    }
+    return left.stream().reduce(BigDecimal::min);
   }
 
   /** Returns the first bound that pending pods exceed together, or {@code null}. A claim that they share counts once. */

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The facts from nodes, slices, classes and claims that turn a {@link GpuRequest} into a number of GPUs. */
@@ -40,6 +39,8 @@ final class GpuCatalog {
   private final Map<String, Long> memoryByNode = new HashMap<>();
   private final TreeMap<Long, Integer> nodesByMemory = new TreeMap<>();
   private final Map<String, Claim> claims = new HashMap<>();
+  /** For each unallocated claim with alternatives, the ceilings of its requests, or an empty list. */
+  private final Map<String, List<BigDecimal>> ceilings = new HashMap<>();
   private final PodIndex claimsByPool = new PodIndex();
   private final Map<String, DeviceClass> classes = new TreeMap<>();
   private final Map<ResourceName, Ask> classByResource = new HashMap<>();
@@ -82,35 +83,36 @@ final class GpuCatalog {
       return BigDecimal.ZERO;
     }
     BigDecimal sum = claim.allocatedGpus();
-    for (List<GpuClaim.Option> options : claim.content.requests()) {
-      sum = sum.add(requested(options, node));
+    for (RequestCosts request : requestsOf(key)) {
+      sum = sum.add(request.on(node));
     }
     return sum;
   }
 
-  /**
-   * Returns the cost of the largest alternative whose GPUs the node has. For example, "one H100, or else four L4" costs 1 on a node of
-   * H100s and 4 on a node of L4s. Without such a node, it costs the least among the GPUs that the cluster has.
-   */
-  private BigDecimal requested(List<GpuClaim.Option> options, String node) {
-    List<Ask> offered = offeredAsks(options);
-    if (offered.isEmpty()) {
-      return largest(options, ask -> true, node);
+  /** Returns the requests of an unallocated claim. */
+  List<RequestCosts> requestsOf(String key) {
+    Claim claim = claims.get(key);
+    if (claim == null || claim.content.requests().isEmpty()) {
+      return List.of();
     }
-    if (!node.isEmpty() && offered.stream().anyMatch(ask -> estimates.selectsGpusOn(ask, node))) {
-      return largest(options, ask -> estimates.selectsGpusOn(ask, node), node);
+    List<BigDecimal> most = ceilingsOf(key);
+    List<RequestCosts> requests = new ArrayList<>(1);
+    for (List<GpuClaim.Option> options : claim.content.requests()) {
+      requests.add(new RequestCosts(options, most.isEmpty() ? null : most.get(requests.size()), estimates));
     }
-    return offered.stream().map(ask -> largest(options, ask::equals, node)).reduce(BigDecimal::min).orElseThrow();
+    return requests;
   }
 
-  private List<Ask> offeredAsks(List<GpuClaim.Option> options) {
-    return options.stream().map(GpuClaim.Option::ask).filter(estimates::selectsGpus).distinct().toList();
+  boolean hasAlternatives() {
+    return !ceilings.isEmpty();
   }
 
-  private BigDecimal largest(List<GpuClaim.Option> options, Predicate<Ask> counts, String node) {
-    return options.stream().filter(option -> counts.test(option.ask()))
-        .map(option -> estimates.cost(option.ask(), node).multiply(BigDecimal.valueOf(option.count())))
-        .reduce(BigDecimal.ZERO, BigDecimal::max);
+  List<BigDecimal> ceilingsOf(String claim) {
+    return ceilings.getOrDefault(claim, List.of());
+  }
+
+  void setCeilings(String claim, List<BigDecimal> values) {
+    ceilings.replace(claim, values);
   }
 
   /**
@@ -225,7 +227,7 @@ final class GpuCatalog {
     for (String key : pod.gpus().claims()) {
       Claim claim = claims.get(key);
       if (claim != null && (claim.content.asks().anyMatch(estimates::dependsOnNode)
-          || claim.content.requests().stream().anyMatch(options -> offeredAsks(options).size() > 1))) {
+          || requestsOf(key).stream().anyMatch(request -> request.span().signum() > 0))) {
         return true;
       }
     }
@@ -266,6 +268,7 @@ final class GpuCatalog {
       return false;
     }
     claimsByPool.move(key, before == null ? List.of() : before.poolKeys(), after == null ? List.of() : after.poolKeys());
+    ceilings.compute(key, (unused, earlier) -> after != null && after.hasAlternatives() ? List.of() : null);
     if (after == null) {
       claims.remove(key);
     } else {

@@ -36,14 +36,18 @@ record GpuClaim(List<List<Option>> requests, List<Held> devices) {
     }
   }
 
-  /** One way to satisfy a request. The count is 1 for all devices. */
-  record Option(Ask ask, long count) {
+  /** One way to satisfy a request. The count is 1 for all devices. Only an alternative has a name: {@code request/subrequest}. */
+  record Option(String name, Ask ask, long count) {
     static Option of(@Nullable String deviceClass, @Nullable List<DeviceSelector> selectors, @Nullable CapacityRequirements capacity,
         @Nullable String mode, @Nullable Long count) {
       boolean all = "All".equals(mode);
       var ask = new Ask(requireNonNullElse(deviceClass, ""), expressions(selectors),
           GpuPart.amounts(capacity == null ? null : capacity.getRequests()), all);
-      return new Option(ask, all ? 1 : Math.max(1, requireNonNullElse(count, 1L)));
+      return new Option("", ask, all ? 1 : Math.max(1, requireNonNullElse(count, 1L)));
+    }
+
+    Option named(String value) {
+      return new Option(value, ask, count);
     }
   }
 
@@ -86,7 +90,7 @@ record GpuClaim(List<List<Option>> requests, List<Held> devices) {
         possible.add(later);
       }
     }
-    return possible.stream().map(GpuClaim::option).toList();
+    return possible.stream().map(each -> option(each).named(request.getName() + "/" + each.getName())).toList();
   }
 
   /** Returns whether the later alternative asks for at least as many of the same devices. The allocator then never chooses it. */
@@ -114,6 +118,10 @@ record GpuClaim(List<List<Option>> requests, List<Held> devices) {
 
   private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return requireNonNullElse(list, List.of());
+  }
+
+  boolean hasAlternatives() {
+    return requests.stream().anyMatch(options -> options.size() > 1);
   }
 
   Stream<Ask> asks() {

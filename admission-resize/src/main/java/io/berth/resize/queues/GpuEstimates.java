@@ -117,6 +117,13 @@ final class GpuEstimates {
     return local != null ? local : Objects.requireNonNullElse(remote, estimate.least());
   }
 
+  /** Returns a cost that no node exceeds. */
+  BigDecimal highestCost(Ask ask) {
+    Estimate estimate = of(ask);
+    BigDecimal highest = estimate.nodesByCost.isEmpty() ? estimate.guess : estimate.nodesByCost.lastKey();
+    return ask.all() ? highest.add(estimate.byNode.getOrDefault(GpuPool.NO_NODE, BigDecimal.ZERO)) : highest;
+  }
+
   /** Returns the least that any one matching device costs. It is 0 if the ask may get a device that is no GPU. */
   BigDecimal smallestDevice(Ask ask) {
     Estimate estimate = of(ask);

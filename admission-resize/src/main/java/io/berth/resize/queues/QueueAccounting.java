@@ -63,7 +63,7 @@ public final class QueueAccounting {
   private final PodIndex byGroup = new PodIndex();
   private final PodIndex byOwner = new PodIndex(owners::lastPodRemoved);
   private final PodIndex byProject = new PodIndex();
-  private final PodIndex byClaim = new PodIndex();
+  private final PodIndex byClaim = new PodIndex(claim -> gpus.setCeilings(claim, List.of()));
   private final PodIndex byGpuNode = new PodIndex();
   private final PodIndex nominatedByQueue = new PodIndex();
   private final PodIndex terminatingByQueue = new PodIndex();
@@ -282,7 +282,7 @@ public final class QueueAccounting {
     return sum;
   }
 
-  /** Returns whether the pod's demand depends on its node: it requests GPU memory, or devices whose cost differs between nodes. */
+  /** Returns whether the pod's demand depends on its node: it requests GPU memory, or devices whose cost differs by node or alternative. */
   public boolean demandDependsOnNode(QueuePod pod) {
     return gpus.dependsOnNode(pod);
   }
@@ -319,6 +319,10 @@ public final class QueueAccounting {
 
   GpuCatalog gpus() {
     return gpus;
+  }
+
+  boolean hasPlacedUser(String claim) {
+    return pods(byClaim.get(claim)).stream().anyMatch(QueuePod::placed);
   }
 
   boolean hasPlacedFractions() {

@@ -169,23 +169,9 @@ class AlternativesScenarioTest {
     assertThat(GpuOutcome.of(story, "1h3m", folder).nodes("me")).containsExactly(node);
   }
 
-  @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
-      count: 1 | count: 2                                    | 2
-      count: 1 | count: 2, tolerations: [{operator: Exists}] | 0
-      count: 2 | count: 1                                    | 0
-      """)
-  void aLimitCountsTheLargestAlternativeThatTheAllocatorMayChoose(String first, String second, int starts) throws IOException {
-    GpuStory story = GpuStory.nodeWithClaims().alternatives("either", "deviceClassName: gpu, " + first, "deviceClassName: gpu, " + second)
-        .queue("a", 2, 2, "").at("0s", me().gang(2));
-
-    assertThat(GpuOutcome.of(story, "1m", folder).starts("me")).hasSize(starts);
-  }
-
   @Test
   void aJobIsToldThatItsLargerAlternativeExceedsTheLimit() throws IOException {
-    GpuStory story = GpuStory.nodeWithClaims().alternatives("either", GpuStory.gpusOfNodes(1, 0), "deviceClassName: gpu, count: 2")
-        .queue("a", 1, 1, "").at("0s", me());
+    GpuStory story = cluster().node(2, "").node(4, "").queue("a", 2, 2, "").at("0s", me().on("n1"));
 
     assertThat(GpuOutcome.of(story, "1m", folder).message("me")).startsWith("On the free nodes, the job would exceed the limit of queue a");
   }

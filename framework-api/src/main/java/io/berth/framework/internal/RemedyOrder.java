@@ -4,12 +4,14 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The remedies that come before a plan. Only tenant queues have any: room that is coming free, a reclaim and a preemption. */
 public final class RemedyOrder {
   private Earlier earlier = new Earlier() {};
   private final List<Runnable> beforeCycle = new ArrayList<>();
+  private Consumer<PodInfo> beforeAttempt = pod -> {};
 
   /** The planner's questions to the earlier remedies. For the scheduler's thread, outside of trials. */
   public interface Earlier {
@@ -59,5 +61,14 @@ public final class RemedyOrder {
 
   public void cycleBegins() {
     beforeCycle.forEach(Runnable::run);
+  }
+
+  /** Adds an action for each pod that is taken from the scheduling queue, before its cycle or that of its gang. */
+  public void beforeEachAttempt(Consumer<PodInfo> action) {
+    beforeAttempt = beforeAttempt.andThen(action);
+  }
+
+  public void attemptBegins(PodInfo pod) {
+    beforeAttempt.accept(pod);
   }
 }

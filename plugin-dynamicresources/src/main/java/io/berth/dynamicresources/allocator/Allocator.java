@@ -5,6 +5,7 @@ import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.dynamicresources.slices.Features;
 import io.berth.dynamicresources.slices.NodePools;
 import io.berth.framework.Cancellation;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.NodeInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class Allocator {
   private final ParsedClasses classes;
   private final CelCompiler cel;
   private final Solution.Context context;
+  private final AllowedAlternatives allowed;
   /** A search that is not under way: its arrays serve again. */
   private final AtomicReference<Search> idle = new AtomicReference<>();
 
@@ -40,6 +42,17 @@ public final class Allocator {
    * @param shareIds new numbers for shares of devices, drawn when results are made
    */
   public Allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds) {
+    this(features, classes, cel, shareIds, new AllowedAlternatives());
+  }
+
+  /**
+   * An allocator that takes only the alternatives which queues allow.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public Allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds, AllowedAlternatives allowed) {
+    this.allowed = allowed;
     this.features = features;
     this.classes = new ParsedClasses(classes, cel);
     this.cel = cel;
@@ -67,9 +80,14 @@ public final class Allocator {
 
   AllocationOutcome allocate(NodePools pools, AllocatedState state, NodeInfo node, List<ClaimToAllocate> claims, Cancellation until) {
     Search search = takeIdle();
+    search.allowOnly((claim, alternative) -> allows(claim, alternative, node));
     AllocationOutcome outcome = search.run(pools, state, node, claims, until);
     idle.set(search);
     return outcome;
+  }
+
+  private boolean allows(ClaimToAllocate claim, Wish wish, NodeInfo node) {
+    return !wish.isAlternative() || allowed.rule().allows(claim.key(), wish.fullName, node.name());
   }
 
   Features features() {
@@ -83,7 +101,8 @@ public final class Allocator {
   /** Returns why {@link #allocate} finds no devices for the same arguments, one line for each cause. Runs several searches. */
   public List<String> explain(
       DevicePools pools, AllocatedState state, NodeInfo node, List<ClaimToAllocate> claims, Cancellation cancellation) {
-    var requests = new RequestDiagnosis(features, classes, pools.poolsFor(node.name(), node.labels()), state, node);
+    var requests = new RequestDiagnosis(features, classes, pools.poolsFor(node.name(), node.labels()), state, node,
+        (claim, wish) -> allows(claim, wish, node));
     return new AllocationDiagnosis(requests, this::parse, some -> allocate(pools, state, node, some, cancellation)).causes(claims);
   }
 
@@ -110,6 +129,11 @@ public final class Allocator {
    * @param earlier a result of this allocator
    */
   public AllocationOutcome again(DevicePools pools, AllocatedState state, NodeInfo node, Allocated earlier) {
+    for (Picked pick : earlier.solution().picks()) {
+      if (!allows(earlier.solution().claims().get(pick.claim()), pick.wish(), node)) {
+        return new AllocationOutcome.NotPossible(0);
+      }
+    }
     Repetition repetition = idleRepetition.getAndSet(null);
     if (repetition == null) {
       repetition = new Repetition(features, classes, context);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,9 +35,12 @@ final class RequestDiagnosis {
   private final ParsedClasses classes;
   private final Candidates candidates = new Candidates();
   private final Bookings bookings;
+  private final BiPredicate<ClaimToAllocate, Wish> isAllowed;
   private final List<Candidate> reachable = new ArrayList<>();
 
-  RequestDiagnosis(Features features, ParsedClasses classes, NodePools pools, AllocatedState state, NodeInfo node) {
+  RequestDiagnosis(Features features, ParsedClasses classes, NodePools pools, AllocatedState state, NodeInfo node,
+      BiPredicate<ClaimToAllocate, Wish> isAllowed) {
+    this.isAllowed = isAllowed;
     this.features = features;
     this.classes = classes;
     candidates.reset(pools, state);
@@ -58,8 +62,13 @@ final class RequestDiagnosis {
 
   /** Returns a cause for each alternative of the request; empty if there are enough devices for one of them. */
   List<String> causes(ClaimToAllocate claim, Request request) {
-    List<String> causes = request.wishes().stream().flatMap(wish -> Stream.ofNullable(narrow(claim, wish).cause)).toList();
+    List<String> causes = request.wishes().stream().flatMap(wish -> Stream.ofNullable(causeOf(claim, wish))).toList();
     return causes.size() == request.wishes().size() ? causes : List.of();
+  }
+
+  private @Nullable String causeOf(ClaimToAllocate claim, Wish wish) {
+    String cause = narrow(claim, wish).cause;
+    return cause != null || isAllowed.test(claim, wish) ? cause : "request " + wish.fullName + ": the pod's queue has too few GPUs left for it";
   }
 
   /** Describes a constraint that no set of devices meets, with the values that each request can choose from. */

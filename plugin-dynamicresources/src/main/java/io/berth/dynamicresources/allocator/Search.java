@@ -8,6 +8,7 @@ import io.berth.framework.model.NodeInfo;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ final class Search {
   private ClaimState[] claims = new ClaimState[0];
   private int claimCount;
   private Cancellation cancellation = Cancellation.NEVER;
+  private BiPredicate<ClaimToAllocate, Wish> isAllowed = (claim, alternative) -> true;
   private long steps;
   private long looked;
   private long questions;
@@ -63,6 +65,11 @@ final class Search {
     this.context = context;
     this.bookings = new Bookings(features, candidates);
     this.preparation = new Preparation(features, classes);
+  }
+
+  /** Has the next runs skip the other alternatives. Pruning still counts them, which only makes it skip fewer branches. */
+  void allowOnly(BiPredicate<ClaimToAllocate, Wish> alternatives) {
+    isAllowed = alternatives;
   }
 
   AllocationOutcome run(
@@ -339,6 +346,10 @@ final class Search {
   private int decide(int claimIndex, int request, Request asked) throws SearchAborted {
     boolean tooManyAlways = true;
     for (int alternative = 0; alternative < asked.wishes().size(); alternative++) {
+      if (!isAllowed.test(claims[claimIndex].claim(), asked.wishes().get(alternative))) {
+        tooManyAlways = false;
+        continue;
+      }
       claims[claimIndex].take(request, alternative);
       int found = next(claimIndex, request, alternative, 0, true, 0, 0, null);
       if (found == YES) {

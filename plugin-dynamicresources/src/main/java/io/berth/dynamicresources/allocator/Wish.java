@@ -92,6 +92,10 @@ final class Wish {
     return new Wish(number, orEmpty(request.getName()), alternative, null, parsing);
   }
 
+  boolean isAlternative() {
+    return !fullName.equals(name);
+  }
+
   /** Applies the API server's default, for a claim that was built by hand. Source: pkg/apis/resource/v1/defaults.go. */
   private static Mode mode(String text) {
     return switch (text) {

@@ -47,6 +47,7 @@ import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.RelevantChange;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.OptionalQueues;
@@ -272,10 +273,12 @@ public final class QueueCapacity
         ResourceKind.DEVICE_CLASSES, ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
   }
 
-  /** Writes off the pods of lost nodes before the first cycle, as the previous scheduler had. */
+  /** Writes off the pods of lost nodes and restricts the alternatives of nominated pods, as the previous scheduler had. */
   @Override
   public void start() {
     queues.lost().review();
+    List.copyOf(queues.pending().podKeys()).stream().flatMap(key -> Stream.ofNullable(handle.pod(key))).filter(this::isNominated)
+        .forEach(limits.remedies()::fitAlternatives);
   }
 
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */
@@ -290,11 +293,12 @@ public final class QueueCapacity
     boolean lacksGroup = handle.podGroups() instanceof PodGroupIndex groups && groups.of(pod) == null && groups.whyHeld(pod) != null;
     Hold hold = pending == null || lacksGroup ? null : limits.gangs().hold(pod, pending);
     if (handle.planning().isInTrial()) {
-      noteDoubts(pod);
+      prepareFitCheck(pod);
       return status(pod, hold);
     }
     held.set(pod, hold);
     if (hold != null) {
+      queues.alternatives().keepToSmallest(List.of(pod));
       limits.nodeDemand().remove(pod.key());
       limits.preemption().held(pod);
     } else if (pending != null && !accounting.placesGangsWhole()) {
@@ -303,10 +307,15 @@ public final class QueueCapacity
     return status(pod, hold);
   }
 
-  private void noteDoubts(PodInfo pod) {
+  /** A fit check runs no cycles, so its attempt for a pod begins here. */
+  private void prepareFitCheck(PodInfo pod) {
     FitCheckLink check = FitCheckLink.of(handle);
     if (!check.isStarted()) {
       return;
+    }
+    PendingJob waiting = queues.ignoresBounds() ? null : queues.pending().of(pod);
+    if (waiting != null && waiting.core().get(0).uid().equals(pod.uid())) {
+      limits.remedies().fitAlternatives(pod);
     }
     PodJob job = queues.job(pod);
     if (!job.usesQueues()) {

@@ -400,6 +400,7 @@ final class Engine {
     }
     try {
       parts.room().held().shortcutCheck().audit();
+      remedies.attemptBegins(pod.pod());
       runCycle(pod);
     } catch (AssertionError e) { // Scheduler.call survives a failed assertion, but not one that has left a cycle half done
       if (parts.thread().isInTask()) { // otherwise the test's own thread gets the error, and decides whether to go on

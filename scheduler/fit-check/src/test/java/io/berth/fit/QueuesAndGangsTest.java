@@ -118,6 +118,15 @@ final class QueuesAndGangsTest {
     }
   }
 
+  @Test
+  void aGangTakesTheAlternativesThatItsLimitCovers() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "8"), queue("a").withLimit("gpu", 3), gpuClass(), gpus("n1", 8), twoOrOne())) {
+      assertThat(check.ask(gangWithAlternatives(2)).fitting()).isEqualTo(2);
+      assertThat(check.ask(gangWithAlternatives(3)).fitting()).isEqualTo(3);
+      assertThat(check.ask(gangWithAlternatives(4)).reason().orElseThrow()).contains("limit");
+    }
+  }
+
   /** Thirteen members that all differ have too many ways to fail on twelve GPUs. */
   @Test
   void aSearchThatGivesUpIsADoubt() throws InterruptedException {

@@ -188,6 +188,10 @@ public final class PlannedUsage {
         accounting.membership(pod).preemptible() ? QueueAmounts.ZERO : accounting.sharedDemand(pod, node, guaranteed), QueueAmounts.ZERO);
   }
 
+  boolean hasWinnerWith(String claim) {
+    return winnersByClaim.containsKey(claim);
+  }
+
   private Stream<String> winnersWithAnyOf(List<String> claims) {
     return claims.stream().flatMap(claim -> winnersByClaim.getOrDefault(claim, Set.of()).stream());
   }

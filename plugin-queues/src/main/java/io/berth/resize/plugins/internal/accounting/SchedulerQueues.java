@@ -14,6 +14,7 @@ import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
@@ -68,6 +69,7 @@ public final class SchedulerQueues implements QueueListener {
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
   private final Usage<QueuePod> books;
   private final PodGpus gpus;
+  private final ClaimAlternatives alternatives;
   private final JobRanks ranks;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final LostPods lost;
@@ -120,6 +122,8 @@ public final class SchedulerQueues implements QueueListener {
     books.addListener(this::charged);
     held.onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
+    alternatives = new ClaimAlternatives(this, held);
+    AllowedAlternatives.of(handle).provide(alternatives);
   }
 
   public static SchedulerQueues of(Handle handle) {
@@ -157,6 +161,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public PodGpus gpus() {
     return gpus;
+  }
+
+  public ClaimAlternatives alternatives() {
+    return alternatives;
   }
 
   public JobRanks ranks() {

@@ -174,6 +174,7 @@ public final class LimitPreemption implements QueueListener {
 
   /** A gang searches once for its whole core, as the member with the lowest priority. */
   private void serve(PodInfo pod, StepBudget steps) {
+    remedies.fitAlternatives(pod);
     WaitingJob job = WaitingJob.of(pod, handle);
     if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts) || !isHeld(job, pod, steps)) {
       return;

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
@@ -32,6 +33,7 @@ import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.EvictionOutlook;
@@ -123,6 +125,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
     RemedyOrder.of(handle).putBeforePlans(this);
     RemedyOrder.of(handle).beforeEachCycle(answersOfCycle::clear);
+    RemedyOrder.of(handle).beforeEachAttempt(this::fitAlternatives);
     queues.ended().onRelease(this::checkAllAgain);
   }
 
@@ -143,6 +146,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   public void checkAllAgain() {
     uncleared.forEach(checks::add);
+  }
+
+  /** A smaller alternative comes before all remedies. If it is not free, the job is retried when its queues may afford a larger one. */
+  public void fitAlternatives(PodInfo pod) {
+    if (queues.alternatives().fitToBounds(pod, this::fitsFreeRoom) && !handle.planning().isInTrial()) {
+      AwaitedEvents.of(handle).add(pod, List.of(QueueCapacity.NAME));
+    }
+  }
+
+  private boolean fitsFreeRoom(PendingJob job) {
+    return handle.planning().isRunning() && !WaitingJob.ofGang(requireNonNull(job.gang()), job.core(), job.core())
+        .placeIn(handle, TrialView.REAL.chargedTo(StepBudget.ofTask(queues))).isEmpty();
   }
 
   /** Answers a preemption in the pod's cycle. The answer stays the same until that cycle ends. */

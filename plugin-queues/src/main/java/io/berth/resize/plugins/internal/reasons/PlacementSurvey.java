@@ -262,7 +262,10 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (!others.isEmpty()) {
       return PlacementRefusals.filtered(others);
     }
-    return rejectedBy.contains(QueueCapacity.NAME) ? chargedTooMuch(pod, finding.room) : Refusal.NOT_NEEDED;
+    if (queues == null || !(rejectedBy.contains(QueueCapacity.NAME) || queues.alternatives().haveChoice(List.of(pod)))) {
+      return Refusal.NOT_NEEDED;
+    }
+    return queues.alternatives().withAll(pod, () -> chargedTooMuch(pod, finding.room));
   }
 
   /** Explains the wait of a pod that its queue admits at its smallest charge, but not at its charge on a node with room. */

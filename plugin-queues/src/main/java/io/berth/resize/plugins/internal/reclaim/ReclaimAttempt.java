@@ -43,6 +43,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -86,8 +87,14 @@ final class ReclaimAttempt {
    *
    * @param metProtection whether a protection that ends by time has kept any unit out of the search
    * @param borrowed the requests whose room the choice may need
+   * @param keptToSmallest the members that may take only the smallest alternatives of their claims
    */
-  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed) implements Outcome {}
+  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed, List<PodInfo> keptToSmallest)
+      implements Outcome {
+    Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed) {
+      this(choice, reclaims, metProtection, borrowed, List.of());
+    }
+  }
 
   /**
    * The reasons why there is no reclaim alone, and none together with a preemption.
@@ -259,8 +266,27 @@ final class ReclaimAttempt {
     return refusal;
   }
 
-  /** Searches among the units of other queues and these of its own, which free at most so much quota. */
+  /**
+   * A job whose share or quota does not cover its larger alternatives may still reclaim for its smallest. It does not preempt its own
+   * queue's pods to afford a larger one.
+   */
   private Outcome search(Entitlement entitlement, List<PricedUnit> own, QueueAmounts freed) {
+    Supplier<Outcome> once = () -> searchOnce(entitlement, own, freed);
+    if (!queues.alternatives().haveChoice(job.core())) {
+      return once.get();
+    }
+    if (!entitlement.preempts()) {
+      Outcome withLarger = once.get();
+      if (!(withLarger instanceof Refused refused && refused.lacksVictims) || steps.isSpent()) {
+        return withLarger;
+      }
+    }
+    Outcome outcome = queues.alternatives().withSmallest(job.core(), once);
+    return outcome instanceof Found found ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core()) : outcome;
+  }
+
+  /** Searches among the units of other queues and these of its own, which free at most so much quota. */
+  private Outcome searchOnce(Entitlement entitlement, List<PricedUnit> own, QueueAmounts freed) {
     ReclaimCheck atBest = entitlement.checkAtBest(freed);
     Optional<Refusal> atEntry = Optional.ofNullable(entryRefusal(atBest))
         .or(() -> job.core().stream().limit(job.missing()).skip(1).flatMap(member -> Stream.ofNullable(refusalOf(member))).findFirst());

@@ -249,7 +249,9 @@ final class ReclaimRound {
     steps.spend(STEPS_TO_OPEN_FOR_A_POD * (victims.size() + found.reclaims().size()));
     DisruptionBudgets.Account account = shared.budgets.open(shared.budgetPurpose());
     Set<String> overBudget = victims.stream().filter(pod -> account.take(pod) != null).map(PodInfo::uid).collect(Collectors.toSet());
-    Refusal refusal = shared.reclaims.open(found, overBudget, profile, steps.forNextJob());
+    Refusal refusal = shared.queues.alternatives()
+        .withSmallest(found.keptToSmallest(), () -> Optional.ofNullable(shared.reclaims.open(found, overBudget, profile, steps.forNextJob())))
+        .orElse(null);
     if (refusal == null) {
       reclaims += found.reclaims().size();
       givers.values().forEach(each -> each.forget(found.choice().units()));

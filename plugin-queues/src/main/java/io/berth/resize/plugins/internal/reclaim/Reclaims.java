@@ -116,10 +116,10 @@ public final class Reclaims {
   /** Holds the room that an earlier scheduler has reclaimed for a pod or a gang, if all of it is still within the share of its queue. */
   public void resume(List<RoomRequest.Placement> nominees, List<PodInfo> leaving, Handle handle) {
     Membership member = queues.job(nominees.get(0).pod()).membership();
-    QueueShare share = shared.shares.byName().get(member.queue());
-    QueueAmounts demand = queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList());
-    if (share == null || (exceedsShare(share, demand, member.preemptible(), QueueAmounts.ZERO)
-        && !isSurchargeCovered(share, nominees, member.preemptible(), false))) {
+    if (!isWithinShare(nominees, member)) {
+      queues.alternatives().keepToSmallest(nominees.stream().map(RoomRequest.Placement::pod).toList());
+    }
+    if (!isWithinShare(nominees, member)) {
       return;
     }
     List<ReclaimChoice> reclaims =
@@ -131,6 +131,13 @@ public final class Reclaims {
         .isSuccess()) {
       handle.room().open(request.build(), new Reporter(reclaims, handle));
     }
+  }
+
+  private boolean isWithinShare(List<RoomRequest.Placement> nominees, Membership member) {
+    QueueShare share = shared.shares.byName().get(member.queue());
+    QueueAmounts demand = queues.demandOf(nominees.stream().map(it -> it.pod().withNodeName(it.node())).toList());
+    return share != null && (!exceedsShare(share, demand, member.preemptible(), QueueAmounts.ZERO)
+        || isSurchargeCovered(share, nominees, member.preemptible(), false));
   }
 
   void forgetEndedVictims() {

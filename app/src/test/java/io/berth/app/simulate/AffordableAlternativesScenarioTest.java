@@ -1,0 +1,183 @@
+package io.berth.app.simulate;
+
+import static io.berth.app.simulate.GpuStory.job;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.simulate.GpuStory.Work;
+import io.berth.testkit.internal.Sweep;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Jobs of queue {@code a} to which one node offers alternatives of several sizes, although the queue can afford only some. */
+@NullMarked
+class AffordableAlternativesScenarioTest {
+  private static final String FAST = "selectors: [{cel: {expression: \"device.attributes['gpu.example.com'].fast\"}}]";
+  private static final String SLOW = FAST.replace("device.", "!device.");
+  private static final String SHAREABLE = "allowMultipleAllocations: true, capacity: {memory: {value: 80Gi}}";
+
+  @TempDir private Path folder;
+
+  private static GpuStory choosing(String... alternatives) {
+    return GpuStory.withClaims().queue("b", 0).queue("c", 8).template("fast", "deviceClassName: gpu, " + FAST)
+        .alternatives("either", Stream.of(alternatives).map(each -> "deviceClassName: gpu, " + each).toArray(String[]::new));
+  }
+
+  /** Returns the GPUs of a node, of which the first is fast. */
+  private static String slice(String node, int gpus, String fields) {
+    return """
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
+         pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: %2$s}}""".formatted(node,
+        IntStream.range(0, gpus).mapToObj(i -> "{name: gpu-%d, attributes: {fast: {bool: %s}}, %s}".formatted(i, i == 0, fields)).toList());
+  }
+
+  /** The claim takes one fast GPU, or else two slow ones. Another queue has the fast GPU of {@code n0}. */
+  private static GpuStory onlyTheLargerIsFree() {
+    return choosing(FAST, "count: 2, " + SLOW).node(0, "").add(slice("n0", 4, "")).at("0s", job("owner", "c", 0).claim("fast").on("n0"));
+  }
+
+  private static Work me(int members) {
+    Work work = job("me", "a", 0).claim("either");
+    return members == 1 ? work : work.gang(members);
+  }
+
+  private static double usage(GpuOutcome outcome) {
+    return outcome.report().get("queues").valueStream().filter(queue -> queue.get("name").asString().equals("a"))
+        .mapToDouble(queue -> Double.parseDouble(queue.at("/gpu/allocated").asString())).sum();
+  }
+
+  @ParameterizedTest(name = "limit {0}, class {1}")
+  @CsvSource({"1, train", "-1, build"})
+  void halvesFillABoundAlthoughEachClaimWouldAlsoTakeAWholeGpu(int limit, String priority) throws IOException {
+    GpuStory story = choosing("capacity: {requests: {memory: 40Gi}}", "count: 1").node(0, "").add(slice("n0", 4, SHAREABLE))
+        .queue("a", 1, limit, "").at("0s", me(1).pods(3).priority(priority));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "1m", folder);
+
+    assertThat(outcome.starts("me")).hasSize(2);
+    assertThat(usage(outcome)).isEqualTo(1);
+  }
+
+  @ParameterizedTest(name = "{0} members, limit {1} of the parent")
+  @CsvSource({"1, 4, 4", "1, 3, 2", "1, 2, 2", "1, 1, 1", "1, 0, 0", "2, 8, 8", "2, 5, 4", "2, 3, 2", "2, 1, 0"})
+  void aJobTakesTheFirstAlternativeThatItsLimitCovers(int members, int limit, int gpus) throws IOException {
+    GpuStory story = choosing("count: 4", "count: 2", "count: 1").node(8, "").queue("parent", 0, limit, "")
+        .queue("a", 0, -1, "parentQueue: parent").at("0s", me(members));
+
+    assertThat(usage(GpuOutcome.of(story, "1m", folder))).isEqualTo(gpus);
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      count: 1            | count: 2                                    | count: 3
+      count: 1            | count: 2, tolerations: [{operator: Exists}] | count: 3
+      count: 2            | count: 3                                    | count: 1
+      allocationMode: All | count: 2                                    | count: 1
+      """)
+  void theSmallestAlternativeIsFoundInAnyPosition(String first, String second, String third) throws IOException {
+    GpuStory story = choosing(first, second, third).node(8, "").queue("a", 2, 2, "").at("0s", me(2));
+
+    assertThat(usage(GpuOutcome.of(story, "1m", folder))).isEqualTo(2);
+  }
+
+  @Test
+  void theClaimsOfOnePodShareWhatIsLeft() throws IOException {
+    GpuStory story = choosing("count: 4", "count: 1").alternatives("other", "deviceClassName: gpu, count: 4", "deviceClassName: gpu")
+        .node(8, "").queue("a", 4, 4, "").at("0s", me(1).claim("other"));
+
+    assertThat(usage(GpuOutcome.of(story, "1m", folder))).isEqualTo(2);
+  }
+
+  @Test
+  void aSharedClaimKeepsTheLimitOfEachQueue() throws IOException {
+    GpuStory story = choosing("count: 1").node(8, "").queue("a", 1, 1, "").add("""
+        {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: shared}, spec: {devices: {requests: [{name: gpu,
+         firstAvailable: [{name: four, deviceClassName: gpu, count: 4}, {name: one, deviceClassName: gpu}]}]}}}""")
+        .at("0s", job("me", "a", 0).sharedClaim("shared").gang(2)).at("1s", job("other", "c", 0).sharedClaim("shared"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "1m", folder);
+
+    assertThat(usage(outcome)).isEqualTo(1);
+    assertThat(outcome.starts("other")).hasSize(1);
+  }
+
+  @Test
+  void aJobIsToldWhyItMayNotTakeTheFreeAlternative() throws IOException {
+    GpuStory story = onlyTheLargerIsFree().queue("a", 1, 1, "").at("1m", me(1));
+
+    assertThat(story.simulate(folder, "--until", "2m", "--explain", "job/me"))
+        .contains("On the free nodes, the job would exceed the limit of queue a", "gpu/a1: the pod's queue has too few GPUs left for it");
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', value = {"delete: job/other", "patch: queue/a, with: {spec: {resources: {gpu: {limit: 3}}}}"})
+  void aJobTakesTheLargerAlternativeAsSoonAsItsLimitAllows(String change) throws IOException {
+    GpuStory story = onlyTheLargerIsFree().queue("a", 2, 2, "").at("10s", job("other", "a", 1)).at("1m", me(1)).step("3m", change);
+
+    assertThat(GpuOutcome.of(story, "5m", folder).starts("me")).containsExactly(3);
+  }
+
+  @Test
+  void oneMemberTakesAllSpareGpusIfTheOtherNeedsNone() throws IOException {
+    GpuStory story = onlyTheLargerIsFree().node(0, "").add(slice("n1", 1, "")).queue("a", 3, 3, "").at("1m", me(2));
+
+    assertThat(GpuOutcome.of(story, "2m", folder).nodes("me")).containsExactlyInAnyOrder("n0", "n1");
+  }
+
+  @ParameterizedTest(name = "{0} members, quota {1}, limit {2}, policy {3}")
+  @CsvSource({"1, 1, -1, leastLostWork, 1", "2, 2, -1, leastLostWork, 2", "1, 4, -1, leastLostWork, 4", "1, 1, -1, kai, 1",
+    "1, 1, 1, leastLostWork, 1", "2, 2, 3, kai, 2"})
+  void aJobReclaimsForTheAlternativeThatItsQuotaCoversAlsoAcrossARestart(int members, int quota, int limit, String policy,
+      int gpus) throws IOException {
+    GpuStory story = choosing("count: 4", "count: 1").node(8, "").queue("a", quota, limit, "")
+        .withConfig("reclaimPolicy: leastLostWork", "reclaimPolicy: " + policy).at("0s", job("victim", "b", 8)).at("1h", me(members));
+
+    assertThat(usage(GpuOutcome.of(story, "61m", folder))).isEqualTo(gpus);
+    assertThat(usage(GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "61m", folder))).isEqualTo(gpus);
+  }
+
+  @ParameterizedTest(name = "{0} members, limit {1}, {2} GPUs")
+  @CsvSource({"1, 5, 8, 0", "2, 6, 8, 0", "1, 4, 8, 1", "2, 4, 8, 2", "1, 5, 4, 1"})
+  void aJobPreemptsOnlyForItsSmallestAlternativeAlsoAcrossARestart(int members, int limit, int gpus, int victims) throws IOException {
+    GpuStory story = choosing("count: 4", "count: 1").node(gpus, "").queue("a", limit, limit, "")
+        .at("0s", job("low", "a", 1).pods(4).priority("best-effort")).at("1h", me(members));
+
+    assertThat(Stream.of(GpuOutcome.of(story, "62m", folder), GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "62m", folder)))
+        .allSatisfy(outcome -> {
+          assertThat(outcome.starts("me")).hasSize(members).containsOnly(60);
+          assertThat(outcome.minutes("preempted", "low")).hasSize(victims);
+        });
+  }
+
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Sweep.share(Integer.getInteger("alternatives.runs", 100)));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void noJobPassesTheLimitAndNoneWaitsWithinTheQuota(int seed) throws IOException {
+    var random = new SplittableRandom(seed);
+    int quota = random.nextInt(1, 7);
+    int limit = quota + random.nextInt(3);
+    int members = random.nextInt(1, 4);
+    GpuStory story = choosing("count: " + random.nextInt(2, 5), "count: 2", "count: 1").node(4, "").node(4, "").queue("a", quota, limit, "");
+    for (int i = random.nextInt(5); i > 0; i--) {
+      story.at("0s", job("borrower" + i, "b", random.nextBoolean() ? 1 : 4));
+    }
+    for (int i = 0; i < limit; i++) {
+      Work work = job("me" + i, "a", 0).claim("either").priority(random.nextBoolean() ? "train" : "build");
+      story.at(3600 + i * 20 * (seed % 3) + "s", members == 1 ? work : work.gang(members));
+    }
+
+    assertThat(usage(GpuOutcome.of(story, "72m", folder))).isGreaterThan(quota - members).isLessThanOrEqualTo(limit);
+  }
+}

@@ -1,0 +1,137 @@
+package io.berth.resize.plugins.internal.accounting;
+
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
+import io.berth.framework.model.PodInfo;
+import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.ClaimCeilings;
+import io.berth.resize.queues.QueuePod;
+import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the claims of a waiting job to the alternatives that its queues can afford.
+ *
+ * <p>A pod is charged before its devices are known, with the largest alternative that it can get on its node. So "half a GPU, or else a
+ * whole one" would never pass a limit with half a GPU left. The claim therefore gets a {@linkplain ClaimCeilings ceiling} before each
+ * attempt. The allocator skips the alternatives above it, and the charge leaves them out. The searches for victims read that charge, and
+ * their trials run that allocator.
+ *
+ * <p>The ceiling stays as it is once a pod of the claim is placed or has won room, since its queues have then admitted that charge. An
+ * outdated ceiling can only delay a pod: Filter still compares the charge with the bounds.
+ */
+public final class ClaimAlternatives implements AllowedAlternatives.Rule {
+  private final SchedulerQueues queues;
+  private final HeldRoom held;
+  private final ClaimCeilings ceilings;
+
+  ClaimAlternatives(SchedulerQueues queues, HeldRoom held) {
+    this.queues = queues;
+    this.held = held;
+    this.ceilings = new ClaimCeilings(queues.accounting());
+  }
+
+  @Override
+  public boolean allows(String claim, String alternative, String node) {
+    return ceilingsOf(claim).isEmpty() || ceilings.allows(claim, alternative, node);
+  }
+
+  /** Whether a job could ever run must not depend on what its queues have left now. */
+  @Override
+  public List<BigDecimal> ceilingsOf(String claim) {
+    return held.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of() : ceilings.of(claim);
+  }
+
+  /** Returns whether one of these pending pods still has a choice of sizes. */
+  public boolean haveChoice(List<PodInfo> pods) {
+    return !openClaimsOf(pods).isEmpty();
+  }
+
+  /**
+   * Divides the GPUs that the bounds leave beyond the least demand of the pod's job among its requests. Returns whether they need ceilings.
+   *
+   * @param fitsFreely tests whether a gang can start without ceilings. One member may then take more than its part, since others need less
+   */
+  public boolean fitToBounds(PodInfo pod, Predicate<PendingJob> fitsFreely) {
+    if (!ceilings.mayBeNeeded()) {
+      return false;
+    }
+    PendingJob job = queues.pending().of(pod);
+    List<String> claims = openClaimsOf(job == null ? List.of(pod) : job.members());
+    set(claims, claim -> List.of());
+    if (job == null || claims.isEmpty()) {
+      return false;
+    }
+    BigDecimal span = openClaimsOf(job.core()).stream().map(ceilings::spanOf).reduce(BigDecimal.ZERO, BigDecimal::add);
+    BigDecimal spare = spareGpusOf(job).orElse(span);
+    if (spare.compareTo(span) >= 0 || (spare.signum() > 0 && job.core().size() > 1 && fitsFreely.test(job))) {
+      return false;
+    }
+    set(claims, claim -> ceilings.dividing(spare, span, claim));
+    return true;
+  }
+
+  private Optional<BigDecimal> spareGpusOf(PendingJob job) {
+    CapacityCheck capacity = queues.planned().newCapacityCheck();
+    return job.core().stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
+        .flatMap(member -> capacity.gpusLeftFor(member).stream()).reduce(BigDecimal::min)
+        .map(left -> left.subtract(job.demand().get(QueueResource.GPU)).max(BigDecimal.ZERO));
+  }
+
+  /** Leaves the pods only the smallest alternatives of each node. */
+  public void keepToSmallest(List<PodInfo> pods) {
+    set(openClaimsOf(pods), ceilings::lowestOf);
+  }
+
+  /** Runs steps in which the pods have only their smallest alternatives. A pod that wins room in them is kept to those. */
+  public <T> T withSmallest(List<PodInfo> pods, Supplier<T> steps) {
+    return with(pods, ceilings::lowestOf, steps);
+  }
+
+  /** Answers a question as if the pod's claims had no ceilings. */
+  public <T> T withAll(PodInfo pod, Supplier<T> question) {
+    return with(List.of(pod), claim -> List.of(), question);
+  }
+
+  private <T> T with(List<PodInfo> pods, Function<String, List<BigDecimal>> meanwhile, Supplier<T> steps) {
+    List<String> claims = openClaimsOf(pods);
+    Map<String, List<BigDecimal>> before = new HashMap<>();
+    claims.forEach(claim -> before.put(claim, ceilings.of(claim)));
+    set(claims, meanwhile);
+    try {
+      return steps.get();
+    } finally {
+      set(claims.stream().filter(this::isOpen).toList(), claim -> before.getOrDefault(claim, List.of()));
+    }
+  }
+
+  private List<String> openClaimsOf(List<PodInfo> pods) {
+    return !ceilings.mayBeNeeded() ? List.of() : pods.stream().flatMap(this::claimsOf).distinct().filter(this::isOpen).toList();
+  }
+
+  /** A pod without a queue may share a claim with one that has set its ceilings. */
+  private Stream<String> claimsOf(PodInfo pod) {
+    QueuePod counted = queues.counted(pod);
+    return (counted == null ? QueuePod.of(pod) : counted).claims().stream();
+  }
+
+  private boolean isOpen(String claim) {
+    return ceilings.canChange(claim) && !queues.planned().hasWinnerWith(claim);
+  }
+
+  private void set(List<String> claims, Function<String, List<BigDecimal>> values) {
+    for (String claim : claims) {
+      ceilings.set(claim, values.apply(claim));
+      queues.outdateAnswers();
+    }
+  }
+}
