@@ -13,6 +13,20 @@
         spec:
           schedulerName: berth
           containers: [{name: server, image: "llm:1", resources: {limits: {nvidia.com/gpu: 2}}}]
+# Training takes all other GPUs, and one more of its pods waits for any that come free.
+- at: 1m
+  create:
+    apiVersion: batch/v1
+    kind: Job
+    metadata: {name: sweep, labels: {kai.scheduler/queue: research}}
+    spec:
+      parallelism: 13
+      completions: 13
+      template:
+        spec:
+          schedulerName: berth
+          restartPolicy: Never
+          containers: [{name: trial, image: train, resources: {limits: {nvidia.com/gpu: 2}}}]
 - at: 10m
   apply:
     apiVersion: apps/v1

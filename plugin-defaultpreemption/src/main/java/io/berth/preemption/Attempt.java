@@ -154,10 +154,18 @@ final class Attempt {
 
   private boolean isAllowed(PodInfo pod, NodeInfo node, Set<String> vetoes) {
     if (rules.mayEvict(pod, node) instanceof PreemptionEligibility.NotEligible not) {
-      vetoes.add(not.reason());
+      vetoes.add(asReasonOfNodes(not));
       return false;
     }
     return true;
+  }
+
+  /** The message puts a number of nodes before each reason, which must not read as a number of pods. Users' reasons stay as they are. */
+  private String asReasonOfNodes(PreemptionEligibility.NotEligible refusal) {
+    return switch (RejectionKinds.of(handle).kindOf(String.valueOf(refusal.plugin()))) {
+      case QUEUE, PRECEDENCE -> "node(s) where " + refusal.reason();
+      default -> refusal.reason();
+    };
   }
 
   /** The group's surplus is taken from its least important members on the node. */

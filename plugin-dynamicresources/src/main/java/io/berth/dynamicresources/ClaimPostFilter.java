@@ -7,6 +7,7 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.BitSet;
@@ -84,7 +85,7 @@ final class ClaimPostFilter {
     }
     idle.forEach(this::deallocate);
     special.forEach(extendedResources::delete);
-    return new PostFilterResult(Status.unresolvable("deallocating " + (idle.size() + special.size()) + " ResourceClaims"),
+    return new PostFilterResult(Status.unresolvable("deallocating " + Plurals.count(idle.size() + special.size(), "ResourceClaim")),
         NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
   }
 

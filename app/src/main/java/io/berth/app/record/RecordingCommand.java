@@ -15,6 +15,7 @@ import io.berth.app.simulate.SimulationOptions;
 import io.berth.app.simulate.SimulationRun;
 import io.berth.app.timeline.TimeText;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.ClusterRecorder;
@@ -224,7 +225,7 @@ public final class RecordingCommand implements Callable<Integer> {
       Output.warning("these annotations cannot be anonymised, and are left out: " + String.join(", ", recorder.withheldAnnotations())
           + "; a replay with queues, gangs, backfill or plans may decide otherwise", console);
     }
-    console.err().println(Printable.line("berth: recorded " + recorder.changes() + " changes in " + out));
+    console.err().println(Printable.line("berth: recorded " + Plurals.count(recorder.changes(), "change") + " in " + out));
     return ExitCodes.OK;
   }
 }

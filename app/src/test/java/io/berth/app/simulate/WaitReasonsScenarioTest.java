@@ -215,18 +215,18 @@ class WaitReasonsScenarioTest {
     GpuStory story = nodes(1).queue("a", 0).queue("b", 8).at("0s", job("x", "b", 8)).at("20m", me(4)).until("22m");
 
     assertThat(message(report(story))).startsWith("Too few GPUs are free").containsSubsequence(
-        "It still starts when", "4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end.");
+        "The job still starts when", "4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end. Details: 0/1");
   }
 
   @ParameterizedTest
   @CsvSource({
     "train, 3, Queue a has too little left of its limit",
-    "train, 5, The job alone requests more than the limit of queue a. Waiting does not help",
+    "train, 5, The job alone requests more than the limit of queue a",
     "inference, 1, Queue a has too little left of its guaranteed quota"})
   void plainWordsComeBeforeTheReasonOfAQueue(String priority, int gpus, String words) throws IOException {
     GpuStory story = nodes(1).queue("a", 2, 4, "").at("0s", job("x", "a", 2).priority("inference")).at("1m", me(gpus).priority(priority));
 
-    assertThat(message(report(story.until("2m")))).startsWith(words).contains("is held back by QueueCapacity: ");
+    assertThat(message(report(story.until("2m")))).startsWith(words).contains("is held back by QueueCapacity: ").containsOnlyOnce("raise");
   }
 
   @ParameterizedTest
@@ -329,5 +329,20 @@ class WaitReasonsScenarioTest {
 
     assertThat(message(report(story.until("30m")))).contains("The job is rejected by InterPodAffinity")
         .containsPattern("not tried again until 2026-\\S+ \\(its last evictions were in vain");
+  }
+
+  @Test
+  void aJobThatIsAboutToPreemptIsNotToldToActFirst() throws IOException {
+    JsonNode timeline = report(preempting(nodes(1), me(8)).until("22m")).get("timeline");
+
+    assertThat(mine(timeline).map(entry -> entry.path("text").asString("")).filter(text -> text.contains("request less"))).isNotEmpty()
+        .allMatch(text -> text.startsWith("The scheduler is still checking"));
+  }
+
+  @Test
+  void theFigureBeforeAQueuesRuleCountsNodes() throws IOException {
+    GpuStory story = nodes(1).queue("a", 8, -1, "preemptMinRuntime: 1h").at("0s", job("x", "a", 8)).at("1m", me(8).priority("urgent"));
+
+    assertThat(message(report(story.until("2m")))).contains("1 node(s) where jobs have not reached their preemptMinRuntime");
   }
 }

@@ -88,8 +88,11 @@ class WaitingGuideTest {
 
   @Test
   void everyMessageEndsWithOneSentenceOfAdviceAndHasNoPrivateWord() {
-    assertThat(Stream.of(WaitMessage.values()).map(WaitingGuideTest::textOf)).allSatisfy(text -> {
-      assertThat(text.substring(text.lastIndexOf(". ") + 2)).matches("(You can|If|Ask|No action|.*;) .*\\.");
+    assertThat(WaitMessage.values()).allSatisfy(message -> {
+      String text = textOf(message);
+      boolean hasAdvice = text.substring(text.lastIndexOf(". ") + 2).matches("(You can|If|Ask|No action|.*;) .*\\.");
+      boolean queueAdvises = message == WaitMessage.AT_LIMIT || message == WaitMessage.LARGER_THAN_LIMIT;
+      assertThat(hasAdvice).as(text).isNotEqualTo(queueAdvises);
       assertThat(text).doesNotContain("brake", "bounds", "winner", "the hold");
     });
   }

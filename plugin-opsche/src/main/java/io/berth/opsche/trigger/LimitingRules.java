@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.resource.ResourceName;
@@ -169,7 +170,7 @@ final class LimitingRules {
   }
 
   private Refusal ofLimit(List<SnapshotPod> moves) {
-    return refusal(limit.argument(), "making room takes about " + moves.size() + " moves, while a plan is limited to " + limit.moves(),
+    return refusal(limit.argument(), "making room takes about " + Plurals.count(moves.size(), "move") + ", while a plan is limited to " + limit.moves(),
         "ask an administrator to raise " + limit.argument(), "the limit " + limit.argument(), moves, pod -> "would have to move");
   }
 

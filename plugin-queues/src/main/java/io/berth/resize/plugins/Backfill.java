@@ -49,7 +49,8 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
   /**
    * Returns the plugin's factory. The arguments are the durations {@code holdAfter} (5m), {@code progressDeadline} (4h),
    * {@code lostMemberHold} (2m), {@code replicaHold} (0s) and {@code newNodeHold} (0s). The last two need queues. They keep the room of
-   * a replica through a rollout, and a new node for a gang whose other nodes are still starting.
+   * a replica through a rollout, and a new node for a gang whose other nodes are still starting. With {@code leastLostWork},
+   * {@code newNodeHold} also makes a new job wait up to two minutes for a starting node before a costly eviction.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */

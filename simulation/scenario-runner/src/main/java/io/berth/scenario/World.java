@@ -501,7 +501,7 @@ public final class World implements AutoCloseable {
 
   /** Notifies the observers if no node fits a single pod. Upstream's text for that may follow the sentence of a deciding cause. */
   void attemptFailed(PodInfo pod, String message, KnownCluster known) {
-    if (message.startsWith("0/") || message.contains(". 0/")) {
+    if (message.startsWith("0/") || message.contains(" Details: 0/")) {
       observe(observer -> observer.unfit(this, pod, known));
     }
   }

@@ -10,6 +10,7 @@ import io.berth.cluster.Fabric8Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.Plurals;
 import io.berth.whatif.internal.input.LiveCluster;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -141,7 +142,7 @@ public final class ClusterDump {
 
   /** Returns the number of objects and the address of their server, for a message. */
   public String summary() {
-    return objects.size() + " objects of " + server;
+    return Plurals.count(objects.size(), "object") + " of " + server;
   }
 
   /** Returns the objects as trees, each parsed when it is accessed. */

@@ -12,6 +12,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.EvictionGauges;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Counter;
@@ -193,7 +194,7 @@ final class Brake implements RoomListener {
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(workload.brakings++, DOUBLINGS));
     workload.attempts.clear();
     String message = "reclaims and plans evicted pods of " + name + " " + ROUNDS + " times without a lasting gain, and leave it alone for "
-        + pause.toMinutes() + " minutes";
+        + Plurals.count(pause.toMinutes(), "minute");
     LOG.warn("{}", message);
     counter().increment();
     handle.eventRecorder().event(victim, null, EventNote.warning("EvictionsStopped", "Evicting", message, victim.schedulerName()));

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusals;
@@ -171,7 +172,7 @@ final class WinnerBrake {
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(failures.rounds - 1, DOUBLINGS));
     failures.waived = false;
     pause(workload, failures, pause, "its last evictions were in vain: " + cause);
-    String message = "no pod is evicted for " + workload + " for " + pause.toMinutes() + " minutes, because " + failures.cause;
+    String message = "no pod is evicted for " + workload + " for " + Plurals.count(pause.toMinutes(), "minute") + ", because " + failures.cause;
     LOG.warn("{}", message);
     room.handle().eventRecorder().event(winner, null, EventNote.warning("EvictedInVain", "Evicting", message, winner.schedulerName()));
   }

@@ -109,21 +109,21 @@ public enum WaitMessage {
 
   // Its queue is at its limit or above its share.
   AT_LIMIT(RefusalKind.QUEUE_LIMIT,
-      "Queue %s has too little left of its limit, which applies even if nodes are free.",
+      "Queue %s has too little left of its limit, which an administrator has set in the Queue and which applies even if nodes are free.",
       "The job cannot start before other pods of that queue end, or give up what is reserved for them.",
-      "You can wait, or ask an administrator to raise the limit in the Queue."),
+      Common.IN_REASON),
   AT_QUOTA(RefusalKind.QUEUE_LIMIT,
       "Queue %s has too little left of its guaranteed quota, and a non-preemptible job may not borrow more.",
       "It cannot start before other such pods of that queue end, or give up what is reserved for them.",
-      Common.RAISE_QUOTA_OR_BORROW),
+      Common.HOW_TO_BORROW),
   LARGER_THAN_LIMIT(RefusalKind.QUEUE_LIMIT,
-      "The job alone requests more than the limit of queue %s.",
+      "The job alone requests more than the limit of queue %s, which an administrator has set in the Queue.",
       Common.NEVER,
-      "You can request less, or ask an administrator to raise the limit."),
+      Common.IN_REASON),
   LARGER_THAN_QUOTA(RefusalKind.QUEUE_LIMIT,
       "The job alone requests more than the guaranteed quota of queue %s, and a non-preemptible job may not borrow.",
       Common.NEVER,
-      Common.RAISE_QUOTA_OR_BORROW),
+      Common.HOW_TO_BORROW),
   CHARGED_TOO_MUCH(RefusalKind.QUEUE_LIMIT,
       "On the free nodes, the job would exceed the %s of queue %s, since it counts with the most GPUs that it could get there.",
       "It waits until the queue has that much left, or a node with a smaller choice comes free.",
@@ -131,14 +131,15 @@ public enum WaitMessage {
   SURGE(RefusalKind.QUEUE_LIMIT,
       "Queue %s has too little left of its %s for this extra pod of a rolling update.",
       "The old pods stay until it runs, so the update is stuck until the queue has room.",
-      "You can set maxSurge: 0 and maxUnavailable: 1 in the Deployment, which then runs one replica short during an update."),
+      "If the Deployment can run one replica short during an update, use the settings at the end of this message."),
   RECLAIM_ABOVE_QUOTA(RefusalKind.QUEUE_LIMIT,
       "Queue %s uses %s for non-preemptible pods, and %s more would exceed its quota of %s.",
       "The job can start when some of those pods end.",
-      Common.RAISE_QUOTA_OR_BORROW),
+      "You can ask an administrator to raise the quota, or accept evictions: " + Common.LABEL),
   ABOVE_SHARE(RefusalKind.ABOVE_SHARE,
-      "No other team's job is evicted for it, since its queue is not entitled to that much while the cluster is this busy.",
-      "It still starts when running pods free enough capacity.",
+      "Other teams' jobs are evicted only for a queue within its fair share: its guaranteed quota, plus a part of what other queues leave "
+          + "unused.",
+      "The job still starts when running pods free enough capacity, since a share is not a limit.",
       "Queue %s uses %s, and %s more would exceed its fair share of %s, so the job cannot reclaim; %s."),
   ONLY_A_LOAN(RefusalKind.ONLY_A_LOAN,
       "The job exceeds its own queue's guaranteed quota, so it may not evict the other teams' jobs that are running now. Queue %s "
@@ -334,9 +335,10 @@ public enum WaitMessage {
     static final String NEVER = "Waiting does not help.";
     static final String WAIT_OR_ADD_NODES = "You can wait for pods to end, or ask an administrator for more nodes.";
     static final String WAIT_OR_REQUEST_LESS = "You can wait for pods to end, or request less.";
-    static final String RAISE_QUOTA_OR_BORROW =
-        "You can ask an administrator to raise the quota, or accept evictions: label the workload "
-            + "kai.scheduler/preemptibility: preemptible, or set that in its PodGroup.";
+    static final String LABEL = "label the workload kai.scheduler/preemptibility: preemptible, or set that in its PodGroup.";
+    static final String HOW_TO_BORROW = "If it should borrow at the risk of eviction, " + LABEL;
+    /** The queue's own reason follows the text, and ends with the advice. */
+    static final String IN_REASON = "";
     static final String WAIT_UNTIL_THEN = "You can wait until then.";
   }
 
@@ -345,7 +347,7 @@ public enum WaitMessage {
 
   WaitMessage(RefusalKind kind, String lack, String end, String advice) {
     this.kind = kind;
-    this.template = lack + " " + end + " " + advice;
+    this.template = (lack + " " + end + " " + advice).stripTrailing();
   }
 
   public RefusalKind kind() {

@@ -22,6 +22,8 @@ public record WaitReason(List<Entry> entries, String ofHold) {
   public static final WaitReason NONE = new WaitReason(List.of());
 
   private static final List<Remedy> WITH_CLAUSES = List.of(Remedy.RECLAIM, Remedy.BACKFILL, Remedy.PLAN);
+  private static final List<RefusalKind> SHORTAGES =
+      List.of(RefusalKind.CLUSTER_FULL, RefusalKind.FRAGMENTED, RefusalKind.OTHER_RESOURCE, RefusalKind.ABOVE_SHARE);
 
   /** The refusal of one remedy. */
   public record Entry(Remedy remedy, Refusal refusal) {
@@ -117,7 +119,7 @@ public record WaitReason(List<Entry> entries, String ofHold) {
   public String message(String ofCycle, boolean endsWithClause) {
     // Without queues or backfill, nothing finds the cause, and the planner's answer is all that is known.
     boolean hasSummary = deciding().filter(first -> first.kind().isCause() || first.kind() == RefusalKind.NO_PLAN).isPresent();
-    String message = (hasSummary ? summary() + " " : "") + ofCycle;
+    String message = (hasSummary ? summary() + " Details: " : "") + ofCycle;
     String separator = endsWithClause ? ", " : ". ";
     for (Remedy remedy : WITH_CLAUSES) {
       String clause = of(remedy).map(this::clauseOf).orElse("");
@@ -127,6 +129,12 @@ public record WaitReason(List<Entry> entries, String ofHold) {
       }
     }
     return message;
+  }
+
+  /** Returns the words that open a first message while a remedy has yet to answer. The advice on a shortage may be needless then. */
+  public String caveatBeforeFirstAnswer() {
+    boolean isShortage = deciding().map(Refusal::kind).filter(SHORTAGES::contains).isPresent();
+    return isShortage ? "The scheduler is still checking whether it can make room; what follows applies only if it cannot. " : "";
   }
 
   /** The start of a turn is left out if the job can evict before it, so that the message has one time. */

@@ -152,14 +152,14 @@ final class DeviceChecks {
     }
     if (!right) {
       String advice = "use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model";
-      wrong(field, "\"" + name + "\" is no such name", advice);
+      wrong(field, "\"" + name + "\" is not a valid name", advice);
     }
   }
 
   /** The name of a driver, in small or capital letters. */
   void driver(String field, @Nullable String name) {
     if (required(field, name) && !isDriver(name)) {
-      wrong(field, "\"" + name + "\" is no such name", "use letters, digits, '-' and '.', at most " + LONGEST_DRIVER + " characters");
+      wrong(field, "\"" + name + "\" is not a valid name", "use letters, digits, '-' and '.', at most " + LONGEST_DRIVER + " characters");
     }
   }
 
@@ -172,7 +172,7 @@ final class DeviceChecks {
     if (required(field, name)
         && (name.length() > LONGEST_POOL || !Stream.of(name.split("/", -1)).allMatch(part -> SUBDOMAIN.matcher(part).matches()))) {
       String advice = "use lower case letters, digits, '-', '.' and '/', at most " + LONGEST_POOL + " characters";
-      wrong(field, "\"" + name + "\" is no such name", advice);
+      wrong(field, "\"" + name + "\" is not a valid name", advice);
     }
   }
 
@@ -226,14 +226,14 @@ final class DeviceChecks {
   /** A name of small letters, digits and hyphens, at most 63. */
   void label(String field, @Nullable String name) {
     if (required(field, name) && !LABEL.matcher(name).matches()) {
-      wrong(field, "\"" + name + "\" is no such name", "use lower case letters, digits and '-', at most 63 characters");
+      wrong(field, "\"" + name + "\" is not a valid name", "use lower case letters, digits and '-', at most 63 characters");
     }
   }
 
   /** A DNS subdomain. */
   void subdomain(String field, @Nullable String name, int longest) {
     if (required(field, name) && (name.length() > longest || !SUBDOMAIN.matcher(name).matches())) {
-      wrong(field, "\"" + name + "\" is no such name", "use lower case letters, digits, '-' and '.', at most " + longest + " characters");
+      wrong(field, "\"" + name + "\" is not a valid name", "use lower case letters, digits, '-' and '.', at most " + longest + " characters");
     }
   }
 

@@ -63,7 +63,7 @@ final class PodSpecChecks {
       if (name != null && !gates.add(name)) {
         told.wrong(at, "\"" + name + "\" is there twice", "remove one of them");
       } else if (name != null && !LabelSyntax.isLabelKey(name)) {
-        told.wrong(at, "\"" + name + "\" is no such name", "write it like example.com/gate");
+        told.wrong(at, "\"" + name + "\" is not a valid name", "write it like example.com/gate");
       }
     }
     if (!gates.isEmpty() && spec.getNodeName() != null && !spec.getNodeName().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.berth.app.manifest;
 
+import io.berth.framework.internal.Plurals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -88,7 +89,7 @@ public final class Problems {
     var lines = new ArrayList<String>();
     errors.forEach(e -> lines.add(e.toString()));
     if (errorCount > errors.size()) {
-      lines.add("and " + (errorCount - errors.size()) + " more errors");
+      lines.add("and " + Plurals.count(errorCount - errors.size(), "more error"));
     }
     return List.copyOf(lines);
   }
@@ -117,7 +118,7 @@ public final class Problems {
       }
     }
     if (told < all) {
-      lines.add("and " + (all - told) + " more warnings");
+      lines.add("and " + Plurals.count(all - told, "more warning"));
     }
     return List.copyOf(lines);
   }

@@ -90,14 +90,14 @@ final class TaintChecks {
 
   void key(String field, @Nullable String key) {
     if (key != null && !LabelSyntax.isLabelKey(key)) {
-      told.wrong(field, "\"" + key + "\" is no such key", "write it like dedicated or example.com/dedicated");
+      told.wrong(field, "\"" + key + "\" is not a valid key", "write it like dedicated or example.com/dedicated");
     }
   }
 
   void value(String field, @Nullable String value) {
     if (value != null && !LabelSyntax.valueProblems(value).isEmpty()) {
       String advice = "use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters";
-      told.wrong(field, "\"" + value + "\" is no such value", advice);
+      told.wrong(field, "\"" + value + "\" is not a valid value", advice);
     }
   }
 }

@@ -78,7 +78,7 @@ class DeviceManifestsTest {
       delimiter = '|',
       value = {
         "nodeName: n1, devices: [{name: a}, {name: a}] | spec.devices[1].name: \"a\" is there twice; remove or rename one of them",
-        "nodeName: n1, devices: [{name: A}] | spec.devices[0].name: \"A\" is no such name; use lower case letters, digits and '-', at most 63 characters",
+        "nodeName: n1, devices: [{name: A}] | spec.devices[0].name: \"A\" is not a valid name; use lower case letters, digits and '-', at most 63 characters",
         "nodeName: n1, allNodes: true | spec: needs one of nodeName, nodeSelector, allNodes and perDeviceNodeSelection; give one of them",
         "devices: [] | spec: needs one of nodeName, nodeSelector, allNodes and perDeviceNodeSelection; give one of them",
         "nodeName: n1, devices: [{name: a}], sharedCounters: [{name: s, counters: {c: {value: 1}}}] | spec: has both sharedCounters and devices; put them into two slices of the pool",
@@ -91,7 +91,7 @@ class DeviceManifestsTest {
         "nodeName: n1, devices: [{name: a, bindingConditions: [x]}] | spec.devices[0]: has one of bindingConditions and bindingFailureConditions; give both or neither",
         "nodeName: n1, devices: [{name: a, taints: [{key: k, effect: PreferNoSchedule}]}] | spec.devices[0].taints[0].effect: \"PreferNoSchedule\" is not known; use one of NoExecute, NoSchedule, None",
         "nodeName: n1, devices: [{name: a, capacity: {m: {}}}] | spec.devices[0].capacity[m].value: is missing; give it",
-        "nodeName: N1 | spec.nodeName: \"N1\" is no such name; use lower case letters, digits, '-' and '.', at most 253 characters",
+        "nodeName: N1 | spec.nodeName: \"N1\" is not a valid name; use lower case letters, digits, '-' and '.', at most 253 characters",
         "nodeName: '' | spec.nodeName: is empty; name a node, or leave it out",
         "allNodes: false | spec.allNodes: is false; leave it out, or set it to true",
         "perDeviceNodeSelection: false | spec.perDeviceNodeSelection: is false; leave it out, or set it to true",
@@ -101,14 +101,14 @@ class DeviceManifestsTest {
         "nodeSelector: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [a, b]}]}]} | spec.nodeSelector.nodeSelectorTerms[0].matchFields[0].values: has 2 values; give the name of one node",
         "perDeviceNodeSelection: true, devices: [{name: a, nodeName: ''}] | spec.devices[0].nodeName: is empty; name a node, or leave it out",
         "nodeName: n1, devices: [{name: a, consumesCounters: [{counterSet: s}]}] | spec.devices[0].consumesCounters[0].counters: is missing; give at least one counter",
-        "nodeName: n1, devices: [{name: a, consumesCounters: [{counterSet: s, counters: {C: {value: 1}}}]}] | spec.devices[0].consumesCounters[0].counters[C]: \"C\" is no such name; use lower case letters, digits and '-', at most 63 characters",
-        "nodeName: n1, devices: [{name: a, attributes: {a-b: {int: 1}}}] | spec.devices[0].attributes[a-b]: \"a-b\" is no such name; use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model",
-        "nodeName: n1, devices: [{name: a, attributes: {'-a.com/b': {int: 1}}}] | spec.devices[0].attributes[-a.com/b]: \"-a.com/b\" is no such name; use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model",
-        "nodeName: n1, devices: [{name: a, capacity: {1gb: {value: 1}}}] | spec.devices[0].capacity[1gb]: \"1gb\" is no such name; use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model",
-        "nodeName: n1, devices: [{name: a, taints: [{key: 'a b', effect: NoSchedule}]}] | spec.devices[0].taints[0].key: \"a b\" is no such key; write it like dedicated or example.com/dedicated",
-        "nodeName: n1, devices: [{name: a, taints: [{key: a, value: '-', effect: NoSchedule}]}] | spec.devices[0].taints[0].value: \"-\" is no such value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
+        "nodeName: n1, devices: [{name: a, consumesCounters: [{counterSet: s, counters: {C: {value: 1}}}]}] | spec.devices[0].consumesCounters[0].counters[C]: \"C\" is not a valid name; use lower case letters, digits and '-', at most 63 characters",
+        "nodeName: n1, devices: [{name: a, attributes: {a-b: {int: 1}}}] | spec.devices[0].attributes[a-b]: \"a-b\" is not a valid name; use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model",
+        "nodeName: n1, devices: [{name: a, attributes: {'-a.com/b': {int: 1}}}] | spec.devices[0].attributes[-a.com/b]: \"-a.com/b\" is not a valid name; use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model",
+        "nodeName: n1, devices: [{name: a, capacity: {1gb: {value: 1}}}] | spec.devices[0].capacity[1gb]: \"1gb\" is not a valid name; use letters, digits and '_', at most 32 of them, with or without a domain as in gpu.example.com/model",
+        "nodeName: n1, devices: [{name: a, taints: [{key: 'a b', effect: NoSchedule}]}] | spec.devices[0].taints[0].key: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated",
+        "nodeName: n1, devices: [{name: a, taints: [{key: a, value: '-', effect: NoSchedule}]}] | spec.devices[0].taints[0].value: \"-\" is not a valid value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
         "nodeName: n1, devices: [{name: a, taints: [{key: a, effect: None, timeAdded: 2026-02-30T00:00:00Z}]}] | spec.devices[0].taints[0].timeAdded: \"2026-02-30T00:00:00Z\" is no time; write it like 2026-01-31T12:00:00Z, or leave it out",
-        "nodeName: n1, devices: [{name: a, bindingConditions: [x], bindingFailureConditions: [a b]}] | spec.devices[0].bindingFailureConditions[0]: \"a b\" is no such key; write it like dedicated or example.com/dedicated"
+        "nodeName: n1, devices: [{name: a, bindingConditions: [x], bindingFailureConditions: [a b]}] | spec.devices[0].bindingFailureConditions[0]: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated"
       })
   void slicesThatAnApiServerRefusesAreErrors(String spec, String told) {
     assertThat(first(slice(spec))).isEqualTo(AT + "ResourceSlice x: " + told);
@@ -174,21 +174,21 @@ class DeviceManifestsTest {
     String slice = "driver: %s, pool: {name: %s, resourceSliceCount: 1}, nodeName: n1";
     assertThat(Reading.of(object("ResourceSlice", slice.formatted("GPU.example.com", "a/b.c/d"))).errors()).isEmpty();
     assertThat(first(object("ResourceSlice", slice.formatted("gpu_1", "a"))))
-        .isEqualTo(AT + "ResourceSlice x: spec.driver: \"gpu_1\" is no such name; use letters, digits, '-' and '.', at most 63 characters");
+        .isEqualTo(AT + "ResourceSlice x: spec.driver: \"gpu_1\" is not a valid name; use letters, digits, '-' and '.', at most 63 characters");
     assertThat(first(object("ResourceSlice", slice.formatted("gpu", "a//b"))))
         .isEqualTo(
-            AT + "ResourceSlice x: spec.pool.name: \"a//b\" is no such name; use lower case letters, digits, '-', '.' and '/', at most 253 characters");
+            AT + "ResourceSlice x: spec.pool.name: \"a//b\" is not a valid name; use lower case letters, digits, '-', '.' and '/', at most 253 characters");
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "taint: {key: a b, effect: None} | taint.key: \"a b\" is no such key; write it like dedicated or example.com/dedicated",
+        "taint: {key: a b, effect: None} | taint.key: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated",
         "taint: {key: a, effect: None, timeAdded: now} | taint.timeAdded: \"now\" is no time; write it like 2026-01-31T12:00:00Z, or leave it out",
         "taint: {key: a, effect: None}, deviceSelector: {driver: ''} | deviceSelector.driver: is missing; give it",
-        "taint: {key: a, effect: None}, deviceSelector: {pool: A} | deviceSelector.pool: \"A\" is no such name; use lower case letters, digits, '-', '.' and '/', at most 253 characters",
-        "taint: {key: a, effect: None}, deviceSelector: {device: a.b} | deviceSelector.device: \"a.b\" is no such name; use lower case letters, digits and '-', at most 63 characters"
+        "taint: {key: a, effect: None}, deviceSelector: {pool: A} | deviceSelector.pool: \"A\" is not a valid name; use lower case letters, digits, '-', '.' and '/', at most 253 characters",
+        "taint: {key: a, effect: None}, deviceSelector: {device: a.b} | deviceSelector.device: \"a.b\" is not a valid name; use lower case letters, digits and '-', at most 63 characters"
       })
   void taintRulesThatAnApiServerRefusesAreErrors(String spec, String told) {
     assertThat(first(object("DeviceTaintRule", spec))).isEqualTo(AT + "DeviceTaintRule x: spec." + told);

@@ -132,8 +132,8 @@ class RefusedSpecTest {
         "kind: Namespace, metadata: {name: a.b} | Namespace a.b: metadata.name: is no name that an API server takes; use lower case letters, digits and '-', at most 63 characters",
         "kind: Namespace, metadata: {name: aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa} | Namespace aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa: metadata.name: is no name that an API server takes; use lower case letters, digits and '-', at most 63 characters",
         "kind: Pod, metadata: {generateName: Web-}, spec: {containers: [{name: c}]} | Pod: metadata.generateName: is no beginning of a name that an API server takes; use lower case letters, digits, '-' and '.', with a letter or digit at both ends, at most 253 characters",
-        "kind: Node, metadata: {name: n1, labels: {a b: c}} | Node n1: metadata.labels[a b]: \"a b\" is no such key; write it like dedicated or example.com/dedicated",
-        "kind: Node, metadata: {name: n1, labels: {a: c d}} | Node n1: metadata.labels[a]: \"c d\" is no such value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters"
+        "kind: Node, metadata: {name: n1, labels: {a b: c}} | Node n1: metadata.labels[a b]: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated",
+        "kind: Node, metadata: {name: n1, labels: {a: c d}} | Node n1: metadata.labels[a]: \"c d\" is not a valid value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters"
       })
   void namesAndLabelsThatAnApiServerRefusesAreErrors(String object, String told) {
     assertRefused("{apiVersion: v1, " + object + "}", told);
@@ -143,12 +143,12 @@ class RefusedSpecTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "nodeSelector: {disk: s s d} | nodeSelector[disk]: \"s s d\" is no such value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
+        "nodeSelector: {disk: s s d} | nodeSelector[disk]: \"s s d\" is not a valid value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
         "restartPolicy: always | restartPolicy: \"always\" is not known; use one of Always, Never, OnFailure",
-        "schedulingGates: [{name: a b}] | schedulingGates[0]: \"a b\" is no such name; write it like example.com/gate",
+        "schedulingGates: [{name: a b}] | schedulingGates[0]: \"a b\" is not a valid name; write it like example.com/gate",
         "'nodeName: n1, schedulingGates: [{name: a}]' | nodeName: is given beside schedulingGates; remove the gates, or leave it out",
         "initContainers: [{name: c}] | initContainers[0].name: \"c\" is there twice; remove or rename one of them",
-        "initContainers: [{name: I_1}] | initContainers[0].name: \"I_1\" is no such name; use lower case letters, digits and '-', at most 63 characters",
+        "initContainers: [{name: I_1}] | initContainers[0].name: \"I_1\" is not a valid name; use lower case letters, digits and '-', at most 63 characters",
         "initContainers: [{name: i, restartPolicy: always}] | initContainers[0].restartPolicy: \"always\" is not known; use one of Always, Never, OnFailure",
         "initContainers: [{name: i, ports: [{containerPort: 1, protocol: tcp}]}] | initContainers[0].ports[0].protocol: \"tcp\" is not known; use one of SCTP, TCP, UDP",
         "initContainers: [{name: i, resources: {limits: {a b/c: 1}}}] | initContainers[0].resources.limits[a b/c]: is no resource; use cpu, memory, ephemeral-storage, hugepages-SIZE or a name with a domain, such as example.com/gpu",
@@ -183,9 +183,9 @@ class RefusedSpecTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "[{key: -a, effect: NoSchedule}] | [0].key: \"-a\" is no such key; write it like dedicated or example.com/dedicated",
-        "[{key: A.com/a, effect: NoSchedule}] | [0].key: \"A.com/a\" is no such key; write it like dedicated or example.com/dedicated",
-        "[{key: a, value: b c, effect: NoSchedule}] | [0].value: \"b c\" is no such value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
+        "[{key: -a, effect: NoSchedule}] | [0].key: \"-a\" is not a valid key; write it like dedicated or example.com/dedicated",
+        "[{key: A.com/a, effect: NoSchedule}] | [0].key: \"A.com/a\" is not a valid key; write it like dedicated or example.com/dedicated",
+        "[{key: a, value: b c, effect: NoSchedule}] | [0].value: \"b c\" is not a valid value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
         "[{key: a, value: b, effect: NoExecute}, {key: a, effect: NoExecute}] | [1]: \"a\" with NoExecute is there twice; remove one of them",
         "[{key: a, effect: NoExecute, timeAdded: soon}] | [0].timeAdded: \"soon\" is no time; write it like 2026-01-31T12:00:00Z, or leave it out",
         "[{key: a, effect: NoExecute, timeAdded: ''}] | [0].timeAdded: \"\" is no time; write it like 2026-01-31T12:00:00Z, or leave it out"
@@ -199,10 +199,10 @@ class RefusedSpecTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{key: a b, operator: Exists} | key: \"a b\" is no such key; write it like dedicated or example.com/dedicated",
+        "{key: a b, operator: Exists} | key: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated",
         "{operator: Equal, value: a} | key: is missing; give it, or tolerate all taints with operator Exists",
         "{key: a, operator: Exists, value: b} | value: is given; leave it out with Exists",
-        "{key: a, value: b c} | value: \"b c\" is no such value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
+        "{key: a, value: b c} | value: \"b c\" is not a valid value; use letters, digits, '-', '_' and '.', with a letter or digit at both ends, at most 63 characters",
         "{key: a, operator: Gt, value: many} | value: \"many\" is no whole number; give one with Gt",
         "{key: a, operator: Lt, value: '9223372036854775808'} | value: \"9223372036854775808\" is no whole number; give one with Lt",
         "{key: a, operator: Exists, effect: NoSchedule, tolerationSeconds: 5} | tolerationSeconds: is given without effect NoExecute; give that effect, or leave it out"
@@ -218,7 +218,7 @@ class RefusedSpecTest {
         "minDomains: 0 | [0].minDomains: 0 is too small; give 1 or more",
         "nodeTaintsPolicy: Obey | [0].nodeTaintsPolicy: \"Obey\" is not known; use one of Honor, Ignore",
         "matchLabelKeys: [a] | [0].matchLabelKeys: is given without a labelSelector; give one, or leave it out",
-        "'matchLabelKeys: [a b], labelSelector: {}' | [0].matchLabelKeys[0]: \"a b\" is no such key; write it like dedicated or example.com/dedicated",
+        "'matchLabelKeys: [a b], labelSelector: {}' | [0].matchLabelKeys[0]: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated",
         "'nodeAffinityPolicy: Honor}, {maxSkew: 2, topologyKey: zone, whenUnsatisfiable: DoNotSchedule' | [1]: \"zone\" with DoNotSchedule is there twice; remove one of them"
       })
   void spreadingThatAnApiServerRefusesIsAnError(String constraint, String told) {
@@ -235,9 +235,9 @@ class RefusedSpecTest {
         "nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: []}} | nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms: is empty; give at least one",
         "nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchFields: [{key: metadata.uid, operator: In, values: [a]}]}]}} | nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[0].matchFields[0].key: \"metadata.uid\" is not known; use one of metadata.name",
         "nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 101, preference: {}}]} | nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].weight: 101 is no weight; give a number from 1 to 100",
-        "nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a b, operator: Exists}]}}]} | nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpressions[0].key: \"a b\" is no such key; write it like dedicated or example.com/dedicated",
+        "nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {matchExpressions: [{key: a b, operator: Exists}]}}]} | nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].preference.matchExpressions[0].key: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated",
         "podAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 0, podAffinityTerm: {topologyKey: zone}}]} | podAffinity.preferredDuringSchedulingIgnoredDuringExecution[0].weight: 0 is no weight; give a number from 1 to 100",
-        "podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a b}]} | podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey: \"a b\" is no such key; write it like dedicated or example.com/dedicated"
+        "podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a b}]} | podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey: \"a b\" is not a valid key; write it like dedicated or example.com/dedicated"
       })
   void affinityThatAnApiServerRefusesIsAnError(String affinity, String told) {
     assertRefused(pod("affinity: {" + affinity + "}, ", ""), "Pod default/web: spec.affinity." + told);
@@ -287,8 +287,8 @@ class RefusedSpecTest {
         "resourceClaims: [{name: a}], | spec.resourceClaims[0]: needs one of resourceClaimName and resourceClaimTemplateName; give one of them",
         "resourceClaims: [{name: a, resourceClaimName: x, resourceClaimTemplateName: z}], | spec.resourceClaims[0]: needs one of resourceClaimName and resourceClaimTemplateName; give one of them",
         "resourceClaims: [{name: a, resourceClaimName: x}, {name: a, resourceClaimName: z}], | spec.resourceClaims[1].name: \"a\" is there twice; remove or rename one of them",
-        "resourceClaims: [{name: A, resourceClaimName: x}], | spec.resourceClaims[0].name: \"A\" is no such name; use lower case letters, digits and '-', at most 63 characters",
-        "resourceClaims: [{name: a, resourceClaimName: X y}], | spec.resourceClaims[0].resourceClaimName: \"X y\" is no such name; use lower case letters, digits, '-' and '.', at most 253 characters",
+        "resourceClaims: [{name: A, resourceClaimName: x}], | spec.resourceClaims[0].name: \"A\" is not a valid name; use lower case letters, digits and '-', at most 63 characters",
+        "resourceClaims: [{name: a, resourceClaimName: X y}], | spec.resourceClaims[0].resourceClaimName: \"X y\" is not a valid name; use lower case letters, digits, '-' and '.', at most 253 characters",
         "resourceClaims: [{name: a, resourceClaimTemplateName: ''}], | spec.resourceClaims[0].resourceClaimTemplateName: is missing; give it",
         "'resourceClaims: [{name: a, resourceClaimName: x}], initContainers: [{name: i, resources: {claims: [{name: a}, {name: a}]}}],' | spec.initContainers[0].resources.claims[1]: \"a\" is there twice; remove one of them",
         "initContainers: [{name: i, resources: {claims: [{name: b}]}}], | spec.initContainers[0].resources.claims[0].name: \"b\" is no claim of the pod; name one of spec.resourceClaims"

@@ -4,6 +4,7 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Snapshot;
 import io.berth.framework.StateData;
 import io.berth.framework.StateKey;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.model.NodeInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +42,7 @@ record SpreadDiagnosis(FilterState prepared, List<String> distributions) impleme
       }
       long pods = count(hard, domain) + hard.self();
       if (pods - prepared.least(i) > constraint.maxSkew()) {
-        causes.add(name + domain + " would have " + pods + " pods, the minimum is " + prepared.least(i) + distributions.get(i));
+        causes.add(name + domain + " would have " + Plurals.count(pods, "pod") + ", the minimum is " + prepared.least(i) + distributions.get(i));
       }
     }
     return causes;
@@ -59,7 +60,7 @@ record SpreadDiagnosis(FilterState prepared, List<String> distributions) impleme
         .sorted(Comparator.comparingLong((String domain) -> count(hard, domain)).thenComparing(Comparator.naturalOrder()))
         .limit(DOMAINS_SHOWN)
         .map(domain -> domain + "=" + count(hard, domain))
-        .collect(Collectors.joining(", ", prefix, domains > DOMAINS_SHOWN ? " and " + (domains - DOMAINS_SHOWN) + " more domains" : ""));
+        .collect(Collectors.joining(", ", prefix, domains > DOMAINS_SHOWN ? " and " + Plurals.count(domains - DOMAINS_SHOWN, "more domain") : ""));
   }
 
   private static long count(HardConstraint hard, String domain) {

@@ -3,6 +3,7 @@ package io.berth.simulator.trace;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvRecord;
 import io.berth.framework.internal.IoErrors;
+import io.berth.framework.internal.Plurals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -229,7 +230,7 @@ final class CsvTable {
     if (values.stream().anyMatch(this::containsRow)) {
       report(line, "has a quoted value that runs over the next rows", "close the quote");
     } else if (!isBlankFrom(values, columns) || !isBlankFrom(header.names(), values.size())) {
-      report(line, "has " + values.size() + " values, but the header names " + columns, "correct the line");
+      report(line, "has " + Plurals.count(values.size(), "value") + ", but the header names " + columns, "correct the line");
     } else {
       rows.accept(new Row(places.stream().map(values::get).toList(), line, problems));
     }

@@ -143,7 +143,7 @@ final class ReplicaRoom {
     JobRoom earlier = byPart.get(part);
     if (earlier != null && held.isEmpty()) {
       byPart.remove(part);
-      HeldRoom.of(handle).end(earlier, "a replacement has taken it, or none can use it any longer");
+      HeldRoom.of(handle).end(earlier, whyEnded(earlier));
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
       JobRoom room = LostMembers.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
@@ -157,6 +157,24 @@ final class ReplicaRoom {
       }
       StoredState.of(handle).changed();
     }
+  }
+
+  private String whyEnded(JobRoom hold) {
+    return hold.view().awaited().stream().map(this::fateOf).distinct().collect(Collectors.joining("; "));
+  }
+
+  private String fateOf(PodInfo old) {
+    Vacancy place = vacancies.leftBy(old);
+    if (place == null) {
+      return "no replacement has taken it in time";
+    }
+    if (place.heir != null) {
+      return place.heir.nodeName().equals(old.nodeName()) ? "its replacement has taken it" : "its replacement has found another node";
+    }
+    if (place.isHeld()) {
+      return place.isNodeGivenUp ? "its replacement cannot use the node" : "it is now part of another reservation";
+    }
+    return place.state == Vacancy.State.GIVEN_UP ? "the queue's quota does not cover its replacement" : "the workload no longer needs it";
   }
 
   /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */

@@ -128,9 +128,9 @@ final class HopelessRefusals {
   }
 
   private Refusal gangTooLarge() {
-    WaitMessage message = verdict.topology().isEmpty() ? WaitMessage.GANG_TOO_LARGE : WaitMessage.DOMAINS_TOO_SMALL;
     var job = new FreeRoom.Job(needs, amounts.of(pod), verdict.members().size(), verdict.topology(), List.of());
-    return message.refusal(String.join(",", verdict.topology()), PlacementRefusals.needs(job), verdict.places());
+    return (verdict.topology().isEmpty() ? WaitMessage.GANG_TOO_LARGE : WaitMessage.DOMAINS_TOO_SMALL)
+        .refusal(String.join(",", verdict.topology()), PlacementRefusals.needs(job), verdict.places());
   }
 
   private Stream<String> missing(RejectionKind kind) {

@@ -103,11 +103,11 @@ final class WaitReporter {
     if (isProvisional && refusals.foldsReports(pod) && report.published.text().isEmpty() && !report.hasWaitedForAnswer) {
       postponeFirstMessage(pod, report);
       statuses.nominated(pod, nominating);
-      return compose(refusals.reasonOf(pod), report);
+      return compose(pod, refusals.reasonOf(pod), report);
     }
     if (isProvisional && wasOutdated) { // the last answers name that delay too, and the next ones are published when they come
       statuses.nominated(pod, nominating);
-      return compose(WaitReason.NONE, report);
+      return compose(pod, WaitReason.NONE, report);
     }
     reword(pod, report);
     sendEventsIfDue(pod, report);
@@ -192,11 +192,12 @@ final class WaitReporter {
 
   /** Returns the pod's message with its latest figures, which its condition may not have yet. */
   Optional<String> latestMessage(PodInfo pod) {
-    return Optional.ofNullable(byUid.get(pod.uid())).map(report -> compose(refusals.reasonOf(pod), report));
+    return Optional.ofNullable(byUid.get(pod.uid())).map(report -> compose(pod, refusals.reasonOf(pod), report));
   }
 
-  private static String compose(WaitReason reason, Report report) {
-    String message = reason.message(report.cycle.message(), report.cycle.endsWithClause());
+  private String compose(PodInfo pod, WaitReason reason, Report report) {
+    String caveat = report.lacksFirstAnswer && isProvisional(pod) ? reason.caveatBeforeFirstAnswer() : "";
+    String message = caveat + reason.message(report.cycle.message(), report.cycle.endsWithClause());
     return FailureHandler.withRemark(message, report.whyNoNodeIsNeeded);
   }
 
@@ -205,7 +206,7 @@ final class WaitReporter {
     report.lacksFirstAnswer &= isProvisional(pod);
     refusals.survey().check(pod);
     WaitReason reason = refusals.reasonOf(pod);
-    String message = compose(reason, report);
+    String message = compose(pod, reason, report);
     Instant now = context.timers().now();
     // The names of held nodes may look like figures.
     if (message.equals(report.published.text())

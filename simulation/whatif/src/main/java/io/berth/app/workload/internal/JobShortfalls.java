@@ -4,6 +4,7 @@ import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -47,7 +48,7 @@ public final class JobShortfalls {
       return Optional.empty();
     }
     String waits = awaitedPod(job, informers).map(pod -> terminating(pod, cluster)).orElse("the backoff after its failed pods");
-    return Optional.of("has " + active + " of " + wanted + " pods, and waits for " + waits);
+    return Optional.of("has " + active + " of " + Plurals.count(wanted, "pod") + ", and waits for " + waits);
   }
 
   /** Returns why the Job has failed, also while its last pods are still terminating. */

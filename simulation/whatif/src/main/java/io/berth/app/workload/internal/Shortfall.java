@@ -1,6 +1,7 @@
 package io.berth.app.workload.internal;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -94,7 +95,7 @@ public record Shortfall(String workload, String reason) {
     if (awaited.isMarkedForDeletion()) {
       return waits + " to terminate on node " + PodStates.node(awaited);
     } else if (existing != wanted) {
-      return "has " + existing + " of " + wanted + " pods, and " + waits + " to be ready";
+      return "has " + existing + " of " + Plurals.count(wanted, "pod") + ", and " + waits + " to be ready";
     }
     int due = rolls(set) ? wanted - Fields.number(set, "spec.updateStrategy.rollingUpdate.partition", 0) : 0;
     return updated < due ? rollout("incomplete", updated, due, wanted - unready.size()) : null;
@@ -111,6 +112,6 @@ public record Shortfall(String workload, String reason) {
   }
 
   private static String rollout(String state, int updated, int wanted, int available) {
-    return "the rollout is " + state + ": " + updated + " of " + wanted + " pods updated, " + available + " available";
+    return "the rollout is " + state + ": " + updated + " of " + Plurals.count(wanted, "pod") + " updated, " + available + " available";
   }
 }

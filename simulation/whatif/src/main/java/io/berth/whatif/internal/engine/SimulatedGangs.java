@@ -8,6 +8,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.LabelWarnings;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
@@ -127,8 +128,8 @@ public final class SimulatedGangs implements SimulationFeature {
 
   /** Returns the line for {@code --explain}, or nothing for a pod without a group. */
   Optional<String> describe(Pod pod) {
-    return of(pod).map(group -> group.root() + " has " + group.placed().size() + " placed and " + group.pending().size()
-        + " pending members" + fit(pod).map(SimulatedGangs::describe).orElse(""));
+    return of(pod).map(group -> group.root() + " has " + group.placed().size() + " placed and "
+        + Plurals.count(group.pending().size(), "pending member") + fit(pod).map(SimulatedGangs::describe).orElse(""));
   }
 
   private static String describe(PodGroupFit fit) {

@@ -12,6 +12,7 @@ import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.Plurals;
 import io.berth.scheduler.Scheduler;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.RoomTrees;
@@ -111,7 +112,7 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
     if (!hold.equals(before)) {
       List<String> nodes = hold.places().stream().map(HeldPlaces.Place::node).distinct().sorted().toList();
       String where = nodes.stream().limit(MAX_NAMED_NODES).collect(Collectors.joining(", "))
-          + (nodes.size() > MAX_NAMED_NODES ? " and " + (nodes.size() - MAX_NAMED_NODES) + " more nodes" : "");
+          + (nodes.size() > MAX_NAMED_NODES ? " and " + Plurals.count(nodes.size() - MAX_NAMED_NODES, "more node") : "");
       String text = "room is " + (before == null ? "" : "now ") + "held for " + chosen.job() + " on " + where
           + (chosen.start() == null ? "" : "; it is free by " + text(chosen.start()));
       notes.accept(note(before == null ? "roomHeld" : "roomMoved", chosen, text).holding(hold));

@@ -1,5 +1,7 @@
 package io.berth.whatif.internal.plan;
 
+import static io.berth.framework.internal.Plurals.count;
+
 import io.berth.app.timeline.AmountText;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
@@ -330,9 +332,5 @@ public record PlanReport(
     List<List<String>> prices = new ArrayList<>(List.of(List.of("AFFECTED", "COST")));
     costs.forEach(cost -> prices.add(List.of(cost.subject(), cost.description())));
     return Stream.of(stepTable(), prices, staying, pods).filter(table -> table.size() > 1).toList();
-  }
-
-  private static String count(long number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
   }
 }

@@ -12,6 +12,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PlanPremises;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.OpscheArgs;
@@ -35,7 +36,6 @@ import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.Renderer;
-import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ManualStep;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -156,7 +156,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
   private List<String> costOfChanges(Attempt first, Attempt second) {
     List<String> notes = new ArrayList<>();
     if (goal.choosesNodes() && first.emptiedNodes() > second.emptiedNodes()) {
-      notes.add("A plan that leaves no room for the changes under way would empty " + TableReport.count(first.emptiedNodes(), "node")
+      notes.add("A plan that leaves no room for the changes under way would empty " + Plurals.count(first.emptiedNodes(), "node")
           + ", but is not safe now.");
     }
     if (!second.played.comesTrue()) {

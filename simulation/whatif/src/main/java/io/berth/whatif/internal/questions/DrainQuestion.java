@@ -6,6 +6,7 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
@@ -223,7 +224,7 @@ public record DrainQuestion(List<String> nodes) implements CapacityQuestion<Drai
     fields.putAll(report.tree());
     fields.putAll(volumes.fields());
     String which = order.isEmpty() ? "" : (order.size() == 1 ? ": " : ", in this order: ") + String.join(", ", order);
-    String headline = order.size() + " of " + TableReport.count(nodes.size(), "node") + " can be drained" + which + ".";
+    String headline = order.size() + " of " + Plurals.count(nodes.size(), "node") + " can be drained" + which + ".";
     Map<String, List<String>> blocked = new LinkedHashMap<>();
     report.drains().forEach(drain -> blocked.put(drain.node(), drain.obstacles()));
     boolean blockedByPending = blocked.values().stream().flatMap(List::stream).anyMatch(obstacle -> obstacle.contains(PENDING));

@@ -11,6 +11,7 @@ import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.ModelJson;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.simulator.InMemoryCluster;
@@ -274,7 +275,7 @@ public record HeadroomQuestion(Subject name) implements CapacityQuestion<Headroo
     String limit = lowered ? "more replicas, if created before the changes under way have ended, may " + safe.risk() : settled.limit();
     Map<String, Integer> perNode = nodes.stream().collect(Collectors.toMap(node -> node, node -> 1, Integer::sum, TreeMap::new));
     List<String> shares = perNode.entrySet().stream().map(share -> share.getKey() + " (" + share.getValue() + ")").toList();
-    String headline = "There is room for " + TableReport.count(nodes.size(), "more replica") + " of " + subject;
+    String headline = "There is room for " + Plurals.count(nodes.size(), "more replica") + " of " + subject;
     String details = (shares.isEmpty() ? "" : "Nodes: " + TableReport.names(shares) + "\n") + "Limit: " + Printable.line(limit);
     Map<String, Object> fields = ReportTree.map("workload", subject, "replicas", nodes.size(), "nodes", perNode, "limit", limit);
     if (lowered) {

@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -224,8 +225,8 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
     if (nodes == 0) {
       return pending == 0 ? "No node is needed: no pod is pending." : "Nodes like " + kind + " would take no pending pod.";
     }
-    return TableReport.count(nodes, "more node") + " like " + kind + (nodes == 1 ? " is" : " are") + " needed for "
-        + TableReport.count(placed, "pending pod") + (pending == 0 ? "." : "; further nodes would not help the other " + pending + ".");
+    return Plurals.count(nodes, "more node") + " like " + kind + (nodes == 1 ? " is" : " are") + " needed for "
+        + Plurals.count(placed, "pending pod") + (pending == 0 ? "." : "; further nodes would not help the other " + pending + ".");
   }
 
   /** Returns the sentences about pods that do not count as pending, although they do not run. */

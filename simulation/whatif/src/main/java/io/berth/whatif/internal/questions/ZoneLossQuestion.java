@@ -7,6 +7,7 @@ import io.berth.app.workload.internal.ControlPlane;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;
@@ -114,8 +115,8 @@ public record ZoneLossQuestion(List<String> zones) implements CapacityQuestion<Z
     }
     Section left = VolumeTies.leftOn(lost, plane.cluster());
     fields.putAll(left.fields());
-    String headline = "Without " + String.join(", ", zones) + " (" + TableReport.count(lost.size(), "node") + "): "
-        + TableReport.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
+    String headline = "Without " + String.join(", ", zones) + " (" + Plurals.count(lost.size(), "node") + "): "
+        + Plurals.count(displaced.moved(), "pod") + " moved, " + pending.size() + " pending, " + notReplaced.size() + " not replaced.";
     String gone = notReplaced.isEmpty() ? "" : "Not replaced\n" + TableReport.names(notReplaced) + "\n\n";
     Rendering rendering = inquiry.render(headline, changes.text() + data + left.text() + gone + TableReport.pending(pending), fields);
     return new Result(List.copyOf(lost), displaced.moved(), List.copyOf(pending), notReplaced, Collections.unmodifiableMap(lostVolumes),

@@ -2,8 +2,8 @@ package io.berth.whatif.internal.replay;
 
 import io.berth.app.timeline.TimeText;
 import io.berth.framework.Timers;
+import io.berth.framework.internal.Plurals;
 import io.berth.whatif.internal.report.ReportTree;
-import io.berth.whatif.internal.report.TableReport;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -60,7 +60,7 @@ final class GpuUse {
 
   String sentence() {
     return "The log's jobs used " + meanPercent() + "% of the GPUs on average, and " + percent(peakShare) + "% ("
-        + TableReport.count((int) peak, "GPU") + ") at the peak.";
+        + Plurals.count((int) peak, "GPU") + ") at the peak.";
   }
 
   /** Returns the sentence on the period that the means cover. */

@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.replay;
 
-import io.berth.whatif.internal.report.TableReport;
+import io.berth.framework.internal.Plurals;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -31,7 +31,7 @@ sealed interface JobFit {
   static JobFit of(int gpus, String queue, GpuFleet fleet, boolean checksQueue) {
     GpuFleet.Kind kind = fleet.kindsFor(queue).stream().findFirst().orElse(null);
     if (kind == null || kind.total() < gpus) {
-      return new Never("needs " + TableReport.count(gpus, "GPU") + ", but the nodes that " + queue + " may use have "
+      return new Never("needs " + Plurals.count(gpus, "GPU") + ", but the nodes that " + queue + " may use have "
           + (kind == null ? "none" : kind.total() + " " + kind.resource().name()));
     }
     IntFunction<Optional<String>> refusal = total -> checksQueue ? fleet.refusal(queue, kind.resource(), total) : Optional.empty();

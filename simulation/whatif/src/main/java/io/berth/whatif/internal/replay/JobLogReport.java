@@ -2,6 +2,7 @@ package io.berth.whatif.internal.replay;
 
 import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.internal.Card;
+import io.berth.framework.internal.Plurals;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.Section;
 import io.berth.whatif.internal.report.TableReport;
@@ -67,7 +68,7 @@ public final class JobLogReport {
   public String closing() {
     long finished = outcomes.stream().filter(RowOutcome::isFinished).count();
     long unfinished = outcomes.stream().filter(row -> !row.isFinished() && !neverRan.containsKey(row.line())).count();
-    return TableReport.count(summary.jobs(), "job") + " in the log: " + finished + " finished, " + unfinished + " unfinished, "
+    return Plurals.count(summary.jobs(), "job") + " in the log: " + finished + " finished, " + unfinished + " unfinished, "
         + (summary.jobs() - finished - unfinished) + " cannot run\n";
   }
 
@@ -86,14 +87,14 @@ public final class JobLogReport {
   }
 
   Card card() {
-    return Card.of("job log", TableReport.count(summary.jobs(), "job"),
+    return Card.of("job log", Plurals.count(summary.jobs(), "job"),
         Stream.concat(Stream.of(summary.sentence()), lines().stream()).toList());
   }
 
   private List<String> lines() {
     List<String> lines = new ArrayList<>(List.of(use.sentence(), use.period()));
     if (!neverRan.isEmpty()) {
-      lines.add("Not played, and left out of the figures: " + TableReport.count(neverRan.size(), "row"));
+      lines.add("Not played, and left out of the figures: " + Plurals.count(neverRan.size(), "row"));
     }
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     neverRan.forEach((line, reason) -> byReason.computeIfAbsent(reason, key -> new ArrayList<>()).add(line.toString()));

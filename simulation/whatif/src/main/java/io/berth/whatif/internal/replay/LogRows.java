@@ -4,6 +4,7 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.PodLimit;
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.simulator.internal.LoggedJobs.Allocation;
 import io.berth.simulator.trace.JobLog;
@@ -147,7 +148,7 @@ public final class LogRows {
 
   private void warnIfRounded(LoggedJobs.Row row, JobFit.Pods pods) {
     if (pods.gpus() != row.gpus()) {
-      String what = row.gpus() + " GPUs cannot be divided evenly among " + pods.count() + " nodes";
+      String what = Plurals.count(row.gpus(), "GPU") + " cannot be divided evenly among " + pods.count() + " nodes";
       problems.guess("uneven job", problem(row, "gpus", what, "the job gets " + pods.gpus()));
     }
   }

@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.replay;
 
-import static io.berth.whatif.internal.report.TableReport.count;
+import static io.berth.framework.internal.Plurals.count;
 
 import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.TimeText;

@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.replay;
 
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.record.RecordingPlayer.Mode;
-import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.report.TextTable;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -74,7 +74,7 @@ public record ReplayReport(Mode mode, int nodes, Duration length, List<ReplayedP
   /** For people; the last line has the numbers. */
   public String text() {
     var out = new StringBuilder("Replayed ").append(seconds(length)).append(" s of a recording that starts with ");
-    out.append(TableReport.count(nodes, "node"));
+    out.append(Plurals.count(nodes, "node"));
     out.append(mode == Mode.DECIDE ? ", placing pods anew\n" : ", following its placements\n");
     List<ReplayedPod> shown = pods.stream().filter(pod -> pod.verdict() != Verdict.SAME_NODE).toList();
     if (!shown.isEmpty()) {
@@ -88,7 +88,7 @@ public record ReplayReport(Mode mode, int nodes, Duration length, List<ReplayedP
       }
       out.append('\n');
     }
-    out.append(TableReport.count(pods.size(), "pod")).append(": ");
+    out.append(Plurals.count(pods.size(), "pod")).append(": ");
     String separator = "";
     for (Verdict verdict : Verdict.values()) {
       out.append(separator).append(count(verdict)).append(' ').append(verdict.text);

@@ -1,9 +1,9 @@
 package io.berth.whatif.internal.replay;
 
 import io.berth.app.timeline.TimeText;
+import io.berth.framework.internal.Plurals;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.report.ReportTree;
-import io.berth.whatif.internal.report.TableReport;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ final class RowOutcome {
 
   /** Returns the lines for {@code --explain}, given the reason why the row was not played, if it was not. */
   List<String> explanation(LogDates dates, @Nullable String neverRan) {
-    String title = "Job " + (row.id().isEmpty() ? job : row.id()) + ": line " + row.line() + ", " + TableReport.count(row.gpus(), "GPU")
+    String title = "Job " + (row.id().isEmpty() ? job : row.id()) + ": line " + row.line() + ", " + Plurals.count(row.gpus(), "GPU")
         + " for " + row.team() + (job.isEmpty() || row.id().isEmpty() ? "" : ", played as " + job);
     if (neverRan != null) {
       return List.of(title, "  not played: " + neverRan);
@@ -94,7 +94,7 @@ final class RowOutcome {
       lines.add(
           "  started at " + dates.text(start) + ", after " + TimeText.of(start.minus(row.submission()).truncatedTo(ChronoUnit.SECONDS)));
       lines.add(
-          (isFinished() ? "  ended at " + dates.text(lastEnd) : "  unfinished") + ", with " + TableReport.count(evictions, "eviction"));
+          (isFinished() ? "  ended at " + dates.text(lastEnd) : "  unfinished") + ", with " + Plurals.count(evictions, "eviction"));
     }
     return lines;
   }

@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.replay;
 
 import io.berth.app.timeline.AmountText;
+import io.berth.framework.internal.Plurals;
 import io.berth.framework.resource.ResourceName;
 import io.berth.simulator.trace.WorkloadTrace.Workload;
 import io.berth.whatif.internal.report.ReportTree;
-import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.report.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public record TraceReport(int nodes, Duration length, List<TracedPod> pods, List
   /** For people; the last line has the numbers. */
   public String text() {
     var out = new StringBuilder();
-    out.append("Replayed ").append(TableReport.count(pods.size(), "pod")).append(" on ").append(TableReport.count(nodes, "node"));
+    out.append("Replayed ").append(Plurals.count(pods.size(), "pod")).append(" on ").append(Plurals.count(nodes, "node"));
     out.append(" over ").append(days(length)).append(" of virtual time\n");
     List<Duration> waits = waits();
     if (!waits.isEmpty()) {
@@ -70,7 +70,7 @@ public record TraceReport(int nodes, Duration length, List<TracedPod> pods, List
           .forEach(e -> out.append("  ").append(e.getValue()).append(" x ").append(e.getKey()).append('\n'));
     }
     out.append(allocatedText());
-    return out.append(TableReport.count(pods.size(), "pod")).append(": ").append(placed()).append(" placed, ").append(failed())
+    return out.append(Plurals.count(pods.size(), "pod")).append(": ").append(placed()).append(" placed, ").append(failed())
         .append(" failed\n").toString();
   }
 

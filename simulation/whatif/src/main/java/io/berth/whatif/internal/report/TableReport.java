@@ -1,5 +1,7 @@
 package io.berth.whatif.internal.report;
 
+import static io.berth.framework.internal.Plurals.count;
+
 import io.berth.app.manifest.Printable;
 import io.berth.app.timeline.AmountText;
 import io.berth.app.timeline.TimeText;
@@ -142,7 +144,7 @@ public final class TableReport {
       table.row(row.toArray(String[]::new));
     }
     int left = report.after().nodes().size() - shown;
-    return table + (left == 0 ? "" : "... and " + left + " more nodes; -o json has them all\n");
+    return table + (left == 0 ? "" : "... and " + count(left, "more node") + "; -o json has them all\n");
   }
 
   private static String percent(BigInteger requested, BigInteger allocatable) {
@@ -170,9 +172,5 @@ public final class TableReport {
     if (count > 0) {
       text.append("; ").append(count).append(' ').append(what);
     }
-  }
-
-  public static String count(int number, String noun) {
-    return number + " " + noun + (number == 1 ? "" : "s");
   }
 }
