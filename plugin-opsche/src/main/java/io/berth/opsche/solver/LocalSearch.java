@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalSearch implements Solver {
   private static final Duration DEFAULT_EFFORT = Duration.ofMillis(3);
-  /** The knee of the curve in docs/reference/performance.md. */
+  /** The knee of the curve in benchmarks/RESULTS.md. */
   private static final Duration PAPER_EFFORT = Duration.ofMillis(20);
   private static final int EFFORTS_PER_LIMIT = 20;
 
