@@ -31,7 +31,9 @@ config:
         - name: Backfill
           args:
             replicaHold: 2m # a replica keeps its GPUs and its quota through a rollout
-            newNodeHold: 5m # a gang keeps a new node while its other nodes are starting
+            # A gang keeps a new node while its other nodes are starting.
+            # A new job also waits up to two minutes for a starting node before a costly eviction.
+            newNodeHold: 5m
         - name: GpuPacking
           args:
             keepServersTogether: true # replicas and notebooks share nodes, so that large jobs find whole ones

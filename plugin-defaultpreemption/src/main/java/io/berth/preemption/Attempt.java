@@ -162,7 +162,7 @@ final class Attempt {
 
   /** The message puts a number of nodes before each reason, which must not read as a number of pods. Users' reasons stay as they are. */
   private String asReasonOfNodes(PreemptionEligibility.NotEligible refusal) {
-    return switch (RejectionKinds.of(handle).kindOf(String.valueOf(refusal.plugin()))) {
+    return switch (RejectionKinds.of(handle).kindOf(refusal.plugin())) {
       case QUEUE, PRECEDENCE -> "node(s) where " + refusal.reason();
       default -> refusal.reason();
     };

@@ -1,6 +1,7 @@
 package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.ClaimDevices;
+import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.ClaimTracker;
 import io.berth.dynamicresources.claims.ClaimUsers;
 import io.berth.dynamicresources.internal.ClaimRelease;
@@ -132,6 +133,7 @@ public final class DynamicResources
   private final ClaimFilter filter;
   private final GateAdvice gateAdvice;
   private final WideDeviceAdvice wideAdvice;
+  private final AllowedAlternatives allowed;
   private final FilterSignatures signatures;
   private final ClaimPostFilter postFilter;
   private final ClaimReserve reserve;
@@ -165,7 +167,8 @@ public final class DynamicResources
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, UndecidedNodes.of(handle));
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
-    signatures = new FilterSignatures(manager, extendedResources, AllowedAlternatives.of(handle));
+    allowed = AllowedAlternatives.of(handle);
+    signatures = new FilterSignatures(manager, extendedResources, allowed);
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter);
     reserve = new ClaimReserve(manager, extendedResources, handle);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
@@ -328,7 +331,18 @@ public final class DynamicResources
     }
     gateAdvice.warnOnce(pod, () -> claims, node -> mayYieldToEvictions(statuses.get(node.name())));
     Optional<PostFilterResult> advice = wideAdvice.of(claims, pod, statuses);
-    return postFilter.giveUp(claims, pod).thenApply(result -> result.status().reasons().isEmpty() ? advice.orElse(result) : result);
+    return postFilter.giveUp(claims, pod).thenApply(result -> result.status().reasons().isEmpty() ? advice.orElse(result) : result)
+        .thenApply(result -> awaitingQueues(result, claims.demand().claims().stream()));
+  }
+
+  /** A pod whose queues have ruled out some alternatives is also retried when they may afford more. */
+  private PostFilterResult awaitingQueues(PostFilterResult result, Stream<ClaimInfo> claims) {
+    if (result.status().code() != Code.UNSCHEDULABLE || claims.allMatch(claim -> allowed.rule().ceilingsOf(claim.key()).isEmpty())) {
+      return result;
+    }
+    Set<String> plugins = new LinkedHashSet<>(result.waitsFor());
+    plugins.addAll(allowed.rule().plugins());
+    return new PostFilterResult(result.status(), result.nominating(), plugins);
   }
 
   private static boolean mayYieldToEvictions(Status status) {
@@ -339,7 +353,7 @@ public final class DynamicResources
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
     members.stream().filter(ClaimRelease::mayNeedDevices).limit(1)
         .forEach(member -> gateAdvice.warnOnce(member, () -> preFilter.look(member).state(), node -> true));
-    return postFilter.giveUpLeftovers(members);
+    return awaitingQueues(postFilter.giveUpLeftovers(members), members.stream().flatMap(manager.release()::namedBy));
   }
 
   @Override

@@ -62,6 +62,7 @@ public final class ClaimCeilings {
   /** An alternative that {@link GpuClaim} has left out is ruled out too. The allocator would otherwise take it for a skipped one. */
   public boolean allows(String claim, String alternative, String node) {
     return of(claim).isEmpty() || gpus.requestsOf(claim).stream()
-        .anyMatch(request -> request.options().stream().anyMatch(option -> option.name().equals(alternative) && request.allows(option, node)));
+        .anyMatch(
+            request -> request.options().stream().anyMatch(option -> option.name().equals(alternative) && request.allows(option, node)));
   }
 }

@@ -127,6 +127,14 @@ class AffordableAlternativesScenarioTest {
   }
 
   @Test
+  void aGangIsRetriedWhenItsLimitIsRaised() throws IOException {
+    GpuStory story = onlyTheLargerIsFree().node(0, "").add(slice("n1", 1, "")).queue("a", 2, 2, "").at("1m", me(2))
+        .step("3m", "patch: queue/a, with: {spec: {resources: {gpu: {limit: 3}}}}");
+
+    assertThat(GpuOutcome.of(story, "5m", folder).starts("me")).containsExactly(3, 3);
+  }
+
+  @Test
   void oneMemberTakesAllSpareGpusIfTheOtherNeedsNone() throws IOException {
     GpuStory story = onlyTheLargerIsFree().node(0, "").add(slice("n1", 1, "")).queue("a", 3, 3, "").at("1m", me(2));
 
@@ -169,7 +177,8 @@ class AffordableAlternativesScenarioTest {
     int quota = random.nextInt(1, 7);
     int limit = quota + random.nextInt(3);
     int members = random.nextInt(1, 4);
-    GpuStory story = choosing("count: " + random.nextInt(2, 5), "count: 2", "count: 1").node(4, "").node(4, "").queue("a", quota, limit, "");
+    GpuStory story =
+        choosing("count: " + random.nextInt(2, 5), "count: 2", "count: 1").node(4, "").node(4, "").queue("a", quota, limit, "");
     for (int i = random.nextInt(5); i > 0; i--) {
       story.at("0s", job("borrower" + i, "b", random.nextBoolean() ? 1 : 4));
     }

@@ -38,7 +38,8 @@ class WaitMessageCallsTest {
           case "text" -> add(method.getExpression(), call.getArguments().size());
           case "refusal" -> add(method.getExpression(), call.getArguments().size() - 1);
           case "explainHoldsOf" -> add(call.getArguments(), 0);
-          default -> {}
+          default -> {
+          }
         }
       }
       return super.visitMethodInvocation(call, null);
@@ -76,6 +77,7 @@ class WaitMessageCallsTest {
       calls.scan(task.parse(), null);
     }
 
-    assertThat(calls.found).hasSameElementsAs(Stream.of(WaitMessage.values()).map(message -> new Call(message, placesIn(message))).toList());
+    assertThat(calls.found)
+        .hasSameElementsAs(Stream.of(WaitMessage.values()).map(message -> new Call(message, placesIn(message))).toList());
   }
 }

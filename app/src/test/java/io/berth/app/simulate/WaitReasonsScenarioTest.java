@@ -215,7 +215,8 @@ class WaitReasonsScenarioTest {
     GpuStory story = nodes(1).queue("a", 0).queue("b", 8).at("0s", job("x", "b", 8)).at("20m", me(4)).until("22m");
 
     assertThat(message(report(story))).startsWith("Too few GPUs are free").containsSubsequence(
-        "The job still starts when", "4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end. Details: 0/1");
+        "The job still starts when",
+        "4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end. Details: 0/1");
   }
 
   @ParameterizedTest

@@ -68,7 +68,8 @@ final class RequestDiagnosis {
 
   private @Nullable String causeOf(ClaimToAllocate claim, Wish wish) {
     String cause = narrow(claim, wish).cause;
-    return cause != null || isAllowed.test(claim, wish) ? cause : "request " + wish.fullName + ": the pod's queue has too few GPUs left for it";
+    return cause != null || isAllowed.test(claim, wish) ? cause
+        : "request " + wish.fullName + ": the pod's queue has too few GPUs left for it";
   }
 
   /** Describes a constraint that no set of devices meets, with the values that each request can choose from. */

@@ -170,7 +170,8 @@ final class LimitingRules {
   }
 
   private Refusal ofLimit(List<SnapshotPod> moves) {
-    return refusal(limit.argument(), "making room takes about " + Plurals.count(moves.size(), "move") + ", while a plan is limited to " + limit.moves(),
+    return refusal(limit.argument(),
+        "making room takes about " + Plurals.count(moves.size(), "move") + ", while a plan is limited to " + limit.moves(),
         "ask an administrator to raise " + limit.argument(), "the limit " + limit.argument(), moves, pod -> "would have to move");
   }
 

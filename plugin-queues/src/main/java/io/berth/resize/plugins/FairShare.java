@@ -97,8 +97,10 @@ public final class FairShare
   public static final String NAME = "FairShare";
 
   private static final PreemptionEligibility RECLAIM_FIRST = PreemptionEligibility.notEligible("reclaim from other queues comes first.");
-  private static final PreemptionEligibility JUST_WON = PreemptionEligibility.notEligible("pods have just reclaimed their room");
-  private static final PreemptionEligibility TOO_YOUNG = PreemptionEligibility.notEligible("jobs have not reached their preemptMinRuntime");
+  private static final PreemptionEligibility JUST_WON =
+      new PreemptionEligibility.NotEligible("pods have just reclaimed their room", NAME);
+  private static final PreemptionEligibility TOO_YOUNG =
+      new PreemptionEligibility.NotEligible("jobs have not reached their preemptMinRuntime", NAME);
 
   private final Handle handle;
   private final SharedFairShare shared;

@@ -293,7 +293,8 @@ final class Evaluation {
   private void noteGaps(List<PodInfo> admitted) {
     int pending = dryRun.pendingPods() - admitted.size();
     if (pending > 0) {
-      gaps.note("the room that pending pods without a nomination may take first (" + pending + (pending == 1 ? " pod is" : " pods are") + " pending)");
+      gaps.note("the room that pending pods without a nomination may take first (" + pending + (pending == 1 ? " pod is" : " pods are")
+          + " pending)");
     }
     context.unseen.get().forEach(gaps::doubt);
     for (WatchFailure failure : dryRun.watchFailures()) {

@@ -172,7 +172,8 @@ final class WinnerBrake {
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(failures.rounds - 1, DOUBLINGS));
     failures.waived = false;
     pause(workload, failures, pause, "its last evictions were in vain: " + cause);
-    String message = "no pod is evicted for " + workload + " for " + Plurals.count(pause.toMinutes(), "minute") + ", because " + failures.cause;
+    String message =
+        "no pod is evicted for " + workload + " for " + Plurals.count(pause.toMinutes(), "minute") + ", because " + failures.cause;
     LOG.warn("{}", message);
     room.handle().eventRecorder().event(winner, null, EventNote.warning("EvictedInVain", "Evicting", message, winner.schedulerName()));
   }

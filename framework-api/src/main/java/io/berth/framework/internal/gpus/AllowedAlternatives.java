@@ -21,6 +21,11 @@ public final class AllowedAlternatives {
     default List<BigDecimal> ceilingsOf(String claim) {
       return List.of();
     }
+
+    /** Returns the plugins whose events may raise a ceiling. */
+    default List<String> plugins() {
+      return List.of();
+    }
   }
 
   /** Returns the one instance of the handle's scheduler. */

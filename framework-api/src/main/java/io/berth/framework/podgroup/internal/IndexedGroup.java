@@ -321,7 +321,8 @@ public final class IndexedGroup implements PodGroupState {
   private String shortage(PodGroupInfo node) {
     String where = node.equals(root) ? "" : " in " + node;
     if (node.children().size() < node.minChildren()) {
-      return node.children().size() + " of " + node.minChildren() + " child groups " + (node.children().size() == 1 ? "exists" : "exist") + where;
+      return node.children().size() + " of " + node.minChildren() + " child groups " + (node.children().size() == 1 ? "exists" : "exist")
+          + where;
     }
     int pods = node.count(this::existingIn);
     return pods < node.minPods()

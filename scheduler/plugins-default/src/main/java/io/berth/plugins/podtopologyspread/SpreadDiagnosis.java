@@ -42,7 +42,8 @@ record SpreadDiagnosis(FilterState prepared, List<String> distributions) impleme
       }
       long pods = count(hard, domain) + hard.self();
       if (pods - prepared.least(i) > constraint.maxSkew()) {
-        causes.add(name + domain + " would have " + Plurals.count(pods, "pod") + ", the minimum is " + prepared.least(i) + distributions.get(i));
+        causes.add(
+            name + domain + " would have " + Plurals.count(pods, "pod") + ", the minimum is " + prepared.least(i) + distributions.get(i));
       }
     }
     return causes;
@@ -60,7 +61,8 @@ record SpreadDiagnosis(FilterState prepared, List<String> distributions) impleme
         .sorted(Comparator.comparingLong((String domain) -> count(hard, domain)).thenComparing(Comparator.naturalOrder()))
         .limit(DOMAINS_SHOWN)
         .map(domain -> domain + "=" + count(hard, domain))
-        .collect(Collectors.joining(", ", prefix, domains > DOMAINS_SHOWN ? " and " + Plurals.count(domains - DOMAINS_SHOWN, "more domain") : ""));
+        .collect(Collectors.joining(", ", prefix,
+            domains > DOMAINS_SHOWN ? " and " + Plurals.count(domains - DOMAINS_SHOWN, "more domain") : ""));
   }
 
   private static long count(HardConstraint hard, String domain) {

@@ -4,6 +4,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.ClaimCeilings;
 import io.berth.resize.queues.QueuePod;
@@ -51,33 +52,37 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     return held.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of() : ceilings.of(claim);
   }
 
+  @Override
+  public List<String> plugins() {
+    return List.of(QueueCapacity.NAME);
+  }
+
   /** Returns whether one of these pending pods still has a choice of sizes. */
   public boolean haveChoice(List<PodInfo> pods) {
     return !openClaimsOf(pods).isEmpty();
   }
 
   /**
-   * Divides the GPUs that the bounds leave beyond the least demand of the pod's job among its requests. Returns whether they need ceilings.
+   * Divides the GPUs that the bounds leave beyond the least demand of the pod's job among its requests.
    *
    * @param fitsFreely tests whether a gang can start without ceilings. One member may then take more than its part, since others need less
    */
-  public boolean fitToBounds(PodInfo pod, Predicate<PendingJob> fitsFreely) {
+  public void fitToBounds(PodInfo pod, Predicate<PendingJob> fitsFreely) {
     if (!ceilings.mayBeNeeded()) {
-      return false;
+      return;
     }
     PendingJob job = queues.pending().of(pod);
     List<String> claims = openClaimsOf(job == null ? List.of(pod) : job.members());
     set(claims, claim -> List.of());
     if (job == null || claims.isEmpty()) {
-      return false;
+      return;
     }
     BigDecimal span = openClaimsOf(job.core()).stream().map(ceilings::spanOf).reduce(BigDecimal.ZERO, BigDecimal::add);
     BigDecimal spare = spareGpusOf(job).orElse(span);
     if (spare.compareTo(span) >= 0 || (spare.signum() > 0 && job.core().size() > 1 && fitsFreely.test(job))) {
-      return false;
+      return;
     }
     set(claims, claim -> ceilings.dividing(spare, span, claim));
-    return true;
   }
 
   private Optional<BigDecimal> spareGpusOf(PendingJob job) {

@@ -11,7 +11,6 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
@@ -148,11 +147,9 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     uncleared.forEach(checks::add);
   }
 
-  /** A smaller alternative comes before all remedies. If it is not free, the job is retried when its queues may afford a larger one. */
+  /** A smaller alternative of a claim comes before all remedies. */
   public void fitAlternatives(PodInfo pod) {
-    if (queues.alternatives().fitToBounds(pod, this::fitsFreeRoom) && !handle.planning().isInTrial()) {
-      AwaitedEvents.of(handle).add(pod, List.of(QueueCapacity.NAME));
-    }
+    queues.alternatives().fitToBounds(pod, this::fitsFreeRoom);
   }
 
   private boolean fitsFreeRoom(PendingJob job) {

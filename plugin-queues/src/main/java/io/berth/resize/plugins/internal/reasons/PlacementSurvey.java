@@ -262,7 +262,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (!others.isEmpty()) {
       return PlacementRefusals.filtered(others);
     }
-    if (queues == null || !(rejectedBy.contains(QueueCapacity.NAME) || queues.alternatives().haveChoice(List.of(pod)))) {
+    if (queues == null || !rejectedBy.contains(QueueCapacity.NAME)) {
       return Refusal.NOT_NEEDED;
     }
     return queues.alternatives().withAll(pod, () -> chargedTooMuch(pod, finding.room));

@@ -90,7 +90,8 @@ final class ReclaimAttempt {
    * @param keptToSmallest the members that may take only the smallest alternatives of their claims
    */
   record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed, List<PodInfo> keptToSmallest)
-      implements Outcome {
+      implements
+        Outcome {
     Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed) {
       this(choice, reclaims, metProtection, borrowed, List.of());
     }
@@ -282,7 +283,8 @@ final class ReclaimAttempt {
       }
     }
     Outcome outcome = queues.alternatives().withSmallest(job.core(), once);
-    return outcome instanceof Found found ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core()) : outcome;
+    return outcome instanceof Found found ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core())
+        : outcome;
   }
 
   /** Searches among the units of other queues and these of its own, which free at most so much quota. */

@@ -60,7 +60,7 @@ final class GpuUse {
 
   String sentence() {
     return "The log's jobs used " + meanPercent() + "% of the GPUs on average, and " + percent(peakShare) + "% ("
-        + Plurals.count((int) peak, "GPU") + ") at the peak.";
+        + Plurals.count(peak, "GPU") + ") at the peak.";
   }
 
   /** Returns the sentence on the period that the means cover. */
