@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.internal.LikelyMistakes;
+import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.EffectiveRequests;
@@ -319,6 +320,16 @@ public final class QueueAccounting {
 
   GpuCatalog gpus() {
     return gpus;
+  }
+
+  /**
+   * Returns the ceilings on the alternatives of claims.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public ClaimCeilings ceilings() {
+    return new CatalogCeilings(this);
   }
 
   boolean hasPlacedUser(String claim) {

@@ -3,10 +3,10 @@ package io.berth.resize.plugins.internal.accounting;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.gpus.AllowedAlternatives;
+import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.CapacityCheck;
-import io.berth.resize.queues.ClaimCeilings;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.math.BigDecimal;
@@ -38,7 +38,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   ClaimAlternatives(SchedulerQueues queues, HeldRoom held) {
     this.queues = queues;
     this.held = held;
-    this.ceilings = new ClaimCeilings(queues.accounting());
+    this.ceilings = queues.accounting().ceilings();
   }
 
   @Override

@@ -1,0 +1,34 @@
+package io.berth.framework.internal.gpus;
+
+import java.math.BigDecimal;
+import java.util.List;
+
+/**
+ * The ceilings of unallocated claims in the accounting of queues. An alternative that costs more GPUs than its request's ceiling is ruled
+ * out on the nodes that have a cheaper one. A ceiling does not change the least demand of a claim, so pending pods keep their charges.
+ * Claims are given as {@code namespace/name}.
+ */
+public interface ClaimCeilings {
+  /** Returns whether any unallocated claim has alternatives. */
+  boolean mayBeNeeded();
+
+  /** Returns false for a claim without a choice of sizes. Also for that of a placed pod, which is charged under the present ceilings. */
+  boolean canChange(String claim);
+
+  /** Returns how many more GPUs the claim's largest alternatives take than its smallest. */
+  BigDecimal spanOf(String claim);
+
+  /** Returns the ceilings that give each request its part of the spare GPUs, in proportion to its part of a job's span. */
+  List<BigDecimal> dividing(BigDecimal spare, BigDecimal spanOfJob, String claim);
+
+  /** Returns the ceilings that leave only the smallest alternatives of each node. */
+  List<BigDecimal> lowestOf(String claim);
+
+  /** Returns the ceiling of each request, or nothing if the claim has none. */
+  List<BigDecimal> of(String claim);
+
+  /** Sets the ceilings of a claim that {@link #canChange}. They last until it is allocated, or has no pod any more. */
+  void set(String claim, List<BigDecimal> ceilings);
+
+  boolean allows(String claim, String alternative, String node);
+}
