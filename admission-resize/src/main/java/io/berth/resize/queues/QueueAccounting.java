@@ -64,7 +64,7 @@ public final class QueueAccounting {
   private final PodIndex byGroup = new PodIndex();
   private final PodIndex byOwner = new PodIndex(owners::lastPodRemoved);
   private final PodIndex byProject = new PodIndex();
-  private final PodIndex byClaim = new PodIndex(claim -> gpus.setCeilings(claim, List.of()));
+  private final PodIndex byClaim = new PodIndex();
   private final PodIndex byGpuNode = new PodIndex();
   private final PodIndex nominatedByQueue = new PodIndex();
   private final PodIndex terminatingByQueue = new PodIndex();

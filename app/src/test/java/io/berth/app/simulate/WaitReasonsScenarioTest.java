@@ -346,4 +346,15 @@ class WaitReasonsScenarioTest {
 
     assertThat(message(report(story.until("2m")))).contains("1 node(s) where jobs have not reached their preemptMinRuntime");
   }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, its replacement has taken it", "2, 1, its replacement has found another node",
+    "1, 0, the workload no longer needs it"})
+  void theTimelineSaysWhyAReplicasRoomIsNoLongerHeld(int count, int replicas, String reason) throws IOException {
+    Work service = deployment("me", "a", 8).priority("inference").strategy("rollingUpdate: {maxSurge: 0, maxUnavailable: 1}");
+    GpuStory story = nodes(count).queue("a", 8).at("0s", service).apply("1m", service.cpus(2)).apply("70s", service.pods(replicas));
+
+    assertThat(story.until("3m").simulate(folder, "--timeline"))
+        .contains("no longer held for a replica of Deployment default/me: " + reason);
+  }
 }

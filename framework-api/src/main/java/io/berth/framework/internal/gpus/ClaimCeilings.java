@@ -27,7 +27,7 @@ public interface ClaimCeilings {
   /** Returns the ceiling of each request, or nothing if the claim has none. */
   List<BigDecimal> of(String claim);
 
-  /** Sets the ceilings of a claim that {@link #canChange}. They last until it is allocated, or has no pod any more. */
+  /** Sets the ceilings of a claim that {@link #canChange}. They last until it is allocated. */
   void set(String claim, List<BigDecimal> ceilings);
 
   boolean allows(String claim, String alternative, String node);

@@ -131,7 +131,7 @@ public enum WaitMessage {
   SURGE(RefusalKind.QUEUE_LIMIT,
       "Queue %s has too little left of its %s for this extra pod of a rolling update.",
       "The old pods stay until it runs, so the update is stuck until the queue has room.",
-      "If the Deployment can run one replica short during an update, use the settings at the end of this message."),
+      "If the Deployment can run one replica short during an update, use the settings that follow."),
   RECLAIM_ABOVE_QUOTA(RefusalKind.QUEUE_LIMIT,
       "Queue %s uses %s for non-preemptible pods, and %s more would exceed its quota of %s.",
       "The job can start when some of those pods end.",
