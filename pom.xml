@@ -469,6 +469,9 @@
     <profile>
       <!-- The coverage of each module by its own tests, in target/site/jacoco: mvn -Pcoverage verify -->
       <id>coverage</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -136,6 +137,7 @@ final class PluginKindsScenarioTest {
             "scale: deployment/d, replicas: 0"));
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{2}")
   @MethodSource("changes")
   void objectsComeFromManifestsScriptsAndRecordings(Berth berth, String manifests, String step) {

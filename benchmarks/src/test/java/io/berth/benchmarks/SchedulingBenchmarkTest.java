@@ -32,6 +32,7 @@ class SchedulingBenchmarkTest {
     return Sweep.share(Workloads.generated());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("workloads")
   void bindsEveryPodOfEachWorkloadAndPrintsOneLine(Workload workload) throws InterruptedException {
@@ -74,6 +75,7 @@ class SchedulingBenchmarkTest {
     assertThat(line.get("heapMiB").asInt()).isPositive();
   }
 
+  @Tag("slow")
   @Test
   void comparesTheOthersWithTheFirstInTheSameRun() throws InterruptedException {
     assertThat(run("basic", "basic:DRAPreemption=true,DRAListTypeAttributes=false", "dra-preempt", "--nodes", "20", "--pods", "30",
@@ -99,6 +101,7 @@ class SchedulingBenchmarkTest {
     assertThat(Contender.of("dra-preempt:AllBeta=false", null).allGates().enabled(FeatureGates.DRA_LIST_TYPE_ATTRIBUTES)).isFalse();
   }
 
+  @Tag("slow")
   @Test
   void endsByItselfWhenPodsCannotBeBound() throws InterruptedException {
     // One node, and a hundred applications of which a node takes one pod each.
@@ -130,6 +133,7 @@ class SchedulingBenchmarkTest {
     return Sweep.share(List.of("queues", "own-plugin", "churn", "unschedulable"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("withOtherPluginsOrChurn")
   void bindsEveryPodWithOtherPluginsAndUnderChurn(String name) throws InterruptedException {
@@ -152,6 +156,7 @@ class SchedulingBenchmarkTest {
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("at most 300 on 50 nodes");
   }
 
+  @Tag("slow")
   @Test
   void aRunOfATraceEndsWhenEachPodIsBoundOrUnschedulable(@TempDir Path trace) throws Exception {
     Files.writeString(trace.resolve("openb_node_list.csv"), "sn,cpu_milli,memory_mib,gpu,model\nn,8000,8192,1,T4\n");

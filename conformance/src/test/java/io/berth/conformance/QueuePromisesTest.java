@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -108,6 +109,7 @@ final class QueuePromisesTest {
     assertThat(startsOf("bigt").get(0)).isLessThanOrEqualTo(50);
   }
 
+  @Tag("slow")
   @Test
   void aJobThatFitsIsChargedBeforeALaterOneReclaims() {
     play("reclaim-just-before-own-job-starts", GPU_CLUSTER, "310m");
@@ -157,6 +159,7 @@ final class QueuePromisesTest {
     assertThat(startsOf("fill")).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void anOwnVictimThatWouldRestartFreesNoQuota() {
     play("two-jobs-evict-each-other-for-ever", GPU_CLUSTER, "12h");

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ConfigurationFileTest {
   private final Path file = Path.of("config/gpu-cluster.yaml");
 
+  @Tag("slow")
   @Test
   void oneFileGivesASchedulerAFitCheckAndAScenario() throws InterruptedException {
     InMemoryCluster cluster = InMemoryCluster.builder(VirtualTime.create(), Runnable::run).build();

@@ -25,6 +25,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class FourPartsTest {
@@ -58,6 +59,7 @@ final class FourPartsTest {
     return pod(name).podResourceClaims(new PodResourceClaim("gpu", name, null));
   }
 
+  @Tag("slow")
   @Test
   void aPreemptorGetsTheDeviceOfItsVictim() {
     cluster.create(Serialization.unmarshal("metadata: {name: gpu}\nspec: {}", DeviceClass.class));
@@ -79,6 +81,7 @@ final class FourPartsTest {
         .contains("databases are protected");
   }
 
+  @Tag("slow")
   @Test
   void aPlanGathersTwoSmallPodsForALargeOne() {
     cluster.create(SampleObjects.node("n2", "4", "16Gi"));

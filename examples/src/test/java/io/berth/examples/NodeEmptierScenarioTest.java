@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NodeEmptierScenarioTest {
@@ -75,6 +76,7 @@ class NodeEmptierScenarioTest {
     }).run();
   }
 
+  @Tag("slow")
   @Test
   void aPodThatMayNeverMoveIsReportedAndTheOthersLeave() {
     fullNode().when("a pod without a controller starts", stage -> stage.create(pod("alone").label("app", "alone").on("n1").obj()))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SamplesTest {
@@ -34,6 +35,7 @@ final class SamplesTest {
                 + "1 No preemption victims found for incoming pod, 1 pods of namespace red are protected.");
   }
 
+  @Tag("slow")
   @Test
   void theHeavyTailedLoadGivesTheSameFiguresOnEveryMachine() {
     assertThat(printedBy(() -> HeavyTailedLoad.main(new String[0]))).containsExactly("usage 84.1 %, 435 pods ran after 6.6 s, 1.8 wait");

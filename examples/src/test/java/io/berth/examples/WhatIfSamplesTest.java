@@ -7,10 +7,12 @@ import io.berth.whatif.WhatIf;
 import io.berth.whatif.result.PodChange;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The manual's samples of asking "what if" from Java. */
 class WhatIfSamplesTest {
+  @Tag("slow")
   @Test
   void tenReplicasFitButNeedBothZones() {
     WhatIf shop = WhatIf.of(Path.of("manifests/two-zones")).apply(Path.of("changes/ten-web.yaml"));

@@ -22,12 +22,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * While the books hear nothing and no pod changes, the same pods that leave release the same claims: whoever remembers what came of it goes
  * by that.
  */
+@Tag("slow")
 class ClaimTouchPropertyTest {
   private static final int SEEDS = 200;
   private static final int STEPS = 40;

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -109,6 +110,7 @@ class SimulationUndoPropertyTest {
   }
 
   /** Random simulations, with a nominated pod beside them: a copy never reaches its origin, and undoing ends where it began. */
+  @Tag("slow")
   @Test
   void whateverIsDoneAndUndoneTheStateIsTheOneFromBefore() {
     bench.devices("n1", "d0", "d1", "d2", "d3", "d4");

@@ -23,9 +23,11 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the accounting with sums over a plain model that shares no code with it. */
+@Tag("slow")
 final class QueueAccountingPropertyTest {
   private static final int EVENTS = 100_000;
   private static final int QUEUES = 10;

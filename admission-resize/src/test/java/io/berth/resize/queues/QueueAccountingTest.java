@@ -263,6 +263,7 @@ final class QueueAccountingTest {
     assertThat(hold(member("b"))).isEqualTo("fits");
   }
 
+  @Tag("slow")
   @Test
   void queuesAndGroupsCountAlsoAsFabric8ParsesThem() {
     HasMetadata queue = ModelJson.shared().convertValue(Q.withLimit("cpu", 1000), GenericKubernetesResource.class);

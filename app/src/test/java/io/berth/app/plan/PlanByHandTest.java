@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -170,6 +171,7 @@ class PlanByHandTest {
     assertThat(verdict(plan)).isEqualTo("comes-true");
   }
 
+  @Tag("slow")
   @Test
   void aSwapNeedsThePluginAndItsCommandsAreComments() throws IOException {
     nodes(10, 10);

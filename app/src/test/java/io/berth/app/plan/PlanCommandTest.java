@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class PlanCommandTest {
     assertThat(plan(GPUS, more).out()).startsWith("2 of 2 pending pods").containsPattern("default/classic +n3");
   }
 
+  @Tag("slow")
   @Test
   void aUsersFilterPluginChangesThePlanOfBothSolvers() {
     berth = berth.plugin("Mine", handle -> new RejectNode("Mine", "worker-4"));
@@ -118,6 +120,7 @@ class PlanCommandTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void eachObstacleToEmptyingANodeIsNamed() {
     assertThat(plan(EXAMPLE, "--empty", "worker-1").out()).contains("disruption budget store/db allows 0 of 1 eviction");
@@ -167,6 +170,7 @@ class PlanCommandTest {
     assertThat(plan(file(yaml.toString()), "--fewest-nodes").out()).startsWith("1 of 3 nodes can be removed").doesNotContain("PENDING");
   }
 
+  @Tag("slow")
   @Test
   void manyPodsThatThePluginsRejectDoNotUseUpTheSolverRuns() throws IOException {
     var yaml = new StringBuilder();
@@ -178,6 +182,7 @@ class PlanCommandTest {
     assertThat(plan.get("solverRuns").asInt()).isEqualTo(2);
   }
 
+  @Tag("slow")
   @Test
   void oneRejectedReplicaCutsItsWholeWorkload() throws IOException {
     berth = berth.plugin("Mine", handle -> new RejectNode("Mine", ""));
@@ -276,6 +281,7 @@ class PlanCommandTest {
     assertThat(run.out()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void theJsonThatASolverReadsAndWritesHasTheFieldsOfTheSchemas() {
     Path problem = folder.resolve("problem");

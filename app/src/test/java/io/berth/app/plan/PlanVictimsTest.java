@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class PlanVictimsTest {
     return Files.writeString(folder.resolve("edited.yaml"), text.replace(from, to)).toString();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
     "@resized --empty n1 | pod default/jvm-1 cannot move at the size of its template",
@@ -95,6 +97,7 @@ class PlanVictimsTest {
     assertThat(run("plan --empty n1", edited("resized", "cpu: '3'", "cpu: '2'"))).contains("from n1; requests cpu 2 instead of 1");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"@reclaim-loop", "@eviction-loop", "@guaranteed-pods", "@min-runtime --script @min-runtime.script"})
   void periodicPlansEvictNoPodThatItsQueueProtects(String input) {

@@ -72,6 +72,7 @@ final class ConnectionAlertsTest {
     recording.verify("replica-starting");
   }
 
+  @Tag("slow")
   @Test
   void noReplicaGetsTheLease() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();
@@ -82,6 +83,7 @@ final class ConnectionAlertsTest {
     recording.verify("no-leader");
   }
 
+  @Tag("slow")
   @Test
   void rightsToWatchAreMissing() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();

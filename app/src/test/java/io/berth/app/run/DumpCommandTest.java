@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ final class DumpCommandTest {
     return out.toString();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"simulate, cluster.yaml, 1 placed", "plan, cluster.json, 1 of 1 pending pod"})
   void clusterAndItsDumpGiveTheSameAnswer(String command, String name, String answer) {
@@ -131,6 +133,7 @@ final class DumpCommandTest {
     assertThat(err.toString()).contains("warning: ", "serving.knative.dev", "that kind is left out");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"scheduling.k8s.io/v1beta1, PodGroup, podgroups", "scheduling.k8s.io/v1beta1, CompositePodGroup, compositepodgroups",
     "scheduling.volcano.sh/v1beta1, PodGroup, podgroups", "scheduling.x-k8s.io/v1alpha1, PodGroup, podgroups",

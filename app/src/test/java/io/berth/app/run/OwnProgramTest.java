@@ -105,6 +105,7 @@ final class OwnProgramTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aLiveRecordingReplaysWithThePluginsConfigMap() throws IOException {
     var text = new StringWriter();

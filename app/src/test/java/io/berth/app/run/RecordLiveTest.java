@@ -15,6 +15,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ final class RecordLiveTest {
     return BerthCommand.execute(console, args);
   }
 
+  @Tag("slow")
   @Test
   void aClusterIsRecordedThroughTheSamePorts() throws Exception {
     try (MockApiServer server = new MockApiServer()) {
@@ -78,6 +80,7 @@ final class RecordLiveTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void missingKindsAreLeftOutButPodsAreRequired() throws Exception {
     try (MockApiServer server = new MockApiServer()) {

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,7 @@ final class RunCommandTest {
     return BerthCommand.execute(console, args);
   }
 
+  @Tag("slow")
   @Test
   void withoutRightsOnLeasesItExitsAndNamesThem(@TempDir Path folder) throws IOException {
     try (MockApiServer server = new MockApiServer()) {

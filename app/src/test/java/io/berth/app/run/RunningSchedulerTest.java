@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ final class RunningSchedulerTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aWaitingGangIsShownWithItsQueueAndTheAgeOfItsOldestMember() throws Exception {
     try (MockApiServer server = new MockApiServer()) {
@@ -123,6 +125,7 @@ final class RunningSchedulerTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void theSecurePortAnswersProbesAndAsksTheApiServerBeforeMetrics() throws Exception {
     var certificate = ServingCertificate.selfSigned(List.of("127.0.0.1"));
@@ -143,6 +146,7 @@ final class RunningSchedulerTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({".*/devicetaintrules, 404", ".*/(?!pods|nodes)[a-z]+, 403"})
   void theDefaultProfileNeedsOnlyPodsAndNodes(String refused, int status) throws Exception {
@@ -163,6 +167,7 @@ final class RunningSchedulerTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void podsWhosePlacementDependsOnARefusedKindWaitWithTheReason() throws Exception {
     Pod apart = pod("apart").schedulerName("berth").obj();

@@ -30,6 +30,7 @@ import java.time.ZoneOffset;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records what the scheduler of {@code berth run} exports while jobs and queues are in trouble, each minute of virtual time. */
@@ -101,6 +102,7 @@ final class SchedulingAlertsTest {
     recording.verify("bindings-refused");
   }
 
+  @Tag("slow")
   @Test
   void oneServerIsEvictedForJobsThatCannotBeBound() throws IOException {
     cluster.create(queue("borrower", 0));
@@ -132,6 +134,7 @@ final class SchedulingAlertsTest {
     delete("job");
   }
 
+  @Tag("slow")
   @Test
   void eightPodsArePreemptedEveryMinute() throws IOException {
     cluster.create(queue("team", 8).withMinRuntimes("0s", "0s"));
@@ -190,6 +193,7 @@ final class SchedulingAlertsTest {
     recording.expectFiring("BerthBrokenGangs");
   }
 
+  @Tag("slow")
   @Test
   void aLargeJobWaitsForAPodThatNeverEnds() throws IOException {
     cluster.create(queue("team", 0));
@@ -207,6 +211,7 @@ final class SchedulingAlertsTest {
     recording.verify("long-turn");
   }
 
+  @Tag("slow")
   @Test
   void aJobThatFitsNoNodeWaitsForHalfADay() throws IOException {
     cluster.create(queue("team", 0));
@@ -225,6 +230,7 @@ final class SchedulingAlertsTest {
     recording.verify("long-wait");
   }
 
+  @Tag("slow")
   @Test
   void queuesLackTheirQuotaBesidePodsOfAnotherScheduler() throws IOException {
     cluster.create(Fixtures.pod("foreign").req(GPU, "6", "cpu", "60").on("n1").obj());

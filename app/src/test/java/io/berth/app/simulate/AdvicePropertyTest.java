@@ -11,12 +11,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
 /** Follows the advice in the messages of {@link PlantedWait}s. More seeds: {@code -Dadvice.seed=FIRST -Dadvice.runs=N}. */
+@Tag("slow")
 class AdvicePropertyTest {
   private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ class AlternativesScenarioTest {
     return job("me", "a", 0).claim("either");
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0} members, quota {1}, limit {2}, victim of queue {3}")
   @CsvSource({"2, 4, -1, b", "1, 2, 3, b", "2, 4, 4, b", "2, 4, 4, a", "2, 4, 7, a"})
   void aJobPassesOverAnIdleNodeWhoseAlternativeItCannotAfford(int members, int quota, int limit, String giver) throws IOException {
@@ -40,6 +42,7 @@ class AlternativesScenarioTest {
     assertThat(outcome.starts("me")).hasSize(members).containsOnly(10);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "quota {0}")
   @CsvSource({"4, 1", "3, 0"})
   void aJobReclaimsForItsLargerAlternativeOnlyWithinItsQuota(int quota, int starts) throws IOException {
@@ -56,6 +59,7 @@ class AlternativesScenarioTest {
    * Without its sibling's two GPUs on n1, the department would be within its quota with two more, but not with four. So the job may take the
    * long one only if the sibling can give a further pod, as may a job that asks for four GPUs outright.
    */
+  @Tag("slow")
   @ParameterizedTest(name = "claim {0}, the sibling's other pods have the class {1}")
   @CsvSource({"either, build, 0", "gpu-4, build, 0", "either, train, 1", "gpu-4, train, 1"})
   void aLargerAlternativeTakesNoLongJobForALoanOfItsDepartment(String claim, String priority, int taken) throws IOException {
@@ -86,6 +90,7 @@ class AlternativesScenarioTest {
     assertThat(GpuOutcome.of(story, "20m", folder).starts("me")).containsExactly(15);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0} members, limit {1}")
   @CsvSource({"2, 4, 2", "3, 6, 3", "3, 8, 2", "3, 10, 1", "3, 12, 0"})
   void aGangReclaimsOnlyForTheMembersThatItsLimitKeepsFromIdleGpus(int members, int limit, int victims) throws IOException {
@@ -98,6 +103,7 @@ class AlternativesScenarioTest {
     assertThat(outcome.minutes("preempted", "borrower")).hasSize(victims);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "member {0} must run on n1")
   @ValueSource(strings = {"first", "last"})
   void aGangMixesItsAlternativesAlsoIfOneMemberHasNoChoice(String pinned) throws IOException {
@@ -112,6 +118,7 @@ class AlternativesScenarioTest {
     assertThat(GpuOutcome.of(story, "1h2m", folder).starts(pinned)).containsExactly(60);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "the lower priority runs on {0}")
   @ValueSource(strings = {"n1", "n2"})
   void aPodPreemptsAtALimitThatOnlyItsLargerAlternativeMeets(String node) throws IOException {
@@ -139,6 +146,7 @@ class AlternativesScenarioTest {
   }
 
   /** With its smallest demand of six, the gang would leave its victim enough quota to reclaim in turn. It takes eight. */
+  @Tag("slow")
   @Test
   void aGangReclaimsNothingIfAPreemptionIsEnough() throws IOException {
     GpuStory story = cluster().node(6, "").node(8, "").queue("a", 10, 12, "").queue("b", 0)

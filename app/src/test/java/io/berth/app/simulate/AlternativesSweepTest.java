@@ -13,6 +13,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * owed is counted from the cluster alone. More seeds: {@code -Dberth.sweep -Dalternatives.runs=2000}.
  */
 @NullMarked
+@Tag("slow")
 class AlternativesSweepTest {
   private static final int NEVER = 1000;
 

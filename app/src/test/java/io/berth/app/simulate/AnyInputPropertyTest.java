@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever the input is, the command gives a result or says what is wrong; it never falls over. */
+@Tag("slow")
 class AnyInputPropertyTest {
 
   private static final long SEED = 20261130;

@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ class ApplyScenarioTest {
     assertThat(ways.get(1).out()).startsWith("Changes\nconfigured: Deployment default/web\n").contains("Pods: 2 added\n");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"manifests.yaml", "dump.yaml"})
   void unchangedObjectsChangeNothing(String applied) {
@@ -59,6 +61,7 @@ class ApplyScenarioTest {
     assertThat(ran.out()).contains("Changes\nunchanged: ", "No pod changes.\n", "0 pods to place");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       cpu: 0.5                       | cpu: 500m
@@ -70,6 +73,7 @@ class ApplyScenarioTest {
     assertThat(applyEdited(fixture("dump.yaml"), from, to).out()).contains("No pod changes.\n");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       value: debug                     | value: info                           | 2 added, 2 removed
@@ -84,6 +88,7 @@ class ApplyScenarioTest {
     assertThat(applyEdited(fixture("dump.yaml"), from, to).out()).contains("Pods: " + pods + "\n");
   }
 
+  @Tag("slow")
   @Test
   void anOmittedFieldIsRemovedOnlyIfItWasAppliedBefore() {
     String neverApplied = fixture("dump.yaml").replace("last-applied-configuration", "other");
@@ -103,6 +108,7 @@ class ApplyScenarioTest {
     assertThat(applyEdited(neverApplied, "args: [--primary]", cleared).out()).contains("Pods: 2 replaced\n");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"app: web, app: www, spec.selector", "report:1, report:2, spec.template", "cpu: 10m, cpu: 20m, spec.containers"})
   void aChangeOfAnImmutableFieldIsRefused(String from, String to, String field) {
@@ -191,6 +197,7 @@ class ApplyScenarioTest {
     return WhatIf.workload("Deployment", "web", "").replace("containers: [{", podFields + "containers: [{" + containerFields);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       'podNetwork: Isolated, ' | ''

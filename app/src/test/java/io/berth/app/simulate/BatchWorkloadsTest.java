@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ class BatchWorkloadsTest {
         Arguments.of(leaderWorkerSet("replicas: 2, leaderWorkerTemplate: {workerTemplate: CPU2}"), "2 pods, 4 CPU"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("workloads")
   void aWorkloadHasThePodsOfItsOperator(String workload, String expected) {
@@ -175,6 +177,7 @@ class BatchWorkloadsTest {
         .isEqualTo("3 pods, 5 CPU");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void applyAdoptsScalesAndRollsOutThePodsOfADump(boolean withObject) {
@@ -190,6 +193,7 @@ class BatchWorkloadsTest {
     assertThat(used(apply(dump, ray.replace("spec: {head", "spec: {suspend: true, head")))).isEqualTo("0 pods, 0 CPU");
   }
 
+  @Tag("slow")
   @Test
   void aRayServiceNeedsRoomForItsSecondClusterAndItsOwnRayClusterIsNotCountedAgain() {
     String service = object("ray.io/v1", "RayService", "rayClusterConfig: {" + RAY + "}");
@@ -218,6 +222,7 @@ class BatchWorkloadsTest {
     assertThat(used(apply(dump, jobSet.replace("parallelism: 3", "parallelism: 1")))).isEqualTo("1 pods, 1 CPU");
   }
 
+  @Tag("slow")
   @Test
   void aLeaderWorkerSetScalesByWholeGroups() {
     String set = leaderWorkerSet("replicas: 2, leaderWorkerTemplate: {size: 2, workerTemplate: CPU1}");

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ class CapacityAnswersTest {
     return Files.readString(Cases.folder(name).resolve(file));
   }
 
+  @Tag("slow")
   @Test
   void anOldPodThatARolloutDeletesIsNoLossOfADrainOrAZone() {
     Ran drain = Cases.simulate("drain-during-stuck-rollout", "in.yaml", "--drain", "n2");
@@ -52,6 +54,7 @@ class CapacityAnswersTest {
         .startsWith("1 more node like n1 is needed");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "startup-taint.cluster-autoscaler.kubernetes.io/cni, 2 more nodes",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ class CapacityScenarioTest {
   private final Sample cluster = new Sample().node("n1", "a").node("n2", "b");
   @TempDir private Path folder;
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"Deployment, 0, 1, 8, Insufficient cpu", "StatefulSet, 3, 1, 5, Insufficient cpu", "Deployment, 3, 3, 0, Insufficient cpu",
     "ReplicaSet, 1, 0, 39, Too many pods"})
@@ -57,6 +59,7 @@ class CapacityScenarioTest {
         .contains("replicas: 2\nnodes:\n  n2: 2\n");
   }
 
+  @Tag("slow")
   @Test
   void headroomEndsAtAntiAffinityDevicesOrQuota() {
     cluster.devices(ONE_GPU).pod("gpu", 0, "", Sample.claiming()).pod("db", 0, "", Sample.affinity("podAntiAffinity", "db", ""))
@@ -68,6 +71,7 @@ class CapacityScenarioTest {
     assertThat(cluster.simulate("--headroom", "team/job").out()).contains("for 2 more replicas", "exceeded quota: q");
   }
 
+  @Tag("slow")
   @Test
   void nodesNeededCountDaemonSetsAndStaticPods() {
     cluster.workload("DaemonSet", "agent", "", 1, "").owned("DaemonSet", "agent-1", 1, "n1").owned("DaemonSet", "agent-2", 1, "n2")
@@ -124,6 +128,7 @@ class CapacityScenarioTest {
     assertThat(cluster.simulate("--lose-zone", "a,b").out()).startsWith("Without a, b (2 nodes): 2 pods moved, 0 pending");
   }
 
+  @Tag("slow")
   @Test
   void drainOrderLetsTheLargePodMoveFirst() {
     cluster.node("large", "a", 4, "").node("small", "a", 1, "").owned("ReplicaSet", "web-1", 1, "n1").owned("ReplicaSet", "db-1", 4, "n2");
@@ -149,12 +154,14 @@ class CapacityScenarioTest {
     assertThat(cluster.simulate("--drain", "n1,n2").out()).startsWith("1 of 2 nodes can be drained: n2.");
   }
 
+  @Tag("slow")
   @Test
   void drainThatLosesAPodIsBlocked() {
     assertThat(cluster.pod("bare", 1, "", "nodeName: n1").simulate("--drain", "n1").out())
         .contains("0 of 1 node", "default/bare would be lost without a controller");
   }
 
+  @Tag("slow")
   @Test
   void planAddsMovesToTheAnswerOfADrain() {
     cluster.node("n3", "a").owned("ReplicaSet", "db-1", 3, "n1")
@@ -166,6 +173,7 @@ class CapacityScenarioTest {
         .contains("With kubectl drain instead, 0 of 1 node can be drained.");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       --drain n9 | --drain n9: the input has no node of this name

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ class ConstrainedJobsScenarioTest {
   }
 
   /** The first rack has an idle node. Its jobs are many, or they are few and their quota protects one of them. */
+  @Tag("slow")
   @ParameterizedTest(name = "{0} jobs in the first rack, with a quota of {1}")
   @CsvSource({"4, 0", "2, 5"})
   void aPodReclaimsInTheCheapestRackThatItCanClearOfThePodsThatItAvoids(int jobs, int quota) throws IOException {
@@ -86,6 +88,7 @@ class ConstrainedJobsScenarioTest {
     assertThat(GpuOutcome.of(story, "1h5m", folder).starts("me")).containsExactly(60);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "the constraint counts {0}")
   @ValueSource(strings = {"me, web", "web"})
   void aPodReclaimsOnOtherNodesOfItsRackToLowerItsSkew(String apps) throws IOException {
@@ -125,6 +128,7 @@ class ConstrainedJobsScenarioTest {
         .at("0s", job("low", "b", 8).priority("best-effort").on("n1")).at("10s", gang);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "grace period {0} s")
   @ValueSource(ints = {30, 300})
   void aReclaimedGangKeepsItsNewNodeWhileItsOldPodsReleaseTheClaim(int graceSeconds) throws IOException {
@@ -159,6 +163,7 @@ class ConstrainedJobsScenarioTest {
   }
 
   /** The zones are a for n0 and n1, and b for n2, whose job is older. A limit of 8 holds the replacement until its pod is written off. */
+  @Tag("slow")
   @ParameterizedTest(name = "limit {0}")
   @ValueSource(ints = {-1, 8})
   void aReplacementDoesNotReclaimInTheZoneOfItsLostPod(int limit) throws IOException {
@@ -174,6 +179,7 @@ class ConstrainedJobsScenarioTest {
     assertThat(outcome.starts("replica")).hasSize(2);
   }
 
+  @Tag("slow")
   @Test
   void theGangPreemptsOnceTheLostNodeIsDeleted() throws IOException {
     GpuStory story = gangThatSharesAClaim(30).step("10m", "lose: n0").step("20m", "delete: node/n0");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class CustomWorkloadStepsTest {
     assertThat(placements(play(steps)).findValuesAsString("pod")).containsExactly("next");
   }
 
+  @Tag("slow")
   @Test
   void anObjectThatIsCreatedAgainIsAGangOfItsNewSize() throws IOException {
     cluster.add("{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: -1, limit: -1}}}}");

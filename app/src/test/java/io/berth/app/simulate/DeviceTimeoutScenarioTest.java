@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ final class DeviceTimeoutScenarioTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aPodGoesToTheNodeThatFitsBehindManyThatTimeOut(Remedy remedy) throws IOException {
@@ -50,6 +52,7 @@ final class DeviceTimeoutScenarioTest {
     assertThat(play(input.deviceNode("idle", DRIVER, 28, ""), remedy).nodesOf("a-me")).containsExactly("idle");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void noPodIsEvictedWhileANodeMayFitAsItIs(Remedy remedy) throws IOException {
@@ -61,6 +64,7 @@ final class DeviceTimeoutScenarioTest {
   }
 
   /** Without the large pod, 27 devices are free, so it is undecided whether the small one has to go too. */
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aTimeOutInATrialCostsNoVictimAndLeavesOtherNodesOpen(Remedy remedy) throws IOException {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +81,7 @@ class EvictionCasesTest {
     assertThat(result.placed("high-")).hasSize(1);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"fair-share.config.yaml", "all-features.config.yaml"})
   void podWithinItsQuotaGetsTheGpusThatABorrowersBacklogAlsoWants(String config) {
@@ -115,6 +117,7 @@ class EvictionCasesTest {
     assertThat(simulate("reclaim-anti-affinity").pods("placements")).contains("solo");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"plan-ignores-min-runtime", "plan-reclaim-loop", "eviction-loop", "non-preemptible-evicted", "statefulset-move"})
   void planEvictsNoProtectedPod(String name) {

@@ -143,6 +143,7 @@ class FinalStateTest {
     assertThat(ran.status()).isEqualTo(5);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
     "| taints: [{key: node.cilium.io/agent-not-ready, effect: NoSchedule}] | | cpu: 6 | true",

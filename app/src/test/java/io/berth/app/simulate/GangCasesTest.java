@@ -57,6 +57,7 @@ class GangCasesTest {
     return new Result(new KubernetesSerialization().unmarshal(ran.out(), JsonNode.class), ran.err());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "affinity-to-itself, fair-share, train, 4",

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,6 +140,7 @@ final class GangCommandsTest {
     assertThat(answer.toString().contains("can never start, since its minimum is above its parallelism")).isEqualTo(told);
   }
 
+  @Tag("slow")
   @Test
   void aVolcanoJobIsAGangByItsRule() throws IOException {
     String task = "{name: %s, replicas: %d, template: {spec: {containers: [{name: c, image: i, resources: {requests: {cpu: 1}}}]}}}";
@@ -211,6 +213,7 @@ final class GangCommandsTest {
         .containsPattern("default/train-\\S+ would be evicted for default/web-\\S+ and then be pending: gang default/g needs 2 pods");
   }
 
+  @Tag("slow")
   @Test
   void theSummaryCountsThePodsThatPlansEvict() {
     String racks = "../examples/manifests/racks";
@@ -232,6 +235,7 @@ final class GangCommandsTest {
     assertThat(simulate(nodes + gang(0, 6, true), GATES, "--headroom", "deployment/train").get("replicas").asInt()).isZero();
   }
 
+  @Tag("slow")
   @Test
   void aDrainAndALostZoneNameTheGangsThatTheyBreak() {
     String input = node("a0", "a", 2) + node("b0", "b", 2);
@@ -242,6 +246,7 @@ final class GangCommandsTest {
     assertThat(simulate(input + gang(2, 1, false), GATES, "--drain", "a0").get("warnings").toString()).doesNotContain("gang");
   }
 
+  @Tag("slow")
   @Test
   void aPlanMovesNoCoreAndPlacesNoPartOfAGang() {
     String nodes = node("a0", "a", 2) + node("b0", "b", 2);
@@ -254,6 +259,7 @@ final class GangCommandsTest {
     assertThat(placed(simulate(nodes + gang(5, 5, false), GATES, "--opsche", "periodic", "--until", "5m"))).isZero();
   }
 
+  @Tag("slow")
   @Test
   void aPlanFreesARackForAJobOrMovesNothing() {
     String[] racks = {"plan", "../examples/manifests/racks", "--config", GANGS, "-o", "json"};
@@ -300,6 +306,7 @@ final class GangCommandsTest {
     assertThat(replay.err()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void aRecordingKeepsTheMinimumsOfOwnersButNotTheirTemplates() throws IOException {
     Path recording = folder.resolve("gang.berth");
@@ -326,6 +333,7 @@ final class GangCommandsTest {
             .toArray(String[]::new));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       0 | kubeflow.org/v1 | PyTorchJob | {pytorchReplicaSpecs: {Master: {template: POD}, Worker: {replicas: 5, template: POD}}}
@@ -362,6 +370,7 @@ final class GangCommandsTest {
     assertThat(withKai(node("a0", "a", 2) + node("b0", "b", 2) + job).get("pending").toString()).contains("only 2 fit in topology");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"3,3", "4,0"})
   void headroomSeesTheMinimumOfAnOwnerAndOfARule(int minimum, int replicas) throws IOException {

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -109,6 +110,7 @@ class GangJobCasesTest {
     assertThat(simulate("min-resources-hides-from-autoscaler", VOLCANO, "--nodes-needed", "n1").path("nodes").asInt()).isEqualTo(3);
   }
 
+  @Tag("slow")
   @Test
   void aTurnHoldsAllOfMinResourcesAgainstAStreamOfSmallPods() {
     assertThat(simulate("min-resources-turn-holds-nothing", VOLCANO, "--until", "11m", "--timeline").path("timeline").valueStream())

@@ -11,9 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The same physical GPUs count the same, however they are published. The test knows only how many GPUs each node has. */
+@Tag("slow")
 final class GpuMeasurePropertyTest {
   private static final String DRIVER = "gpu.nvidia.com";
   private static final String RESOURCE = "nvidia.com/gpu";

@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ final class GpuMeasureScenarioTest {
     assertThat(outcome.queueWarnings()).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"0, 0", "1, 4", "1.5, 6"})
   void aPartitionCostsItsPartWhateverItsClassIsCalled(double limit, int placed) {
@@ -73,6 +75,7 @@ final class GpuMeasureScenarioTest {
     assertThat(outcome.gpuShares().get("q")).isEqualByComparingTo("2");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       value: 80Gi                                                                     | 5

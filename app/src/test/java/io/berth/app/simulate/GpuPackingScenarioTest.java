@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ final class GpuPackingScenarioTest {
     return config("multiPoint: {enabled: [{name: GpuPacking}]}", pluginConfig);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {4, 400})
   void replicasOfADeploymentShareANodeThatTheDefaultProfileSpreadsThemOver(int nodes) {
@@ -233,6 +235,7 @@ final class GpuPackingScenarioTest {
     assertThat(ran.err()).contains("extraResources[0]", "\"cpu\" is not an extended resource, such as google.com/tpu, or a DRA driver");
   }
 
+  @Tag("slow")
   @Test
   void moreShapesAndRequestsThanTheLimitsArePackedAllTheSame() {
     GpuInput input = deviceNodes(3, 2, SHAREABLE);

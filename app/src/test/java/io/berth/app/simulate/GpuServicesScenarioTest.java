@@ -10,6 +10,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,7 @@ class GpuServicesScenarioTest {
     return GpuOutcome.of(story, "28m", folder);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"STATEFUL, false, 22", "STATEFUL, true, 22", "RECREATE, false, 21", "RECREATE, true, 21", "GANG, false, 21", "GANG, true, 21",
     "NO_SURGE, false, 22", "NO_SURGE, true, 22"})
@@ -65,6 +67,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("guest")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"STATEFUL, false, -1", "RECREATE, true, -1", "GANG, true, 8", "NO_SURGE, false, 8"})
   void noNotebookGetsTheQuotaOfAReplica(Style style, boolean claims, int limit) throws IOException {
@@ -84,6 +87,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.minutes("preempted", "long")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aServiceThatStopsSlowlyDoesNotTakeTheRoomOfAnother(boolean claims) throws IOException {
@@ -95,6 +99,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.message("slow")).contains("The pod replaces a replica").contains("No node is requested");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       STATEFUL | scale: statefulset/llm, replicas: 1
@@ -107,6 +112,7 @@ class GpuServicesScenarioTest {
     assertThat(play(besideWaitingGuest(false, llm(style)).step("20m", step)).starts("guest")).containsExactly(21);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"STATEFUL", "GANG", "NO_SURGE"})
   void aReplacementThatCannotUseTheRoomFreesIt(Style style) throws IOException {
@@ -129,6 +135,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("owner")).containsExactly(21);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, -1, 2m, 20", "true, -1, 2m, 20", "false, 8, 2m, 25", "false, -1, 0s, 25"})
   void onlyReplacementsPassTheQuotaOfTerminatingPodsAndNonePassesALimit(boolean claims, int limit, String hold, int start)
@@ -142,6 +149,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("book")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 1", "true, 1", "false, 2", "true, 2"})
   void aBorrowersReservationYieldsToAJobWithinItsQuota(boolean claims, int members) throws IOException {
@@ -155,6 +163,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.minutes("preempted", "long")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aPreemptorThatOnlySharesAVictimYieldsItsNominationToo(boolean claims) throws IOException {
@@ -172,6 +181,7 @@ class GpuServicesScenarioTest {
         .at("10m", job("first", "serving", 8).on("n0").runs("455s")).at("19m", owner);
   }
 
+  @Tag("slow")
   @Test
   void onlyANonPreemptibleServerEvictsAProtectedBorrowerAfterItsMinimumRunTime() throws IOException {
     assertThat(play(besideProtectedGuest(llm(Style.SURGE))).starts("llm")).containsOnly(20);
@@ -192,6 +202,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.minutes("preempted", "guest")).containsExactly(10);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"8, -1", "16, 8", "16, -1"})
   void aRolloutWithoutRoomForItsSurgePodIsToldTheRemedy(int quota, int limit) throws IOException {
@@ -205,6 +216,7 @@ class GpuServicesScenarioTest {
     assertThat(play(rollout.apply("22m", llm(Style.NO_SURGE).spec(NEW_VERSION))).starts("llm")).containsExactly(0, 0, 23, 24);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"32, 60, 0", "33, 60, 1", "32, 3600, 1"})
   void aResizeWaitsForATerminatingPodThatSoonFreesEnough(int cpus, int graceSeconds, int evictions) throws IOException {
@@ -237,6 +249,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("owner")).hasSize(counts ? 1 : 0);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, students, train", "true, students, train", "false, serving, inference", "true, serving, inference"})
   void aJobThatAwaitsAnotherPodOfTheNodeDoesNotTakeTheRoomOfAReplica(boolean claims, String queue, String priority) throws IOException {
@@ -248,6 +261,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("next")).containsExactly(24);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"STATEFUL, false", "SURGE, true"})
   void aDrainedReplicaKeepsItsQuotaUntilTheTimeLimit(Style style, boolean claims) throws IOException {
@@ -289,6 +303,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("llm")).containsExactly(0, 20, 25);
   }
 
+  @Tag("slow")
   @Test
   void aScaledDownReplicaPassesNoQuotaOn() throws IOException {
     GpuOutcome outcome = play(oneNode(false, 8, -1).node(16, "").at("0s", service("llm", Style.NO_SURGE, 300))
@@ -306,6 +321,7 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("llm")).containsExactly(0, 20);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1000, 1", "1, 0"})
   void aBorrowersReservationYieldsUnlessTheLimitRefusesTheEvictions(int limit, int yields) throws IOException {

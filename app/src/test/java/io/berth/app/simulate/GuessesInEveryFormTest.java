@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,7 @@ class GuessesInEveryFormTest {
     Files.writeString(folder.resolve("jobs.csv"), "submit,team,gpus,run_time\n0,lab,1,60\n");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
     "simulate in.yaml | true | Render<b>Farm",

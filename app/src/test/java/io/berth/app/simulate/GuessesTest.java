@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ class GuessesTest {
 
   private final Sample cluster = Disks.nodes("n1", "n2").workload("Deployment", "web", "replicas: 2", 1, "");
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"simulate --drain=n1", "simulate --lose-zone=a", "simulate --headroom=web", "simulate --nodes-needed=n1", "plan"})
   void everyAnswerEndsWithTheWorkloadsThatItLeftOut(String line) {
@@ -55,6 +57,7 @@ class GuessesTest {
         second -> assertThat(second).contains("3 objects are left out", "v1 ConfigMap, v1 Secret, rbac.authorization.k8s.io/v1 Role"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
     "simulate | 2 | pending,no,guesses | 0", "simulate | 9 | pending | 5", "simulate | 9 | no,guesses | 0",
@@ -96,6 +99,7 @@ class GuessesTest {
     assertThat(racks.simulate("--config", config, "--drain=a1").out()).startsWith("0 of 1 node can be drained");
   }
 
+  @Tag("slow")
   @Test
   void theHeadroomOfALeaderWithWorkersCountsWholeReplicas(@TempDir Path folder) throws IOException {
     Sample nodes = Disks.nodes("n1", "n2", "n3", "n4", "n5", "n6", "n7");
@@ -116,6 +120,7 @@ class GuessesTest {
     assertThat(ran.status()).isEqualTo(5);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
     "autoscaling/v2, kind: HorizontalPodAutoscaler | minReplicas: 10 | true",

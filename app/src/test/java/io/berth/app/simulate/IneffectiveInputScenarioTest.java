@@ -2,6 +2,7 @@ package io.berth.app.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,6 +21,7 @@ class IneffectiveInputScenarioTest {
         .simulate("--config=../examples/config/gpu-cluster.yaml", "--fail-on=guesses");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"priorityClassName: gone, '', ''", "'', priorityClassName: gone, ''",
     "priorityClassName: gone, '', priorityClassName: known"})
@@ -30,6 +32,7 @@ class IneffectiveInputScenarioTest {
     assertThat(ran.out()).containsOnlyOnce("Deployment default/web: priority class \"gone\" does not exist");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"semi-preemptible", "nonpreemptible"})
   void aPreemptibilityThatProtectsNoPodIsAWarning(String value) {

@@ -83,6 +83,7 @@ class InputCasesTest {
     assertThat(output(Cases.simulate(name, "--trace-format", "openb", "trace"))).contains(result);
   }
 
+  @Tag("slow")
   @Test
   void aPodThatWaitsForCenturiesIsPlacedWhenRoomIsFree() throws IOException {
     write("openb_node_list_all_node.csv", "sn,cpu_milli,memory_mib,gpu,model\nnode-a,1000,2048,0,\n");

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -159,6 +160,7 @@ class JobFailuresScenarioTest {
     assertThat(ran.err()).contains(error);
   }
 
+  @Tag("slow")
   @Test
   void aSeedDrawsTheTiesAnewAndRepeatsThem() {
     String cluster = node("n2", 1) + job(1, PER_INDEX);

@@ -61,6 +61,7 @@ class JobLogCommandTest {
     assertThat(play(HEADER + "0,research,0,60\n0,research,1,60", "--fail-on=pending").status()).isZero();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"time_limit|7200", "time_limit|45:00", "time_limit|1-00", "time_limit_s|-1", "time_limit_s|inf",
     "time_limit_s|4294967295", "time_limit_s,Timelimit|90,2h", "deadline|soon", "eligible|yes"})
@@ -72,6 +73,7 @@ class JobLogCommandTest {
     assertThat(ran.out()).contains("no time limits").endsWith("1 job in the log: 1 finished, 0 unfinished, 0 cannot run\n");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"requests.cpu: 9, requests.memory: 1Ti", "cpu: 9, limits.memory: 1Ti"})
   void aQuotaOnCpuOrMemoryAdmitsTheJobs(String hard) throws IOException {
@@ -88,6 +90,7 @@ class JobLogCommandTest {
     assertThat(ran.status()).isEqualTo(5);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1d,5400", "40m,1800"})
   void aWaitBehindAQuotaCountsEvenIfTheJobHasNoPodYet(String until, int mean) throws IOException {
@@ -124,6 +127,7 @@ class JobLogCommandTest {
     assertThat(json(ran, "/jobWaits/0/longestWaitSeconds").asInt()).isBetween(longest, longest + 120);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"9,RUNNING,gres/gpu=1,unfinished", "9,FAILED,gres/gpu:a100_1g.10gb=1,MIG slice 1g.10gb",
     "9.0,FAILED,gres/gpu=1,step of job 9"})
@@ -133,6 +137,7 @@ class JobLogCommandTest {
     assertThat(json(ran, "/guesses").toString()).contains(guess);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"2026-03-02T12:00:00Z", "2026-03-02 12:00", "2026-03-02T13:00:00+01:00", "5h", "2026-01-01T05:00:00Z"})
   void untilTakesTheLogsDates(String until) {
@@ -157,6 +162,7 @@ class JobLogCommandTest {
     assertThat(rows.at("/2/end").asString()).startsWith("2026-03-02T15:00:");
   }
 
+  @Tag("slow")
   @Test
   void explainFindsAFinishedOrWaitingJobByItsId() {
     assertThat(play(DATED, "--explain=8").out()).contains("Job 8: line 4, 32 GPUs", "last reason to wait: ",

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,7 @@ class LateStartsScenarioTest {
 
   @TempDir private Path folder;
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1, 4", "2, 4", "2, 8"})
   void aJobPreemptsOnANodeThatJoinsItsPool(int members, int gpus) throws IOException {
@@ -30,6 +32,7 @@ class LateStartsScenarioTest {
   }
 
   /** A gang that arrives after ten minutes finds that the elastic member has its turn already. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"a, train, 1m, true", "a, train, 10m, true", "b, best-effort, 1m, true", "a, best-effort, 1m, false"})
   void anElasticMemberHasItsTurnAfterOtherMinimums(String queue, String priority, String arrival, boolean gangIsFirst) throws IOException {

@@ -37,6 +37,7 @@ class LongQueueScenarioTest {
         .toArray(Work[]::new);
   }
 
+  @Tag("slow")
   @Test
   void aGangTakesAFreedNodeByPreemptingElsewhereInItsZone() throws IOException {
     Work me = job("me", "a", 4).gang(2).priority("urgent").spec("""
@@ -60,6 +61,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.message("new")).contains("reclaim: ").doesNotContain("comes first");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void followersAreToldOfTheirFirstAnswerWithoutACycle(boolean folded) throws IOException {
@@ -72,6 +74,7 @@ class LongQueueScenarioTest {
   }
 
   /** The round that answers the new jobs comes in the instant in which a small job ends. */
+  @Tag("slow")
   @Test
   void aJobThatFreedRoomWakesInVainIsToldOfItsAnswer() throws IOException {
     GpuStory story = cluster(1, false).queue("a", 8).withConfig("foldReports: true", "foldReports: false")
@@ -99,6 +102,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.minutes("cycle", "w")).as("periodic retries").filteredOn(minute -> minute > 3).hasSizeGreaterThanOrEqualTo(MANY);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aHigherPriorityGoesBeforeOlderJobs(boolean claims) throws IOException {
@@ -122,6 +126,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "5m", folder).minutes("preempted", "low")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangHasNoCycleUntilThereArePlacesForAllMembers(boolean claims) throws IOException {
@@ -137,6 +142,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.minutes("cycle", "w")).doesNotContain(2, 4);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangStartsWhenANodeComesFreeThatItsFirstPodCannotUse(boolean claims) throws IOException {
@@ -165,6 +171,7 @@ class LongQueueScenarioTest {
     return "{requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {matchLabels: {job-name: " + job + "}}}]}";
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangStartsWhenANodeComesFreeThatAMemberCanUseOnlyNearItsHead(boolean claims) throws IOException {
@@ -175,6 +182,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangStartsWhenThePodEndsThatRepelsOnlyItsWorker(boolean claims) throws IOException {
@@ -185,6 +193,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangStartsWhenANodeKeepsOnlyTheTaintThatItsWorkerTolerates(boolean claims) throws IOException {
@@ -197,6 +206,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangStartsWhenANodeGetsTheLabelThatOnlyItsWorkerSelects(boolean claims) throws IOException {
@@ -207,6 +217,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("worker")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangPreemptsWhenThePodEndsThatRepelsOnlyItsSecondMember(boolean claims) throws IOException {
@@ -222,6 +233,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "5m", folder).minutes("preempted", "low")).containsExactly(4);
   }
 
+  @Tag("slow")
   @Test
   void aJobThatWasPassedOverPreemptsWhenALowerPriorityBecomesPreemptible() throws IOException {
     GpuStory story = cluster(2, false).queue("a", 32)
@@ -237,6 +249,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "330s", folder).starts("me")).containsExactly(4);
   }
 
+  @Tag("slow")
   @Test
   void anEndCostsAGangOfUnequalMembersOneCycle() throws IOException {
     GpuStory story = cluster(1, false).node(0, "pool: cpu").at("0s", job("x", "a", 8), job("z", "a", 0).on("n1").runs("3m"))
@@ -246,6 +259,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).minutes("cycle", "worker")).containsOnlyOnce(3);
   }
 
+  @Tag("slow")
   @Test
   void aJobWhoseExtendedResourceComesFromADriverHearsOfNewDevicesOnceItHasItsCpus() throws IOException {
     String slice = """
@@ -259,6 +273,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("me")).containsExactly(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theRoomOfATurnThatEndsGoesToTheJobsThatItHasKeptOut(boolean claims) throws IOException {
@@ -272,6 +287,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.minutes("cycle", "w").stream().filter(minute -> minute >= 8)).hasSizeLessThan(3);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aJobReclaimsAsSoonAsItsQueueIsFarEnoughBelowItsShare(boolean claims) throws IOException {
@@ -284,6 +300,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.starts("w")).containsExactly(3);
   }
 
+  @Tag("slow")
   @Test
   void aGangThatFreesManyNodesGivesNoCycleToJobsThatFitNone() throws IOException {
     GpuStory story = cluster(40, false).queue("a", 320)
@@ -296,6 +313,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.minutes("cycle", "w")).contains(0).doesNotContain(3);
   }
 
+  @Tag("slow")
   @Test
   void aJobIsComparedWithFreedNodesByItsLatestTolerations() throws IOException {
     String toleration = "tolerations: [{key: spot, operator: Exists}]";
@@ -326,6 +344,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).message("w")).contains("Queue a uses 5 GPUs, and 8 more would exceed its fair share");
   }
 
+  @Tag("slow")
   @Test
   void aJobStartsWhenAPodOnAnotherNodeReleasesADeviceThatNodesShare() throws IOException {
     GpuStory story = cluster(0, true).node(0, "").node(0, "").queue("a", 8).add("""
@@ -336,6 +355,7 @@ class LongQueueScenarioTest {
     assertThat(GpuOutcome.of(story, "4m", folder).starts("me")).containsExactly(3);
   }
 
+  @Tag("slow")
   @Test
   void theGpusOfANodeAreCountedAgainWhenAPodWithoutAQueueGetsItsClaim() throws IOException {
     GpuStory story = cluster(4, true).queue("a", 32)

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class LoopsScenarioTest {
     assertThat(simulate(ANTI_AFFINITY, "--until", "30m")).contains("0s to 30m: " + WEB_LOOP);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"--drain n3", "--lose-zone b", "--nodes-needed n3", "--apply change.yaml"})
   void questionsEndAndNameTheLoop(String question) {
@@ -134,6 +136,7 @@ class LoopsScenarioTest {
     assertThat(simulate(ANTI_AFFINITY + other, options)).contains("Loops\n", WEB_LOOP);
   }
 
+  @Tag("slow")
   @Test
   void slowRolloutBesideALoopIsCompleted() {
     String api = with("terminationGracePeriodSeconds: 3600", workload("StatefulSet", "api", "replicas: 3, minReadySeconds: 1800"));
@@ -144,6 +147,7 @@ class LoopsScenarioTest {
         .containsPattern("(?s)apply.*default/api-2 is gone.*default/api-1 is gone.*default/api-0 is gone.*default/api-0 arrives");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {0, 60})
   void loopOfTheTaintControllerEndsAndOtherWorkloadsRun(int seconds) {
@@ -162,6 +166,7 @@ class LoopsScenarioTest {
     assertThat(simulate(with("terminationGracePeriodSeconds: 0", ANTI_AFFINITY), "--until", "5m")).containsPattern("(?m)^Loops$|db +n[12]");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"activates", "waits"})
   void permitPluginThatNeverAdmitsIsNamedAndStarvesNoPod(String manner) {
@@ -222,6 +227,7 @@ class LoopsScenarioTest {
     assertThat(ran.out()).doesNotContain("Loops");
   }
 
+  @Tag("slow")
   @Test
   void traceEndsAlthoughItsPodsAreRetriedInALoop() {
     var out = new StringWriter();

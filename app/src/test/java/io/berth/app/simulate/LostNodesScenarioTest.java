@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,12 +43,14 @@ class LostNodesScenarioTest {
         .starts("18m", "new");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, drain: n0", "true, drain: n0", "false, delete: node/n0", "false, lose: n0"})
   void aJobKeepsItsPlaceInLineWhenItLosesItsNode(boolean claims, String loss) throws IOException {
     assertThat(play(withBacklog(claims, job("first", "research", 8)).step("10m", loss)).starts("first")).containsExactly(0, 18);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "restart at {0} s")
   @ValueSource(ints = {599, 605, 700})
   void itsPlaceSurvivesARestart(int second) throws IOException {
@@ -106,6 +109,7 @@ class LostNodesScenarioTest {
     return outcome.message(service).contains("nodes are available") && !outcome.message(service).contains("No node is requested");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, -1, 2", "true, -1, 2", "false, 12, 1", "false, 8, 0"})
   void drainedReplicasAskForNodesAsFarAsTheLimitAllows(boolean claims, int limit, int asking) throws IOException {
@@ -114,6 +118,7 @@ class LostNodesScenarioTest {
     assertThat(List.of("llm", "chat")).filteredOn(service -> asksForNode(outcome, service)).hasSize(asking);
   }
 
+  @Tag("slow")
   @Test
   void theTurnOfADrainedReplicaLeavesAnotherServiceItsQuota() throws IOException {
     GpuOutcome outcome = play(nodes(false, 2).queue("serving", 8).queue("research", 8).at("0s", job("train", "research", 8).on("n1"))
@@ -129,6 +134,7 @@ class LostNodesScenarioTest {
           containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: 2}}}]}}}}}""".formatted(name, groups);
   }
 
+  @Tag("slow")
   @Test
   void theQuotaOfALostGroupIsKeptOnlyOnce() throws IOException {
     GpuStory story = nodes(false, 3).queue("serving", 16).queue("research", 8).step("0s", "cordon: n1")
@@ -140,6 +146,7 @@ class LostNodesScenarioTest {
     assertThat(List.of("llm", "chat")).allMatch(service -> asksForNode(outcome, service));
   }
 
+  @Tag("slow")
   @Test
   void aLostGroupThatHasWonRoomLeavesAnotherServiceItsQuota() throws IOException {
     GpuStory story = nodes(false, 3).queue("serving", 8).step("0s", "cordon: n2")
@@ -171,6 +178,7 @@ class LostNodesScenarioTest {
         .anyMatch(text -> text.endsWith("has found no further node")).last().asString().doesNotContain("no longer");
   }
 
+  @Tag("slow")
   @Test
   void aPodOnAFailedNodeDoesNotKeepTheNextDrainedReplicaFromItsQuota() throws IOException {
     GpuOutcome outcome = play(nodes(false, 3).queue("serving", 4).step("0s", "cordon: n1").step("0s", "cordon: n2")
@@ -188,6 +196,7 @@ class LostNodesScenarioTest {
     assertThat(outcome.message("llm")).containsAnyOf("No node is requested", "has won room"); // autoscalers skip a nominated pod
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"n0", "n1", "n2", "n3"})
   void aLeaderWorkerSetThatShrinksAfterALossKeepsAWholeGroup(String lost) throws IOException {
@@ -234,6 +243,7 @@ class LostNodesScenarioTest {
         job("gang", "students", 8).gang(3));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, delete: node/n0", "true, drain: n0", "false, lose: n0"})
   void aBorrowingGangThatCannotBeRepairedIsTheCheapestVictim(boolean claims, String loss) throws IOException {
@@ -263,6 +273,7 @@ class LostNodesScenarioTest {
     assertThat(outcome.nodes("new")).containsExactly("n1");
   }
 
+  @Tag("slow")
   @Test
   void itKeepsItsPriceWhileANodeIsStartingForIt() throws IOException {
     GpuOutcome outcome = play(withBorrowingGang(false).registers("10m", "new", "").step("10m", "delete: node/n0")
@@ -278,6 +289,7 @@ class LostNodesScenarioTest {
         .at("1m", job("guest", "students", 8).pods(guests)).taint("9m", "n1", taint).step("10m", "delete: node/n0");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
       cloud.google.com/impending-node-termination | karpenter.sh/do-not-disrupt: 'true'                     | 0
@@ -304,11 +316,13 @@ class LostNodesScenarioTest {
     assertThat(play(losingBothNodes(2, SPOT_NOTICE, "").step("11m", "delete: node/n1")).starts("gang")).containsExactly(0, 0, 11, 11);
   }
 
+  @Tag("slow")
   @Test
   void aRemovalThatStallsDelaysTheGangByThreeMinutes() throws IOException {
     assertThat(play(losingBothNodes(2, "karpenter.sh/disrupted", "")).starts("gang")).containsExactly(0, 0, 13);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, students, 620, 12", "true, students, 620, 12", "false, students, 725, 14", "false, research, 620, 12"})
   void aSecondLostMemberJoinsTheRequestOfTheFirst(boolean claims, String queueOfVictims, int second, int whole) throws IOException {
@@ -342,6 +356,7 @@ class LostNodesScenarioTest {
     assertThat(GpuOutcome.of(story, "2m", folder).message("train")).contains("node n0 is still starting");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangWhosePlaceAHigherPriorityTakesLooksForAnotherAtOnce(boolean claims) throws IOException {
@@ -354,6 +369,7 @@ class LostNodesScenarioTest {
     assertThat(outcome.starts("gang")).containsExactly(15, 15);
   }
 
+  @Tag("slow")
   @Test
   void theRequestForALostMemberEndsWhenTheGangIsEvicted() throws IOException {
     GpuOutcome outcome = play(nodes(false, 3).queue("research", 16)

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ final class ManagedClustersTest {
     assertThat(Cases.simulate(name, "in.yaml", "--drain", "g1", SWITCH + "=false").out()).contains("untolerated taint");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"simulate -", "simulate - --headroom train", "simulate - --nodes-needed g1", "plan -"})
   void anAnswerNamesTheSwitchIfOnlyTheTaintIsInTheWay(String command) {

@@ -18,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class ManyClaimsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void everyPodIsPlacedWithAtMostOnePassOverTheNodes(@TempDir Path folder) throws IOException {
     String nodes = IntStream.range(0, 20).mapToObj(i -> NODE.replace("NAME", "n" + i)).collect(Collectors.joining());

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ class NewNodesScenarioTest {
     return GpuOutcome.of(story, "14m", folder);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, research, train", "true, research, train", "false, students, urgent", "true, students, train"})
   void neitherALaterJobNorABorrowerTakesTheFirstNode(boolean claims, String queue, String priority) throws IOException {
@@ -93,6 +95,7 @@ class NewNodesScenarioTest {
         .containsExactly(9);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"delete: node/b", "cordon: b", "lose: b"})
   void theHoldEndsWhenTheOtherNodeIsGivenUp(String step) throws IOException {
@@ -122,6 +125,7 @@ class NewNodesScenarioTest {
         7);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       rack: r1                                              | 9
@@ -158,6 +162,7 @@ class NewNodesScenarioTest {
     assertThat(outcome.minutes("preempted", "gang")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"research, 5m, 11", "research, 0s, 6", "students, 5m, 6"})
   void aBrokenGangWaitsOnlyWithinItsQuotaAndForTheLengthOfTheHold(String queue, String hold, int evicted) throws IOException {
@@ -172,6 +177,7 @@ class NewNodesScenarioTest {
         .at(victimStart, job("victim", queueOfVictim, 8)).registers("10m", "new", "").at("10m", asker.priority("urgent"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, students, false", "true, students, true", "false, research, true", "true, research, false"})
   void aJobWaitsUpToTwoMinutesForAStartingNodeInsteadOfDestroyingMuchWork(boolean claims, String queueOfVictim, boolean isGang)
@@ -192,6 +198,7 @@ class NewNodesScenarioTest {
         .contains("it waits for node new to start. If it has no room at");
   }
 
+  @Tag("slow")
   @Test
   void nobodyWaitsForALittleLossOrAUselessNodeAndNoServerDoes() throws IOException {
     assertThat(List.of(
@@ -218,6 +225,7 @@ class NewNodesScenarioTest {
     assertThat(outcome.minutes("preempted", "victim")).containsExactly(10);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"0, gang, 7", "8, other, 5"})
   void ifALaterJobUsesUpTheQuotaTheGangKeepsItsNodeOnlyAgainstBorrowers(int quota, String winner, int minute) throws IOException {

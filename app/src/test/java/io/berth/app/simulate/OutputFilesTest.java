@@ -14,6 +14,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,7 @@ class OutputFilesTest {
     assertThat(file).hasBinaryContent(recording);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"simulate " + SHOP + " --timeline", "plan " + SHOP, "resize check ../examples/manifests/queues"})
   void aDashSendsThePageToStandardOutputAndTheReportToStandardError(String line) {

@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ class OutputSchemaTest {
     return ran.out();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "simulate @manifests/shop --apply @changes/more-web.yaml --explain shop/web --timeline, explanations",

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -66,6 +67,7 @@ class PageScenarioTest {
     assertThat(Files.readString(page)).containsPattern("<title>.*two-teams.csv with .*gpu-cluster.yaml").contains("of the GPUs on average");
   }
 
+  @Tag("slow")
   @Test
   void theSameRunGivesTheSamePage() throws IOException {
     Path first = dir.resolve("a.html");

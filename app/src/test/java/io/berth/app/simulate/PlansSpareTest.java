@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +60,7 @@ class PlansSpareTest {
     assertThat(cluster.run("plan", "--empty", "n1").out()).startsWith("1 of 1 node");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"2, n1, 1 of 1", "2, n2, 1 of 1", "3, n1, 0 of 1", "4, n2, 0 of 1", "2, 'n1,n2', 1 of 2"})
   void anyMembersAboveAGangsMinimumMayMove(int minimum, String nodes, String answer, @TempDir Path folder) throws IOException {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,7 @@ final class QueuedWorkloadsTest {
     assertThat(nodes(json(input("gpu-limit-bypass"), "simulate", "--config", FAIR_SHARE))).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       gpu-memory: '6000'                                   | 2

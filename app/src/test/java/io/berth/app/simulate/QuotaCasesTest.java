@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ final class QuotaCasesTest {
     assertThat(nodesOf(report, "train")).filteredOn("g2"::equals).hasSize(2);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void podsReclaimGpusThatADeviceClassServes(int minimum) throws IOException {
@@ -89,6 +91,7 @@ final class QuotaCasesTest {
     assertThat(nodesOf(report, "fill")).hasSize(2);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {-1, 4})
   void anUrgentGangPreemptsAndReclaimsTogether(int limit) throws IOException {

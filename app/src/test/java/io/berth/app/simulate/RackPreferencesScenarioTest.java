@@ -7,6 +7,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ class RackPreferencesScenarioTest {
     return GpuOutcome.of(story.at("1m", gang), "2m", folder).nodes("gang");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {1, 500})
   void aGangTakesTheRackThatItPrefersEvenIfOnlySomeRacksAreTried(int oldRacks) throws IOException {

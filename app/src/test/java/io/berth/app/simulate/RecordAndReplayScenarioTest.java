@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -88,6 +89,7 @@ class RecordAndReplayScenarioTest {
         .isEqualTo("6 pods: 5 on the same node, 0 on another node, 0 pending here only, 0 placed here only, 1 pending in both");
   }
 
+  @Tag("slow")
   @Test
   void theSameFileGivesTheSameOutput() throws IOException {
     String recording = recorded();
@@ -161,6 +163,7 @@ class RecordAndReplayScenarioTest {
         .isEqualTo("error: " + file("no/such/folder") + ": cannot be written (there is no folder " + file("no/such") + ")\n");
   }
 
+  @Tag("slow")
   @Test
   void aTraceIsRecordedWithItsTimes() throws IOException {
     Path trace = Files.createDirectory(dir.resolve("openb"));
@@ -181,6 +184,7 @@ class RecordAndReplayScenarioTest {
         .isEqualTo("3 pods: 2 on the same node, 0 on another node, 0 pending here only, 0 placed here only, 1 pending in both");
   }
 
+  @Tag("slow")
   @Test
   void aLongRecordingIsPlayedWholeOrRefusedWithoutAReport() throws IOException {
     String many = PODS.replace("replicas: 4", "replicas: 300");

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ class ReplayPropertyTest {
         .flatMap(theme -> IntStream.rangeClosed(1, Integer.getInteger("replay.runs", 3)).mapToObj(seed -> Arguments.of(theme, seed)));
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0}, seed {1}")
   @MethodSource("runs")
   void aReplayBindsEachPodWhereAndWhenTheRecordedRunDid(Theme theme, int seed) throws IOException {
@@ -76,6 +78,7 @@ class ReplayPropertyTest {
     assertThat(berth("simulate", "--replay", path("run.berth")).out()).contains("2 pods: 1 on the same node", "1 pending in both");
   }
 
+  @Tag("slow")
   @Test
   void anAnonymisedRecordingHidesNamesAndWarnsOfWhatItLeavesOut() throws IOException {
     Ran ran = record(Theme.GANGS, 1, "--anonymise");

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +100,7 @@ class SavedFilesTest {
     assertThat(ran.err()).contains("helm template");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"tar", "zip"})
   void anArchiveThatIsCutBeforeItsLastFileEndsIsRefused(String format) throws IOException {

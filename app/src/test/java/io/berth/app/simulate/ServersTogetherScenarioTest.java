@@ -9,6 +9,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,7 @@ class ServersTogetherScenarioTest {
     return GpuOutcome.of(story.at("3h", added), "185m", folder).nodes("new");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void serversAndSessionsJoinTheReplicasInsteadOfFillingANodeOfJobs(boolean claims) throws IOException {
@@ -76,6 +78,7 @@ class ServersTogetherScenarioTest {
     assertThat(nodesOf(server("new"), full().withConfig(ARGUMENT, "{}"))).containsExactly("n1");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 70m, train, n0", "true, 70m, train, n0", "false, 50m, train, n1", "false, 110m, urgent, n1"})
   void aReplicaReclaimsBesideTheOthersUnlessThatDoublesTheLossOrHitsAHigherPriority(
@@ -96,6 +99,7 @@ class ServersTogetherScenarioTest {
     assertThat(nodesOf(job("new", "serving", 1), full())).containsExactly("n1");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void serversAttractNoReplicaAgainstItsPreferences(boolean reclaims) throws IOException {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ class ServiceControllersScenarioTest {
     return outcome.starts("llm").stream().filter(minute -> minute >= 10).toList();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"NO_SURGE, 180, 15", "DEFAULT, 30, 10"})
   void theRoomIsHeldWhileAResourceQuotaDelaysThePod(Style style, int grace, int firstStart) throws IOException {
@@ -76,6 +78,7 @@ class ServiceControllersScenarioTest {
     assertThat(undisturbedStarts(story)).hasSize(4).startsWith(firstStart);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, inference, 8", "true, inference, 8", "false, train, 8", "false, inference, 16"})
   void aSurgePodMakesNoRequestForThePlaceOfItsSibling(boolean claims, String priority, int quota) throws IOException {
@@ -87,6 +90,7 @@ class ServiceControllersScenarioTest {
     assertThat(story.simulate(folder, "--timeline")).doesNotContain("FairShare begins a ");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"RECREATE", "DEFAULT"})
   void aServiceOnManyNodesKeepsTheRoomOfAllItsParts(Style style) throws IOException {
@@ -122,6 +126,7 @@ class ServiceControllersScenarioTest {
         {apiVersion: v1, kind: ResourceQuota, metadata: {name: gpus}, spec: {hard: {gpu.deviceclass.resource.k8s.io/devices: 10}}}""");
   }
 
+  @Tag("slow")
   @Test
   void theRoomIsHeldWhileAResourceQuotaDelaysTheClaim() throws IOException {
     assertThat(undisturbedStarts(withRefusedClaim())).containsExactly(15, 15);
@@ -136,6 +141,7 @@ class ServiceControllersScenarioTest {
     assertThat(report).containsPattern("15m.*llm.* bound to");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theRoomIsHeldUntilAnEarlierOrdinalIsAvailable(boolean claims) throws IOException {
@@ -154,6 +160,7 @@ class ServiceControllersScenarioTest {
     assertThat(outcome.starts("llm")).containsExactly(0, 0, 16);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"STATEFUL", "NO_SURGE"})
   void aPermanentRefusalEndsTheHoldTwentyMinutesAfterTheOldPodHasGone(Style style) throws IOException {
@@ -176,6 +183,7 @@ class ServiceControllersScenarioTest {
     assertThat(story.simulate(folder, "--until", "15m")).doesNotContain("cannot create pods");
   }
 
+  @Tag("slow")
   @Test
   void aRollbackKeepsTheRoomOfAServiceThatHasGrownSince() throws IOException {
     String uneven = "berth.io/simulated-stop-time: '2s,2s,2s,70s'";
@@ -195,6 +203,7 @@ class ServiceControllersScenarioTest {
     assertThat(outcome.starts("guest")).containsExactly(11);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"RECREATE, false, 2", "RECREATE, true, 2", "RECREATE, false, 1", "NO_SURGE, false, 2", "NO_SURGE, true, 2",
     "NO_SURGE, false, 1", "STATEFUL, false, 2", "STATEFUL, true, 2", "STATEFUL, false, 1"})
@@ -204,6 +213,7 @@ class ServiceControllersScenarioTest {
     assertThat(undisturbedStarts(story)).hasSize(2);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"NO_SURGE, false, 2, 3", "NO_SURGE, true, 2, 3", "STATEFUL, false, 2, 3", "RECREATE, true, 2, 3", "RECREATE, true, 3, 2",
     "RECREATED_SET, false, 2, 3", "RECREATED_SET, false, 3, 2", "RECREATED_SET, true, 3, 2", "RECREATED_SET, false, 6, 1"})
@@ -217,6 +227,7 @@ class ServiceControllersScenarioTest {
     assertThat(play(story).starts("small")).containsExactly(13);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void moreAndSmallerReplicasKeepTheRoomOnAllTheirNodes(boolean claims) throws IOException {
@@ -225,6 +236,7 @@ class ServiceControllersScenarioTest {
     assertThat(undisturbedStarts(story)).containsExactly(11, 14, 17, 20);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"RECREATED_SET, 4, 2, 12", "RECREATED_SET, 4, 2, 18", "NO_SURGE, 2, 4, 12", "STATEFUL, 2, 4, 14"})
   void aRestartInAChangeOfSizeLosesNoRoom(Style style, int oldSize, int newSize, int minute) throws IOException {
@@ -238,6 +250,7 @@ class ServiceControllersScenarioTest {
   }
 
   /** One new pod runs on the spare node, and the other needs the node of the old pod. That pod ends at second 900. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {300, 720, 899})
   void aRestartKeepsTheRestOfAPlaceForAServiceThatGrowsInTotal(int secondOfRestart) throws IOException {
@@ -253,6 +266,7 @@ class ServiceControllersScenarioTest {
   }
 
   /** The third pod of {@code llm} waits for the first to end, since only one old pod of a replica passes its quota on. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {5, 12})
   void aRestartRemembersAnHeirThatIsTerminatingItself(int minuteOfRestart) throws IOException {
@@ -292,6 +306,7 @@ class ServiceControllersScenarioTest {
     assertThat(outcome.nodes("llm")).endsWith("n0", "n1");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {300, 680})
   void aReclaimHoldsTheDevicesOfItsVictimAndNotThoseOfATerminatingReplica(int secondOfRestart) throws IOException {
@@ -309,6 +324,7 @@ class ServiceControllersScenarioTest {
   }
 
   /** The replica has gone, and the end of another job wakes the owner while its victim still terminates. */
+  @Tag("slow")
   @Test
   void aWinnerWaitsForItsVictimInsteadOfTakingTheFreeDevicesOfAReplica() throws IOException {
     Work service = llm(Style.STATEFUL, 1, 4, 0);

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -252,6 +253,7 @@ class SimulateScenarioTest {
     assertThat(json).contains("\"placed\": 2,\n    \"failed\": 2\n").contains("\"pod\": \"first\",\n      \"arrival\": 0.0,\n      \"departure\": 10.0,\n      \"node\": \"n1\"");
   }
 
+  @Tag("slow")
   @Test
   void replaysATraceThatIsMadeUp() {
     var args = List.of("simulate", "--trace-format", "opsche", "--nodes", "4", "--inter-arrival", "20s", "--until", "10m", "--priorities", "2");
@@ -303,6 +305,7 @@ class SimulateScenarioTest {
     assertThat(ran.err()).startsWith("A trace is one folder");
   }
 
+  @Tag("slow")
   @Test
   void progressIsShownOnATerminalAndWipedInTheEnd() {
     var text = new StringBuilder(node("n1", "2"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class TimedRefusalsScenarioTest {
     assertThat(simulate(args, queue, annotations)).contains("2 preempted").doesNotContain("may start later");
   }
 
+  @Tag("slow")
   @Test
   void aRunWarnsOfARuleThatLastsLongerUnlessItsEndIsGiven() throws IOException {
     String args = "defaultReclaimMinRuntime: 2h";

@@ -10,6 +10,7 @@ import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,7 @@ class TrueCausesScenarioTest {
             nodes(2).queue("a", 8, 8, "").at("0s", job("x", "a", 8)).at("1m", me(1).on("n9"))));
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0}")
   @MethodSource("openings")
   void theMessageOpensWithTheCauseWhoseRemovalHelps(String opening, GpuStory story) throws IOException {
@@ -94,6 +96,7 @@ class TrueCausesScenarioTest {
         Arguments.of(me(8).spec(BESIDE_CACHE), 0));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("jobsOfAnOwner")
   void aJobTakesNoShareFromOthersIfNoPodCouldHelpIt(Work job, int ofSecondTeam) throws IOException {
@@ -129,6 +132,7 @@ class TrueCausesScenarioTest {
               spec: {storageClassName: disk, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}]"""));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("repairs")
   void aHopelessJobReclaimsAsSoonAsItsNodeClassDeviceOrVolumeIsThere(Work job, String repair) throws IOException {

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TurnsScenarioTest {
   @TempDir private Path folder;
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"5, false, -1", "30, false, -1", "300, false, -1", "5, true, -1", "30, true, -1", "30, false, 16", "300, true, 16"})
   void anEvictedGangKeepsItsPlace(int graceSeconds, boolean claims, int limit) throws IOException {
@@ -38,6 +40,7 @@ class TurnsScenarioTest {
     assertThat(GpuOutcome.of(story, "210m", folder).starts("me")).containsExactly(200);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"30m, 60m", "60m, 30m"})
   void noTurnGoesToAJobThatAWaitingQueueWouldReclaim(String starvedAt, String thirdAt) throws IOException {
@@ -64,6 +67,7 @@ class TurnsScenarioTest {
   }
 
   /** The bound is the team's limit, its department's limit, or the team's quota for non-preemptible jobs. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"16, -1, a, train, false", "16, -1, a, train, true", "-1, 16, sibling, train, false", "-1, -1, a, build, false"})
   void aTurnAtABoundLeavesIdleNodesToOthers(int ofTeam, int ofDepartment, String running, String priority, boolean claims)

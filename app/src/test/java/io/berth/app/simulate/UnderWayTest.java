@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class UnderWayTest {
     return ran.out();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"StatefulSet", "ended", "inferred", "Job", "ReplicaSet"})
   void noPlanTakesTheOnlyNodeOnWhichARestartingPodFits(String variant) {
@@ -87,6 +89,7 @@ class UnderWayTest {
         .contains("kafka-0: is terminating, and no room is kept", "old: is still terminating after its grace period"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"ToBeDeletedByClusterAutoscaler, 0", "karpenter.sh/disrupted, 0", "'', 0", "DeletionCandidateOfClusterAutoscaler, 1"})
   void everyQuestionLeavesRoomForThePodsOfALeavingNode(String taint, int spare) {
@@ -101,6 +104,7 @@ class UnderWayTest {
     assertThat(plan("--empty=n3")).startsWith("1 of 1").contains("1 of 1 node can be drained", "comes true");
   }
 
+  @Tag("slow")
   @Test
   void aLeavingNodeCanBeCopiedAndABudgetThatBlocksItsRemovalIsAGuess() {
     node("n3", "", LEAVING);
@@ -112,6 +116,7 @@ class UnderWayTest {
     assertThat(plan("--fewest-nodes")).contains("it is being removed already", "n3: is being removed, but budget web");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"karpenter.sh/disrupted, 6", "cloud.google.com/impending-node-termination, 4"})
   void onlyKarpenterLeavesAPodWithDoNotDisruptOnItsNode(String taint, int replicas) {
@@ -140,6 +145,7 @@ class UnderWayTest {
     assertThat(cluster.simulate("--nodes-needed=n1", "-o", "json").out()).containsPattern("\"nodes\" ?: 0");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"Honor, 1", "Ignore, 0"})
   void aCordonedNodeLeavesASpreadThatHonoursTaints(String policy, int emptied) {
@@ -154,6 +160,7 @@ class UnderWayTest {
     assertThat(plan("--fewest-nodes")).startsWith(emptied + " of 2");
   }
 
+  @Tag("slow")
   @Test
   void aPlanEmptiesAWholeZoneOfASpreadThatHonoursTaints() {
     String spread = """
@@ -188,6 +195,7 @@ class UnderWayTest {
     assertThat(plan("--config", gangs)).containsPattern("(?s)g-0 +it needs no move.*g-1 +it needs no move").doesNotContain("evict");
   }
 
+  @Tag("slow")
   @Test
   void headroomCountsOnlyTheReplicasThatAreSafeBeforeANodeHasLeft() {
     node("n3", "", LEAVING);
@@ -244,6 +252,7 @@ class UnderWayTest {
     assertThat(plan("--fewest-nodes")).startsWith("0 of 3").contains("leaves no room for the changes under way would empty 1 node");
   }
 
+  @Tag("slow")
   @Test
   void aDrainOrALostZoneThatMayTakeTheRoomOfALeavingPodGetsANo() {
     cluster.node("n3", "c", 2, "").node("idle", "d", 0, "");
@@ -256,6 +265,7 @@ class UnderWayTest {
     assertThat(cluster.simulate("--lose-zone=c").out()).contains("1 pending", "harms ReplicaSet default/large");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"0, 4, 2, false", "-1, 4, 2, true", "0, 5, 2, true", "0, 4, 4, true"})
   void noYesReliesOnANodeThatAPodWhichStaysPendingCouldTake(int priority, int cpu, int earlyCpu, boolean yes) {
@@ -280,6 +290,7 @@ class UnderWayTest {
     assertThat(cluster.simulate("--lose-zone=c").out()).contains("1 not replaced", "harms StatefulSet default/db");
   }
 
+  @Tag("slow")
   @Test
   void theNodesNeededAreEnoughAlsoIfAStartingNodeIsLate() {
     node("fresh", YOUNG, NOT_READY);
@@ -304,6 +315,7 @@ class UnderWayTest {
     assertThat(cluster.simulate("--headroom=other").out()).startsWith("There is room for 1 more");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"ContainerCreating, 1", "ImagePullBackOff, 0", "CreateContainerConfigError, 0"})
   void aBudgetCountsOnAYoungPodOnlyIfItHasMetNoError(String reason, int drainable) {
@@ -314,6 +326,7 @@ class UnderWayTest {
     assertThat(cluster.simulate("--drain=n1").out()).startsWith(drainable + " of 1");
   }
 
+  @Tag("slow")
   @Test
   void everyFormOfAReportSaysWhatItCountsOn(@TempDir Path folder) throws IOException {
     replicas("web", 1, "n1");
@@ -377,6 +390,7 @@ class UnderWayTest {
     assertThat(cluster.simulate("--headroom=denied").out()).contains("the cluster refuses its new pods");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
     "plan | restarting-pod | --fewest-nodes | 0 of 2 nodes can be removed",

@@ -38,6 +38,7 @@ class UnequalGpusScenarioTest {
     assertThat(GpuOutcome.of(story, "1m", folder).nodes("me")).containsExactly("n0", "n0", "n0", "n0");
   }
 
+  @Tag("slow")
   @Test
   void aReclaimOfRoomThatIsComingFreeStandsWithinTheQuota() throws IOException {
     GpuStory story = oneGpuOnEachNode(80, 40).queue("a", 1).queue("b", 0).queue("c", 1)

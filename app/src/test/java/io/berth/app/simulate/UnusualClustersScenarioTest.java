@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ final class UnusualClustersScenarioTest {
         .filteredOn(pod -> pod.startsWith("small")).hasSize(shutsDown ? 0 : 1);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aReplayKnowsWhetherARayJobShutsItsClusterDown(boolean shutsDown, @TempDir Path folder) throws IOException {

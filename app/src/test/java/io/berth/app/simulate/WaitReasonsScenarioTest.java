@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -198,6 +199,7 @@ class WaitReasonsScenarioTest {
     return mine(report.get("pending")).findFirst().orElseThrow().get("message").asString();
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0}")
   @MethodSource("situations")
   void theMessageAndTheExplanationNameTheCauseFirst(GpuStory story, String kind, String cause) throws IOException {
@@ -301,6 +303,7 @@ class WaitReasonsScenarioTest {
     assertThat(dump.until("1m").simulate(folder, "--explain", "me")).contains("on the cluster: protected\n  A dump does not show earlier");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void theCheckBeforeEachRetriedPreemptionLeavesTheMessageAsItIs(int pods) throws IOException {

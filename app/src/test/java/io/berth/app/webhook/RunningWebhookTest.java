@@ -31,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -38,6 +39,7 @@ final class RunningWebhookTest {
   private final BlockingQueue<String> log = new LinkedBlockingQueue<>();
   private final FakeClusterEvents cluster = new FakeClusterEvents();
 
+  @Tag("slow")
   @Test
   void reportsReadinessViolationsAndASchedulerWithAnotherRule() throws Exception {
     var certificate = ServingCertificate.selfSigned(List.of("127.0.0.1"));

@@ -21,6 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -38,6 +39,7 @@ final class TrimmedPodsPropertyTest {
                   "initContainerStatuses": [{"name": "s", "allocatedResources": LIST, "resources": RESOURCES}],
                   "containerStatuses": [{"name": "c", "allocatedResources": LIST, "resources": RESOURCES}]}}""";
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(RequestRule.class)
   void trimmedPodsCountAsWholePodsDo(RequestRule requestRule) {

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -73,6 +74,7 @@ final class WebhookAlertsTest {
     recording.verify("certificate-expiring");
   }
 
+  @Tag("slow")
   @Test
   void aResizeCannotBeChecked() throws Exception {
     AlertRecording recording = AlertRecording.ofWebhook(certificate.notAfter().minus(Duration.ofDays(30)));

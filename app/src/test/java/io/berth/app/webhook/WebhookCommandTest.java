@@ -39,6 +39,7 @@ final class WebhookCommandTest {
 
   @TempDir private Path folder;
 
+  @Tag("slow")
   @Test
   void defaultManifestsMatchOnlyResizesOfOwnPodsAndIgnoreFailures() {
     List<HasMetadata> objects = manifests();
@@ -86,6 +87,7 @@ final class WebhookCommandTest {
     assertThat(first.getSpec().getTemplate()).isNotEqualTo(second.getSpec().getTemplate());
   }
 
+  @Tag("slow")
   @Test
   void theQueuePolicyHasTheLabelTheSchedulersAndTheNamespaces() {
     assertThat(manifests("--queue-namespaces", "a=x,y", "--queue-namespaces", "a=z")).extracting(HasMetadata::getKind).endsWith(
@@ -113,6 +115,7 @@ final class WebhookCommandTest {
         .setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments.stream().skip(1).toArray(String[]::new)).unmatched()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void ruleAndSchedulerNamesComeFromTheSchedulersFile() throws IOException {
     String head = """

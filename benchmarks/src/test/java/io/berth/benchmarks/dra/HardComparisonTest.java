@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -18,6 +19,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 class HardComparisonTest {
 
+  @Tag("slow")
   @Test
   void eachNodeFitsOrIsShortAsItsNameSaysAndTheSearchTakesFewSteps(@TempDir Path folder) throws IOException {
     HardClaims.write(folder.resolve("cases.json"));

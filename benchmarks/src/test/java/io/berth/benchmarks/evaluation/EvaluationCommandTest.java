@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -45,6 +46,7 @@ class EvaluationCommandTest {
     return output.toString(StandardCharsets.UTF_8);
   }
 
+  @Tag("slow")
   @Test
   void aTableHasPairedDifferencesAsTextCsvAndSvg() throws Exception {
     assertThat(run("--table", "5")).isZero();
@@ -56,6 +58,7 @@ class EvaluationCommandTest {
     assertThat(svg.getElementsByTagName("circle").getLength()).as("the legend, and a mean and five seeds a cell").isEqualTo(2 + 84 * 6);
   }
 
+  @Tag("slow")
   @Test
   void resumingRepeatsOnlyRunsWhoseConstantsDiffer() {
     run("--table", "5,7");
@@ -69,6 +72,7 @@ class EvaluationCommandTest {
     assertThat(made).hasSize(450);
   }
 
+  @Tag("slow")
   @Test
   void thePublishedPageAndPlotFollowFromThePublishedRuns() throws IOException {
     Path folder = Path.of("opsche-evaluation");
@@ -81,6 +85,7 @@ class EvaluationCommandTest {
     assertThat(directory.resolve("cells.svg")).hasSameBinaryContentAs(folder.resolve("cells.svg"));
   }
 
+  @Tag("slow")
   @Test
   void theAblationsAndVariationsWriteTheirFiles() {
     assertThat(run("--table", "2,3,4,18", "--sensitivity")).isZero();

@@ -8,8 +8,10 @@ import io.berth.opsche.solver.LocalSearch;
 import io.berth.testkit.internal.Sweep;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ExperimentTest {
   private static final Duration LENGTH = Duration.ofMinutes(15);
   private static final Setting SMALL = new Setting(6, 8, 4);

@@ -4,6 +4,7 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Problems;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static java.util.Objects.requireNonNull;
@@ -15,6 +16,7 @@ class WeekTest {
   private final SchedulerConfiguration configuration =
       requireNonNull(SchedulerConfiguration.read(Path.of("../examples/config/gpu-cluster.yaml"), new Problems()));
 
+  @Tag("slow")
   @Test
   void theLargeGangWaitsForTheLastSmallJobOnItsNodes() {
     List<TraceJob> jobs = TraceJob.read(List.of("submit_minute,gpus,run_minutes", "700,1,60", "800,4,10", "1440,1,1"), 1);

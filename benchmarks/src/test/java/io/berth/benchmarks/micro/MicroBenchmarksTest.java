@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Snapshot;
 import io.berth.resize.queues.QueueResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MicroBenchmarksTest {
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"basic, 50, 50", "spread, 1, 50", "antiaffinity, 30, 30"})
   void filterLooksAtAllNodes(String workload, int fewest, int most) {
@@ -45,6 +47,7 @@ class MicroBenchmarksTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void everyPodPassesThroughTheQueueAndWaitsAgain() {
     QueueBenchmark benchmark = new QueueBenchmark();

@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** CP-SAT's plans and proofs against an enumeration of all plans, each judged by the real Filter plugins. */
+@Tag("slow")
 class CpSatPropertyTest {
   private static final List<String> NODES = List.of("n0", "n1", "n2");
 

@@ -36,11 +36,13 @@ class PlanBenchmarksTest {
     assertThat(new PlanComparison(FOLDER).compare("-place-30", out)).as("%s", text).isTrue();
   }
 
+  @Tag("slow")
   @Test
   void thePrintedCommandsComeTrueUnderOtherSchedulers() throws IOException {
     assertThat(new ByHandCheck(FOLDER, out).run(1, Sweep.share(10))).as("%s", text).isTrue();
   }
 
+  @Tag("slow")
   @Test
   void commandsThatLackAStepFailTheCheck() throws IOException {
     var node = new Cluster.Node(4000, 1024, 0, 0);
@@ -57,6 +59,7 @@ class PlanBenchmarksTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aSchedulersConfigurationCanNameCpSat() throws IOException {
     String config = """

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class InputsTest {
   private final Inputs inputs;
 
@@ -45,7 +46,6 @@ class InputsTest {
   }
 
   /** The case script-steps-quadratic: each step used to copy and search the list of all pods. */
-  @Tag("slow")
   @Test
   void theWorkOfAScriptGrowsLinearlyWithItsSteps() throws IOException {
     run(inputs.script(50));
@@ -55,7 +55,6 @@ class InputsTest {
   }
 
   /** The case many-claims-quadratic. Nodes grow with the pods, so work for each pair of them would grow a hundredfold. */
-  @Tag("slow")
   @Test
   void theWorkOfPodsWithClaimsGrowsLinearly() throws IOException {
     run(inputs.claims(80));

@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code berth plan --solver cpsat}. This is the only module that has both the command and OR-Tools. */
@@ -25,6 +26,7 @@ class PlanWithCpSatTest {
     assertThat(Files.readString(Path.of("../docs/features/solvers.md"))).contains(arguments + "\n" + plan("../" + arguments) + "```");
   }
 
+  @Tag("slow")
   @Test
   void plansWithSharedDevicesAreProven() {
     String arguments = "../app/src/test/resources/plan/shared-gpus.yaml --solver cpsat --time-limit 10m";

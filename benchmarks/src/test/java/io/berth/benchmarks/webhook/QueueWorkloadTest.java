@@ -18,9 +18,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
+@Tag("slow")
 final class QueueWorkloadTest {
   @Test
   void reviewsHaveEightKilobytesAndTheExpectedAnswersAndFourOfFiveHaveAQueueOfDepthThree() throws IOException {

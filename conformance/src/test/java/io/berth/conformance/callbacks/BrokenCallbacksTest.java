@@ -12,11 +12,13 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each of the {@link Callbacks} throws, and returns {@code null}, in a story with queues, gangs, devices, plans and a restart. */
+@Tag("slow")
 final class BrokenCallbacksTest {
   /** These describe the plugin, and have no pod at hand. */
   private static final String WHILE_BUILDING = "Plugin\\..*|PluginFactory\\..*|.*\\.(eventsToRegister|runsPreFilter|preFilterExtensions"

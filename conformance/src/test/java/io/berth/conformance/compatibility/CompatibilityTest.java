@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class CompatibilityTest {
   @TempDir Path folder;
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       class A { public void m() {} } | class A {}                                                 | METHOD_REMOVED
@@ -45,6 +47,7 @@ final class CompatibilityTest {
     assertThat(ApiComparison.breaks(released, build("interface A { default void m() {} void n(); }"))).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       enum A { X }                                     | enum A { X, Y }

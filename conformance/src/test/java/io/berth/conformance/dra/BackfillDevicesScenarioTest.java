@@ -19,6 +19,7 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,7 @@ class BackfillDevicesScenarioTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aPodGetsOnlyTheDevicesThatTheWaitingJobDoesNotNeed(boolean nomination) {
@@ -64,6 +66,7 @@ class BackfillDevicesScenarioTest {
         .then(stage -> assertThat(stage.pod("second")).isPending()).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangKeepsTheDeviceOfALostMember(boolean nomination) {

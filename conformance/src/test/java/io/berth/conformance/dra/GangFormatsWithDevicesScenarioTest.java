@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -59,6 +60,7 @@ class GangFormatsWithDevicesScenarioTest {
     return requireNonNull(stage.cluster().pod(pod)).getStatus().getConditions().get(0).getMessage();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aGangWithAlternativesStartsBesideLowerPriorities(GangFormat format) {
@@ -84,6 +86,7 @@ class GangFormatsWithDevicesScenarioTest {
         .arrives(format.member(0, "one"), format.member(1, "pair")).after(SETTLE).then(bound("g-", 2)).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "from the queue {0}")
   @ValueSource(strings = {"owners", "borrowers"})
   void aPreemptionOrReclaimTakesOnlyWhatTheSmallerAlternativesNeed(String queue) {
@@ -102,6 +105,7 @@ class GangFormatsWithDevicesScenarioTest {
         .when("it finds all pods waiting", Stage::startScheduler).after(ofMinutes(2)).then(bound("g-", 4)).then(evicted()).run();
   }
 
+  @Tag("slow")
   @Test
   void aTurnHoldsTheDevicesThatTheMembersNeedTogether() {
     Scenario busy = nodeWith(KAI, gpus(4)).arrives(lower("peer", "one", "owners").priority(GangFormat.PRIORITY)).after(SETTLE);

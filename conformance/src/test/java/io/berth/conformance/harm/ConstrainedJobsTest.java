@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Quotas, shares and prices for jobs whose claims, devices or owners are not plain. */
 final class ConstrainedJobsTest {
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"claim-of-two-queues", "claim-with-alternatives"})
   void theOwnerGetsItsQuotaFromOneLoan(String name) {

@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -70,6 +71,7 @@ final class FaultsScenarioTest {
         .filter(fault -> remedy == Remedy.PLAN || fault != Fault.NO_REPLACEMENT).map(fault -> Arguments.of(remedy, fault))).toList());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("remediesAndFaults")
   void aWinnerCostsAtMostTwiceItsVictimsInAnHourAndStartsAfterTheFault(Remedy remedy, Fault fault) {
@@ -160,6 +162,7 @@ final class FaultsScenarioTest {
         .flatMap(disturbance -> Stream.of(false, true).map(isAfterVictims -> Arguments.of(remedy, disturbance, isAfterVictims)))).toList());
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "{0}, {1}, when a victim has just gone: {2}")
   @MethodSource("remediesAndDisturbances")
   void aPassingDisturbanceCostsNoFurtherVictim(Remedy remedy, Disturbance disturbance, boolean isAfterVictims) {
@@ -230,6 +233,7 @@ final class FaultsScenarioTest {
     stage.changeNode(node, it -> it.editStatus().addToAllocatable(GpuCluster.GPU, new Quantity(count)).endStatus());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"GANG_PREEMPTION", "GANG_PREEMPTION_IN_QUEUE", "GANG_RECLAIM"})
   void aGangThatLosesOneNodeEvictsOnlyForThatPlace(Remedy remedy) {
@@ -304,6 +308,7 @@ final class FaultsScenarioTest {
     return pod(name).cpu("8").priority(1).priorityClassName("low").terminationGracePeriodSeconds(30).label(GpuCluster.QUEUE, "a");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"POD_PREEMPTION", "GANG_PREEMPTION", "POD_PREEMPTION_IN_QUEUE", "AT_LIMIT", "RECLAIM", "GANG_RECLAIM"})
   void aWinnerThatLosesItsNodeDuringTheWaitChoosesAgain(Remedy remedy) {
@@ -319,6 +324,7 @@ final class FaultsScenarioTest {
     }).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"POD_PREEMPTION", "POD_PREEMPTION_IN_QUEUE", "AT_LIMIT", "RECLAIM"})
   void theBrakeStopsNewPodsOfTheWorkloadButNoEqualPodOfAnother(Remedy remedy) {
@@ -337,6 +343,7 @@ final class FaultsScenarioTest {
     return FullCluster.urgent(name, "8").podResourceClaims(new PodResourceClaim("gpu", null, "gpu")).ownerReference("batch/v1", "Job", job);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"GANG_PREEMPTION", "GANG_PREEMPTION_IN_QUEUE"})
   void aGangThatLosesItsRoomToAHigherPriorityIsNotStopped(Remedy remedy) {
@@ -353,6 +360,7 @@ final class FaultsScenarioTest {
     }).run();
   }
 
+  @Tag("slow")
   @Test
   void thePauseDoublesUpToFourHours() {
     var cluster = new FullCluster(Remedy.RECLAIM, false);
@@ -363,6 +371,7 @@ final class FaultsScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @Test
   void aPodWithAnotherImageIsNotStopped() {
     new FullCluster(Remedy.RECLAIM).scenario.when("bindings are refused", stage -> refuseBindings(stage, "winner-0"))

@@ -17,6 +17,7 @@ import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +53,7 @@ final class LateReleaseScenarioTest {
         .then(stage -> assertThat(stage.pod("next")).isScheduled()).then(stage -> assertThat(FullCluster.victims(stage)).isOne()).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = "RESIZE", mode = EnumSource.Mode.EXCLUDE)
   void noRemedyEvictsInPlaceOfTheDevicesOfEndedPods(Remedy remedy) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ final class NeedlessEvictionsTest {
     assertThat(Story.play("released-claim-wakes-no-preemptor", "--until=20m").starts()).containsEntry("urgent", 130);
   }
 
+  @Tag("slow")
   @Test
   void aHeldNodeThatReturnsGoesToTheJobWhoseTurnItIs() {
     Story story = Story.play("held-node-returns", Story.QUEUES, "--until=190m");
@@ -56,6 +58,7 @@ final class NeedlessEvictionsTest {
     assertThat(story.starts()).containsEntry("urgent", 100 + seconds);
   }
 
+  @Tag("slow")
   @Test
   void aNewSchedulerFindsTheClaimsOfEndedPods() {
     Story story = Story.play("restart-forgets-ended-pod", Story.DEFAULT_WITH_QUEUES, "--claim-release-delay=90s");

@@ -15,6 +15,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.faults.WriteFault;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,7 @@ final class RestartedBrakesScenarioTest implements WorldObserver {
     stage.crashScheduler().startScheduler();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"RECLAIM", "PLAN"})
   void thePauseOfAWinnerGoesOnAndDoubles(Remedy remedy) {

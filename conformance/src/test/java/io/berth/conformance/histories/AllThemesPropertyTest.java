@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.testkit.internal.Sweep;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few histories with every theme; {@code conformance/histories --with all} runs any number. */
+@Tag("slow")
 final class AllThemesPropertyTest {
   @Test
   void everyRuleHoldsWhileTheMechanismsEvictTogether() {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.testkit.internal.Sweep;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class FitHistoriesPropertyTest {
   @Test
   void theFitChecksPlacementsAndCountsHold() {

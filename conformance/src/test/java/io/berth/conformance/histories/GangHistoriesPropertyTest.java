@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.testkit.internal.Sweep;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few histories with gangs; {@code conformance/histories --with groups} runs any number. */
+@Tag("slow")
 final class GangHistoriesPropertyTest {
   @Test
   void everyRuleHoldsWhileGangsArePlacedAndWait() {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ class MainTest {
     return Main.run(List.of(args), new PrintStream(out, true, StandardCharsets.UTF_8), new PrintStream(err, true, StandardCharsets.UTF_8));
   }
 
+  @Tag("slow")
   @Test
   void theLastLineCounts() {
     assertThat(run("--count", "6", "--seed", "10", "--threads", "2")).isZero();
@@ -39,6 +41,7 @@ class MainTest {
     assertThat(out.toString(StandardCharsets.UTF_8)).contains("history of seed 4", "scheduler starts", "everything held");
   }
 
+  @Tag("slow")
   @Test
   void aSavedHistoryIsReplayedAsItsSeedIsPrinted(@TempDir Path folder) {
     String file = folder.resolve("saved.jsonl.gz").toString();

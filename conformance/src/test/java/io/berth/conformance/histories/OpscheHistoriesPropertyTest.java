@@ -7,6 +7,7 @@ import io.berth.testkit.internal.Sweep;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few histories with plans; {@code conformance/histories --with opsche} runs any number. */
@@ -15,6 +16,7 @@ final class OpscheHistoriesPropertyTest {
     return HistoryRun.of(HistoryGenerator.of(seed, new HistoryGenerator.Options(8, true, Themes.named("opsche"))));
   }
 
+  @Tag("slow")
   @Test
   void everyRuleHoldsWhileRunsEndInEveryWay() {
     Set<String> cases = new TreeSet<>();

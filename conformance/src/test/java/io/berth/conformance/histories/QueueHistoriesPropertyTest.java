@@ -3,10 +3,12 @@ package io.berth.conformance.histories;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.testkit.internal.Sweep;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A few histories with queues; {@code conformance/histories --with queues} runs any number. */
+@Tag("slow")
 final class QueueHistoriesPropertyTest {
   @ParameterizedTest
   @ValueSource(strings = {"queues", "preemption,queues", "queues,quotas"})

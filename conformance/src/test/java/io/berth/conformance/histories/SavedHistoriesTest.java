@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Histories that once found a fault of the scheduler or of a check. Each file is named after the behaviour that it guards. */
+@Tag("slow")
 final class SavedHistoriesTest {
   static final Path FOLDER = Path.of("src/test/resources/histories");
 

@@ -25,9 +25,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A comparison of the checking mode finds nothing unless it runs. So histories are played until they have reached each one. */
+@Tag("slow")
 final class ShortcutCoverageTest {
   private static final List<String> THEMES =
       List.of("backfill,queues,sharing", "backfill,queues,sharing,groups,workloads,preemption,quotas");

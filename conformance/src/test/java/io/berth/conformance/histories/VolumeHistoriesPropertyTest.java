@@ -6,10 +6,12 @@ import io.berth.testkit.internal.Sweep;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A few histories with volumes; {@code conformance/histories --with volumes} runs any number. */
 final class VolumeHistoriesPropertyTest {
+  @Tag("slow")
   @Test
   void everyRuleHoldsWhileClaimsAreBoundAndLimitsAreReached() {
     Set<String> cases = new TreeSet<>();

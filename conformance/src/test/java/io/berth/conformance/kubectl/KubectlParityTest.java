@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class KubectlParityTest {
   @TempDir Path root;
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void samplesGiveTheRecordedPodsWarningsAndRefusals(Form form) throws IOException {

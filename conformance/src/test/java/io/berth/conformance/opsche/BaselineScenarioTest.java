@@ -51,6 +51,7 @@ class BaselineScenarioTest {
     assertThat(written.toString(StandardCharsets.UTF_8)).isEqualTo("PASS 1 of 2\nFAIL 3.1 %\n1 passed, 1 failed\n");
   }
 
+  @Tag("slow")
   @Test
   void theSameSeedGivesTheSameRun() {
     var settings = new Setting(16, 4, 4).trace().withLength(Duration.ofMinutes(10));

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -65,6 +66,7 @@ class RemedyOrderScenarioTest {
         .withSpec(pod.getSpec()).endTemplate().endSpec().build());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void podsWithinTheirQuotaReclaimBeforeAPlanEvictsFromTheirQueue(Mode mode) {
@@ -90,6 +92,7 @@ class RemedyOrderScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aPlanBeginsWhenThePodsToMoveReachTheirMinimumRunTime(Mode mode) {
@@ -132,6 +135,7 @@ class RemedyOrderScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aPlanServesAGangWithinItsQuotaBeforeABorrowerOfHigherPriority(Mode mode) {
@@ -160,6 +164,7 @@ class RemedyOrderScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @Test
   void aSubmittedPlanGivesUpAloneWhileReclaimsUseUpTheRate() {
     List<PlanState> ends = new ArrayList<>();

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.testkit.internal.Sweep;
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ReviewFuzzTest {
+  @Tag("slow")
   @Test
   void damagedRequestsNeitherStopTheServerNorPassAgainstTheRules() throws IOException {
     try (var fuzz = new ReviewFuzz(1)) {

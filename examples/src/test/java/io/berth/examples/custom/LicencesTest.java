@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class LicencesTest {
@@ -50,6 +51,7 @@ final class LicencesTest {
         .then(stage -> assertThat(stage.pod("c")).isOn("n1")).run();
   }
 
+  @Tag("slow")
   @Test
   void aPreemptorGetsTheLicenceOfItsVictimAlsoAfterARestart() {
     cluster(node("n1").cpu("1"), node("n2").cpu("8")).running(licensed("low").on("n1"), licensed("high").priority(9).on("n2"))

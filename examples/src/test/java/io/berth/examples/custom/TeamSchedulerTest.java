@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ final class TeamSchedulerTest {
     assertThat(guide).contains(config);
   }
 
+  @Tag("slow")
   @Test
   void aSimulationEndsAlthoughAPodIsNeverApproved() throws IOException {
     assertThat(simulateTeams(service.url().toString())).isZero();

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ final class TwoProfilesTest {
     return new ConfigMapBuilder().withNewMetadata().withNamespace(namespace).withName(name).endMetadata().addToData(key, value).build();
   }
 
+  @Tag("slow")
   @Test
   void aFreedLicenceIsKeptFromAnotherProfileWhileASecondVictimEnds() {
     with("Licences", handle -> new Licences(handle, new Licences.Args(Optional.empty())))

@@ -14,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ class NodeInfoEditPropertyTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void everyStepEqualsANodeBuiltAfreshAndUndoingAllGivesTheOriginal(long seed) {
@@ -134,6 +136,7 @@ class NodeInfoEditPropertyTest {
     assertThat(original.pods()).extracting(PodInfo::name).containsExactly("a");
   }
 
+  @Tag("slow")
   @Test
   void refusesWhatCannotBe() {
     NodeInfo.Edit edit = NodeInfo.of(node("n").build()).edit();

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -32,6 +33,7 @@ final class ResizeInformersTest {
   private final ResizeInformers informers = new ResizeInformers(admission, SchedulerMetrics.NONE, warnings::add);
   private final FakeClusterEvents cluster = new FakeClusterEvents();
 
+  @Tag("slow")
   @Test
   void followsKaiConfigAndReturnsToTheDefaultsWhenItIsDeleted() {
     informers.start(cluster, true);

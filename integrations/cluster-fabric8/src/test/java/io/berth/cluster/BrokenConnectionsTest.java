@@ -23,6 +23,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Responses that stop halfway or never begin. The server leaves each request to the test, and refuses WebSockets as some proxies do. */
@@ -63,6 +64,7 @@ final class BrokenConnectionsTest {
     server.stop(0);
   }
 
+  @Tag("slow")
   @Test
   void aRelistWhoseBodyStallsIsReportedAndRepeated() throws Exception {
     begin(listAndAwaitWatch(), 200, "{\"type\":\"ERROR\",\"object\":{\"code\":410}}\n");
@@ -122,6 +124,7 @@ final class BrokenConnectionsTest {
     assertThat(sink.nextState()).startsWith("UNREACHABLE GET /livez: no answer");
   }
 
+  @Tag("slow")
   @Test
   void aProxyThatBlocksOnlyTheProbeStopsInterruptingWatches() throws Exception {
     OutputStream resumed = begin(listAndAwaitWatch(), 200, "\n");
@@ -156,6 +159,7 @@ final class BrokenConnectionsTest {
     assertThat(next("watch=true").getRequestURI()).hasParameter("resourceVersion", "7");
   }
 
+  @Tag("slow")
   @Test
   void anHttpWatchMaySplitAnEventWithinACharacter() throws Exception {
     OutputStream body = begin(listAndAwaitWatch(), 200, "");

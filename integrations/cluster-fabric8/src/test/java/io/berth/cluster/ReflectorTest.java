@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,6 +139,7 @@ final class ReflectorTest {
     assertThat(sink.objects().get(2)).isSameAs(unchanged);
   }
 
+  @Tag("slow")
   @Test
   void aPodThatWasMadeAgainWhileNobodyWatchedIsADeletionAndAnAddition() throws InterruptedException {
     server.serve(PODS, "7", version(5, "a"));
@@ -320,6 +322,7 @@ final class ReflectorTest {
     assertThat(sink.cause()).isNotNull();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"404, NOT_SERVED", "403, FORBIDDEN", "401, ERROR", "500, ERROR"})
   void aFailingListIsReportedOnceAndSoIsItsRecovery(int code, String reason) throws InterruptedException {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RestCallsTest {
@@ -32,6 +33,7 @@ final class RestCallsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void thousandsOfCallsThatFailAtOnceAllEnd() {
     RestCalls calls = new RestCalls(new Transport(server.client(), Watchdog.Delays.REAL), Runnable::run, waiting -> 2, () -> null, () -> {});

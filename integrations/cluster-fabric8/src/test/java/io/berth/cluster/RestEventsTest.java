@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RestEventsTest {
@@ -106,6 +107,7 @@ final class RestEventsTest {
     assertThat(requestsInFlight(0, 100)).isEqualTo(16);
   }
 
+  @Tag("slow")
   @Test
   void eventsLeaveOneAtATimeDuringABindingUntilTooManyWait() throws IOException {
     assertThat(requestsInFlight(1, RestEvents.MAX_DEFERRED)).isEqualTo(1 + 1);

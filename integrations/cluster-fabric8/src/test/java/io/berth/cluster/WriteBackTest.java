@@ -23,6 +23,7 @@ import io.fabric8.mockwebserver.http.RecordedRequest;
 import java.lang.reflect.ParameterizedType;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,7 @@ final class WriteBackTest {
     assertThat(nextPut().getBody().getBytes()).isEqualTo(envelope(field(1, METADATA, NEWER), spec(parameters), allocated, NEWER));
   }
 
+  @Tag("slow")
   @Test
   void parametersFromAClassAreEncodedWithTheServersEscapes() throws InterruptedException {
     ResourceClaim claim = store("{}");

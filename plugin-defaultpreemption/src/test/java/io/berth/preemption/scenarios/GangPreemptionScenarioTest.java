@@ -107,6 +107,7 @@ class GangPreemptionScenarioTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aSlowVictimOnANodeWithoutMembersCausesNoSecondPreemption() {
     upstream(node("n0").zone("z0").cpu("2"), node("tiny").zone("z0").cpu("500m"), node("n1").zone("z1").cpu("2"))
@@ -149,6 +150,7 @@ class GangPreemptionScenarioTest {
         .after(GONE).then(evicted("v1", "v2")).then(bound("g", 2)).run();
   }
 
+  @Tag("slow")
   @Test
   void aRestartedSchedulerHoldsTheRoomThatIsFreeAlready() {
     upstream(nodes(1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))
@@ -158,6 +160,7 @@ class GangPreemptionScenarioTest {
         .arrives(pod("thief").priority(1).cpu("1")).after(GONE).then(evicted("quick", "slow")).then(bound("g", 2)).run();
   }
 
+  @Tag("slow")
   @Test
   void aRestartedSchedulerWaitsForTheVictimsOfTheLastOne() {
     upstream(nodes(1, 1, 1)).kubelets(options -> options.withTerminationDelay(Duration.ofDays(1))).with(group("g", 2))

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,6 +193,7 @@ class RoomTableScenarioTest {
         + (reservation.reason().isEmpty() ? "" : ": " + reservation.reason().replaceFirst("^pod \\S+ ", "").replaceFirst(":.*", ""));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       # kind            | failure             | attempts | outcome
@@ -248,6 +250,7 @@ class RoomTableScenarioTest {
    * The first request waits for the quick victim, and the second for the slow one. The columns are the priority of the second winner.
    * A resize has its room once the scheduler reports that it fits. As upstream, it counts neither holds nor other deferred resizes.
    */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       # first           | second            | lower   | higher

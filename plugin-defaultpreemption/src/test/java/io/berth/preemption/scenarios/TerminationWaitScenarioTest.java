@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,7 @@ class TerminationWaitScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"9, 1, false", "99, 3, false", "9, 3, true"})
   void aLaterWaiterDoesNotKeepAPodFromItsRoom(int priority, String cpus, boolean restarts) {
@@ -121,6 +123,7 @@ class TerminationWaitScenarioTest {
   }
 
   /** With four CPUs, the higher priority needs the waiting pod's room too. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"3, n1", "4, n2"})
   void aHigherPriorityThatEvictsBesideAWaitingPodDelaysItOnlyIfItNeedsItsRoom(String cpus, String nodeOfFirst) {
@@ -156,6 +159,7 @@ class TerminationWaitScenarioTest {
   }
 
   /** Pods of several sizes and priorities arrive while others begin to terminate, all within the second for which seats are kept. */
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void theSharedForecastAgreesWithAFreshOne(int seed) {

@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever is taken and taken back in whatever order, and whichever state it is that goes on: what is allocated is what has been taken. */
+@Tag("slow")
 class AllocatedStatePropertyTest {
   private static final int POOLS = 4;
   private static final int DEVICES = 3;

@@ -31,10 +31,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AllocatorPropertyTest {
 
+  @Tag("slow")
   @Test
   void whatIsFreeIsAlwaysTheTotalWithoutWhatIsAllocated() {
     SeededCases.of(150).check(random -> {
@@ -57,6 +59,7 @@ class AllocatorPropertyTest {
     });
   }
 
+  @Tag("slow")
   @Test
   void twoClaimsNeverHoldOneExclusiveDevice() {
     SeededCases.of(100).check(random -> {

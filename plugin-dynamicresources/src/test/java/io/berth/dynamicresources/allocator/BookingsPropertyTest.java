@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One search from within: devices are chosen and given up in any order that a search could have. */
+@Tag("slow")
 class BookingsPropertyTest {
   private static final Features ALL = Features.ALL;
 

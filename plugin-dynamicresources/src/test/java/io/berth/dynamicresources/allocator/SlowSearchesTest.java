@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The time that searches get, on a clock that moves by two microseconds whenever it is read. */
@@ -44,6 +45,7 @@ class SlowSearchesTest {
     assertThat(search("pod", "n" + HARD_NODES, hardClaim("c")).outcome()).isInstanceOf(Allocated.class);
   }
 
+  @Tag("slow")
   @Test
   void anUnchangedNodeIsNotSearchedAgainForFiveMinutesEvenForAnEqualPod() {
     failOnAllHardNodes();
@@ -71,6 +73,7 @@ class SlowSearchesTest {
     assertThat(timeOf(onFirstNode).minus(BACKOFF)).isGreaterThan(NO_SEARCH);
   }
 
+  @Tag("slow")
   @Test
   void anotherJobHasItsOwnLimit() {
     failOnAllHardNodes();

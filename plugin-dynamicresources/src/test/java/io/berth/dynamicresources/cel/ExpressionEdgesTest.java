@@ -2,6 +2,7 @@ package io.berth.dynamicresources.cel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +74,7 @@ class ExpressionEdgesTest {
   }
 
   /** Neither time without end nor a stack that overflows. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"duration(x.replace('1', '1s') + '1') == duration('1s')", "duration(x + 'x') == duration('1s')",
       "double(x + '_1x') == 1.0", "double(x.replace('1', '1_') + '1') == 1.0", "int(x + 'x') == 1", "uint(x) == 1u",

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,6 +64,7 @@ class RememberedVerdictsPropertyTest {
 
   private final CelCompiler compiler = new CelCompiler(CelFeatures.STORED);
 
+  @Tag("slow")
   @Test
   void aRememberedVerdictIsTheOneThatEvaluationComesTo() {
     for (int seed = 0; seed < Sweep.share(SEEDS); seed++) {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Gangs with claims. */
@@ -76,6 +77,7 @@ class GangDevicesScenarioTest {
         .after(SETTLE).then(bound("g", 0)).then(stage -> assertThat(stage.devicesAllocatedTo("g0")).isEmpty()).run();
   }
 
+  @Tag("slow")
   @Test
   void aGangOfFourEvictsOnceAndGetsTheHeldDevicesWhileClaimsAreReleasedLate() {
     Scenario full = arrive(cluster(5).with(group("g", 4)), "low", 4, name -> user(name, 0, name)).after(SETTLE);

@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -177,6 +178,7 @@ class JointDevicesScenarioTest {
     gangOf(4, withLowerPods(4, cluster(node("n")).with(gpus("n", 8)))).after(SETTLE).then(bound("g", 4)).then(evicted()).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aGangEvictsOnlyForItsSmallerAlternativesAndHoldsThese(boolean restarts) {

@@ -19,6 +19,7 @@ import io.berth.scheduler.PendingPod;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -85,12 +86,14 @@ class LostReservationScenarioTest {
     givesEverythingUp(after(preempted(), FailsOnce.Phase.RESERVE));
   }
 
+  @Tag("slow")
   @Test
   void aPermitThatIsRefusedGivesEverythingUp() {
     givesEverythingUp(after(preempted(), FailsOnce.Phase.PERMIT));
   }
 
   /** While the preemptor waits, nobody else gets the device. Then who waited does, for a moment: the preemptor takes it back in memory. */
+  @Tag("slow")
   @Test
   void aPermitThatIsNotGivenInTimeGivesEverythingUpThen() {
     arrive(after(preempted(), FailsOnce.Phase.PERMIT_AFTER_A_WAIT))
@@ -112,6 +115,7 @@ class LostReservationScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @Test
   void aPreBindThatFailsBeforeTheClaimIsWrittenGivesEverythingUp() {
     givesEverythingUp(before(preempted(), FailsOnce.Phase.PRE_BIND));

@@ -21,6 +21,7 @@ import io.berth.scenario.ScenarioExtension;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -43,6 +44,7 @@ class PreemptedSharesScenarioTest {
         partition("quarter-3", "quarter", 1));
   }
 
+  @Tag("slow")
   @Test
   void aWholeCardIsPutTogetherFromThePartitionsOfSeveralVictims() {
     withNodes(node("n").cpu("4"))
@@ -97,6 +99,7 @@ class PreemptedSharesScenarioTest {
   }
 
   /** The victim has the whole card, the preemptor needs a half: the other half is nobody's until the claim is released, then anybody's. */
+  @Tag("slow")
   @Test
   void whatIsHeldIsWhatThePartitionDrawsOnTheCounters() {
     withNodes(node("n").cpu("4"))

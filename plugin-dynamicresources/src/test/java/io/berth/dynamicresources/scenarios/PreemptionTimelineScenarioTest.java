@@ -118,6 +118,7 @@ class PreemptionTimelineScenarioTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(Trouble.class)
   void t0WhileVictimsAreGoing(Trouble trouble) {
@@ -135,6 +136,7 @@ class PreemptionTimelineScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(Trouble.class)
   void t1VictimsAreGoneAndTheirClaimIsStillReservedForThem(Trouble trouble) {
@@ -158,6 +160,7 @@ class PreemptionTimelineScenarioTest {
   }
 
   /** A claim that nobody has and that still has devices is not a controller's doing; somebody else has to take them. */
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(Trouble.class)
   void t2TheirClaimIsReservedForNobodyAndStillAllocated(Trouble trouble) {
@@ -180,6 +183,7 @@ class PreemptionTimelineScenarioTest {
         .run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(Trouble.class)
   void t3TheirClaimHasNoDevicesAndTheSchedulerDoesNotKnow(Trouble trouble) {

@@ -43,6 +43,7 @@ final class WideDevicesScenarioTest {
     return pod(name).cpu("4").priority(50).claims(name).podGroupName("gang");
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "restart after {0} s")
   @ValueSource(ints = {10, 100})
   void aGangsDevicesStayHeldOnAllNodesAfterARestart(int seconds) {

@@ -21,6 +21,7 @@ class RememberedTest {
 
   private final SelectorFacts facts = new SelectorFacts("d", BEAN);
 
+  @Tag("slow")
   @Test
   void aMemoSaysWhatItWasToldOrNothing() {
     SplittableRandom random = new SplittableRandom(1);

@@ -15,10 +15,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random slices and rules that come, change and go: the slices always are what the rules make of them, and changes are complete. */
+@Tag("slow")
 class TaintedSlicesPropertyTest {
 
   private final TaintedSlices tracker = new TaintedSlices();

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -212,6 +213,7 @@ class ComingRoomScenarioTest {
     assertThat(world.world.removed()).containsExactly("standalone");
   }
 
+  @Tag("slow")
   @Test
   void manyWaitingPodsCostOneFurtherRunOfTheSolver() {
     world.args.mode(Mode.PERIODIC).maxMoves(1);

@@ -21,6 +21,7 @@ import io.berth.opsche.snapshot.Pin;
 import io.berth.testkit.PodFixture;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -108,6 +109,7 @@ final class CustomLimitsScenarioTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"PRE_ENQUEUE", "PRE_FILTER", "FILTER"})
   void aReplacementGetsItsLicenceBeforeAPodThatHasWaitedLonger(ExtensionPoint point) {

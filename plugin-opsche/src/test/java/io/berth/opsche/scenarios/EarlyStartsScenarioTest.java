@@ -20,6 +20,7 @@ import io.berth.testkit.AffinityKind;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +44,7 @@ class EarlyStartsScenarioTest {
     return world.workload(slow("db").cpu("2"), "n1").workload(pod("wiki").cpu("3"), "n3").create(pod("search").cpu("7")).after(5);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"PLAN_NODES, n2", "ALL, ''"})
   void aMoveWaitsOnlyForTheVictimOfItsOwnNode(Hold hold, String nodeOfShop) {
@@ -56,6 +58,7 @@ class EarlyStartsScenarioTest {
     assertThat(world.after(600).settle().states()).containsExactly(SOLVING, VALIDATING, EVICTING, ACTIVATING, REALISING, DONE);
   }
 
+  @Tag("slow")
   @Test
   void ofTwoPodsForOneNodeTheFirstStartsWhenOneVictimIsGone() {
     world.args.mode(Mode.PERIODIC);
@@ -102,6 +105,7 @@ class EarlyStartsScenarioTest {
     assertThat(world.after(2).nodesOf("train")).containsExactly("n4", "n5");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"b, ''", "c, n4"})
   void aPlannedPodKeepsOutOfTheZoneOfAnotherThatItRepels(String zone, String expected) {
@@ -138,6 +142,7 @@ class EarlyStartsScenarioTest {
     assertThat(world.events.get(5).plan().steps()).singleElement().hasToString("place default/search on n4");
   }
 
+  @Tag("slow")
   @Test
   void theEvictionThatAnotherPlannedPodNeedsIsStillCarriedOut() {
     nodeJoinsBeforeTheEvictions("a-0>n3", "b-0>n2", "c-0>n3", "leaves>n1", "stays>n1");
@@ -167,6 +172,7 @@ class EarlyStartsScenarioTest {
     assertThat(world.nodesOf("wiki")).containsExactly("n3");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 4, ''", "true, 4, n2", "true, 5, ''"})
   void otherPodsGetTheUnreservedRoomOnlyIfNodesAreShared(boolean shareNodes, String cpus, String node) {

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -344,6 +345,7 @@ class EnforcementScenarioTest {
         .flatMap(state -> Stream.of(0, 100).flatMap(millis -> Stream.of(true, false).map(crash -> Arguments.of(state, millis, crash))));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("restarts")
   void theClusterConvergesAfterARestart(PlanState state, int millisLater, boolean crash) {

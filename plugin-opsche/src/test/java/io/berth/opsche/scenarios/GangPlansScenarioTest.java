@@ -29,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +60,7 @@ class GangPlansScenarioTest {
     return world.workload(template.podGroupName(group.getMetadata().getName()), Collections.nCopies(members, "").toArray(String[]::new));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"SCHEDULING_FAILURE,PLAN_NODES,false", "SCHEDULING_FAILURE,ALL,true", "PERIODIC,ALL,false", "STABLE_QUEUE,PLAN_NODES,true"})
   void movesFreeTheCheapestRackForAGang(Mode mode, Hold hold, boolean blocking) {
@@ -71,6 +73,7 @@ class GangPlansScenarioTest {
     assertThat(world.firstEnd()).isEqualTo("done: ");
   }
 
+  @Tag("slow")
   @Test
   void aMemberMayTakeManyMoves() {
     racks().workload(pod("web").cpu("250m"), "a0", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1", "a1")

@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -36,6 +37,7 @@ class ModesScenarioTest {
         .flatMap(blocking -> Stream.of("before", "after", "off").map(preemption -> Arguments.of(mode, blocking, preemption))));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("configurations")
   void oneMoveMakesRoomInEveryConfiguration(Mode mode, boolean blocking, String preemption) {
@@ -53,6 +55,7 @@ class ModesScenarioTest {
     assertThat(w.nodesOf("four")).containsExactly("n2");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(Mode.class)
   void aSolvedStateIsSkippedUntilTheClusterChanges(Mode mode) {

@@ -29,6 +29,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -183,6 +184,7 @@ class PlannedClaimsScenarioTest {
     assertThat(w.nodesOf("small")).containsExactly("n2");
   }
 
+  @Tag("slow")
   @Test
   void theWinnerKeepsItsDevicesAfterThePlansTimeOut() {
     start(true);
@@ -211,6 +213,7 @@ class PlannedClaimsScenarioTest {
   }
 
   /** In the queue's order both pods of 4 would share a device, and only one pod of 6 would fit. */
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {0, 10})
   void podsWithDevicesArriveOnANodeInThePlansOrder(int priorityOfFour) {
@@ -242,6 +245,7 @@ class PlannedClaimsScenarioTest {
     assertThat(w.states()).containsOnlyOnce(EVICTING).contains(PlanState.DONE);
   }
 
+  @Tag("slow")
   @Test
   void aGangTakesTheDomainWhoseDevicesNeedTheFewestMoves() {
     w.gates = w.gates.with(FeatureGates.GENERIC_WORKLOAD, true).with(FeatureGates.TOPOLOGY_AWARE_WORKLOAD_SCHEDULING, true);
@@ -258,6 +262,7 @@ class PlannedClaimsScenarioTest {
     assertThat(w.create(claiming("big", 2, "10").podGroupName("g")).settle().nodesOf("big")).containsExactly("n2");
   }
 
+  @Tag("slow")
   @Test
   void noPlanIsMadeForDevicesThatAreHeldForAJob() {
     w.args.mode(Mode.PERIODIC);

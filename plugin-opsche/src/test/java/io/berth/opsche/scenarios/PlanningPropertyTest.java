@@ -24,12 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The local search's model of the constraints against the real Filter plugins. */
 class PlanningPropertyTest {
   private static final int NODES = 5;
 
+  @Tag("slow")
   @Test
   void everyPlanPassesTheFilterPluginsAtOnceInItsOwnOrderAndIsRepeatable() {
     List<Step> steps = new ArrayList<>();

@@ -13,6 +13,7 @@ import io.berth.simulator.DisruptionController;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,7 @@ class ProtectedServicesScenarioTest {
     assertThat(world.after(11 * 60).nodesOf("second")).containsExactly("n2");
   }
 
+  @Tag("slow")
   @Test
   void itAlsoRestsAfterARestartOfTheScheduler() {
     Function<String, PodFixture> replica = name -> pod(name).cpu("1").ownerReference("apps/v1", "ReplicaSet", "web");

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,6 +127,7 @@ class SubmittedPlansScenarioTest {
     return world.workload(pod("a").cpu("1"), "n1").workload(pod("b").cpu("1"), "n1").after(5);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(textBlock = """
       ended,    n1, false

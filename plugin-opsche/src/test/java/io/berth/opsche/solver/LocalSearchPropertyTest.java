@@ -18,9 +18,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The local search against an enumeration of all assignments of small clusters with two resources. */
+@Tag("slow")
 class LocalSearchPropertyTest {
   private static final int NODES = 4;
   private static final int CAPACITY = 12;

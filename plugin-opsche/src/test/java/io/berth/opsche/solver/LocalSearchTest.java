@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LocalSearchTest {
@@ -183,6 +184,7 @@ class LocalSearchTest {
     assertThat(solve(cluster.problem().withGoal(Goal.FEWEST_NODES))).containsExactly("a>n2", "p>n1");
   }
 
+  @Tag("slow")
   @Test
   void aStopAtAnyMomentLeavesAValidPlanOrNone() {
     FakeCluster given = FakeCluster.oneMove().put(replica("small", 1));

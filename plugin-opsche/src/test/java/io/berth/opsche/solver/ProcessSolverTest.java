@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +66,7 @@ class ProcessSolverTest {
     assertThatThrownBy(() -> run("echo", answer)).hasMessageContaining(message);
   }
 
+  @Tag("slow")
   @Test
   void cancellationKillsAProcessThatIgnoresSigtermAndKeepsItsLastCompleteAnswer(@TempDir Path folder) throws Exception {
     Path pid = folder.resolve("pid");
@@ -103,6 +105,7 @@ class ProcessSolverTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aProcessDoesNotOutliveTheVirtualMachine(@TempDir Path folder) throws Exception {
     Path pid = folder.resolve("pid");
@@ -120,6 +123,7 @@ class ProcessSolverTest {
     assertThat(solver.solve(problem, Runnable::run, Cancellation.NEVER).toCompletableFuture().join().isProvenOptimal()).isTrue();
   }
 
+  @Tag("slow")
   @Test
   void aSilentProcessIsStoppedAfterItsTimeLimit() {
     assertThatThrownBy(() -> run(problem.withTimeLimit(Duration.ofMillis(1)), Cancellation.NEVER, "tail", "-f", "/dev/null"))

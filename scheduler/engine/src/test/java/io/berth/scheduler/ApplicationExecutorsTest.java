@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -83,6 +84,7 @@ final class ApplicationExecutorsTest {
         Named.of("the caller runs the overflow", () -> bounded(new ThreadPoolExecutor.CallerRunsPolicy())));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("pools")
   void noPoolOverfillsANodeOrTripsTheChecksOfThreads(Supplier<ExecutorService> pools) throws InterruptedException {

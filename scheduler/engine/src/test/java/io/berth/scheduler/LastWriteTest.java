@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** When {@code close()} waits for the last write of the stored state. The storage answers when the test says so. */
@@ -69,6 +70,7 @@ final class LastWriteTest {
     assertThat(scheduler.closed()).isCompleted();
   }
 
+  @Tag("slow")
   @Test
   void closeGivesUpAfterTwoSecondsAndNoEarlierOnAnInterruptedThread() {
     Scheduler scheduler = leader();

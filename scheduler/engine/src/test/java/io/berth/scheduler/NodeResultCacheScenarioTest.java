@@ -251,6 +251,7 @@ class NodeResultCacheScenarioTest {
     assertThat(calls).containsExactly("filter n1", "score n1");
   }
 
+  @Tag("slow")
   @Test
   void searchesOfAShareOfManyNodesPlacePodsAsWithoutTheCache() {
     for (int nodes : Sweep.share(List.of(128, 333))) {

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OwnThreadsTest {
@@ -126,6 +127,7 @@ class OwnThreadsTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void closeFailsTheCallsThatWaitBehindAStuckTaskAndAllLaterOnes() {
     var entered = new CompletableFuture<Thread>();
@@ -142,6 +144,7 @@ class OwnThreadsTest {
     assertThat(scheduler.call(() -> 1)).isCompletedExceptionally();
   }
 
+  @Tag("slow")
   @Test
   void closeInterruptsAStuckPluginAndABlockingCall() throws InterruptedException {
     var own = new CompletableFuture<Thread>();

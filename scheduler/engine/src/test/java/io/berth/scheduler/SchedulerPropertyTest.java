@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random histories: pods and nodes come, change and go; bindings fail or are late; plugins make pods wait and think long. The invariants
  * hold after each step, and in the end no pod waits that fits.
  */
+@Tag("slow")
 class SchedulerPropertyTest {
   private static final int STEPS = 150;
 

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class UsageScenarioTest {
@@ -74,6 +75,7 @@ class UsageScenarioTest {
     assertThat(usage.allocatedPods("a")).isOne();
   }
 
+  @Tag("slow")
   @Test
   void booksAndListenersAgreeWithTheCacheAfterRandomEvents() {
     SchedulerHarness harness = start(PodInfo::namespace).given(node("n").cpu("9").obj());

@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -183,6 +184,7 @@ final class FitCheckTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void eachReplicaPreemptsAnotherHolderOfADevice() throws InterruptedException {
     List<HasMetadata> cluster = new ArrayList<>(List.of(node("n1", "8"), gpuClass(), gpus("n1", 3), oneGpu(), priorityClass("high", 10)));
@@ -198,6 +200,7 @@ final class FitCheckTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void ephemeralVolumesGetTheDefaultClassAndCompeteForLocalVolumes() throws InterruptedException {
     var local = parse(StorageClass.class, """
@@ -211,6 +214,7 @@ final class FitCheckTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void newVolumesShareTheCapacityThatTheirDriverReports() throws InterruptedException {
     var driver = parse(CSIDriver.class, "{'metadata': {'name': 'lvm'}, 'spec': {'storageCapacity': true}}");
@@ -300,6 +304,7 @@ final class FitCheckTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void loadedWorkloadsAreNamedAsNotChecked() throws InterruptedException {
     try (var check = load(node("n1", "4"), parse(Deployment.class, "{'metadata': {'name': 'web'}}"))) {

@@ -49,6 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A check that follows a cluster. Events and questions share one queue, so a question sees every event that was sent before it. */
@@ -154,6 +155,7 @@ final class FollowingTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aForbiddenKindIsNamedAndFailsTheQuestionsThatNeedIt() throws InterruptedException {
     cluster.create(node("n1", "4"));
@@ -242,6 +244,7 @@ final class FollowingTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void manyThreadsGetTheAnswersOfTheirOwnQuestions() throws Exception {
     cluster.createAll(List.of(node("n1", "12"), node("n2", "12")));

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A check beside a scheduler with the same profile, in which a gang waits for both nodes. */
@@ -67,6 +68,7 @@ final class HeldRoomTest {
     return FitCheck.builder().profile(PROFILE).follow(cluster);
   }
 
+  @Tag("slow")
   @Test
   void heldRoomIsTakenFromTheBeginningOfATurnToItsEnd() throws InterruptedException {
     try (var check = follow()) {

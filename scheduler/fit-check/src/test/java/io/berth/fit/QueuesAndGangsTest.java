@@ -28,6 +28,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class QueuesAndGangsTest {
@@ -109,6 +110,7 @@ final class QueuesAndGangsTest {
     return replicas(worker, members).with(gang(members));
   }
 
+  @Tag("slow")
   @Test
   void theMembersOfANodeGetTheirDevicesTogether() throws InterruptedException {
     try (var check = loadWithQueues(node("n1", "8"), queue("a"), gpuClass(), gpus("n1", 4), twoOrOne())) {
@@ -128,6 +130,7 @@ final class QueuesAndGangsTest {
   }
 
   /** Thirteen members that all differ have too many ways to fail on twelve GPUs. */
+  @Tag("slow")
   @Test
   void aSearchThatGivesUpIsADoubt() throws InterruptedException {
     List<HasMetadata> cluster = new ArrayList<>(List.of(queue("a"), gpuClass(), twoOrOne()));

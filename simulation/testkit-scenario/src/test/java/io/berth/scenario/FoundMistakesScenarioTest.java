@@ -49,6 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,7 @@ final class FoundMistakesScenarioTest {
     return printed.toString(UTF_8);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"PRE_ENQUEUE", "PRE_FILTER", "FILTER", "PRE_SCORE", "RESERVE", "PERMIT", "PRE_BIND", "BIND", "POST_FILTER"})
   void onlyAStrictScenarioFailsForAnAnswerOfNull(ExtensionPoint point) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ class ManifestScenarioTest {
     return Files.writeString(folder.resolve("in.yaml"), text);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("samples")
   void eachSampleEndsAsInASimulation(Path sample) {

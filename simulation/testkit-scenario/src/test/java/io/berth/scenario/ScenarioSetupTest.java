@@ -14,12 +14,14 @@ import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplateBuilder;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ScenarioSetupTest {
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"claim", "template", "extended resource"})
   void aRunningPodHasItsDeviceUntilItEnds(String way) {

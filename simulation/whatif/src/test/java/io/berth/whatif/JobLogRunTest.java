@@ -131,6 +131,7 @@ class JobLogRunTest {
     assertThat(result.warnings()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void aReclaimedGangCountsOnceAndLosesItsFirstRunWithTheGracePeriod() throws IOException {
     SimulationResult result = playing("0,Guest Lab,16,2h\n59m30s,owner,16,1h\n").run();
@@ -240,6 +241,7 @@ class JobLogRunTest {
     assertAllStartAtOnce(on(CLUSTER + smallNode("s1") + smallNode("s2")).withJobLog(log("0,owner,24,1h")).run(), 1, 24);
   }
 
+  @Tag("slow")
   @Test
   void neitherCpuNorMemoryMakesAJobWait() throws IOException {
     String fleet = (CLUSTER + smallNode("s1")).replace("cpu: {quota: -1, limit: -1}", "cpu: {quota: 1, limit: 1}");
@@ -287,6 +289,7 @@ class JobLogRunTest {
         .isCloseTo((Long) at(expected, "queueJobs", "total", "waitSeconds", "mean"), within(10L));
   }
 
+  @Tag("slow")
   @Test
   void rowsOverALimitOrInAParentQueueAreLeftOutAndNoneIsRoundedOverALimit() throws IOException {
     String child = queue("child", 9).replace("limit: -1, over", "limit: 9, over").replace("spec: {", "spec: {parentQueue: owner, ");
@@ -298,6 +301,7 @@ class JobLogRunTest {
     assertThat(result.pending()).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void aRowWaitsForALimitThatTheScriptRaises() throws IOException {
     Path script =
@@ -309,6 +313,7 @@ class JobLogRunTest {
     assertThat(result.toString()).containsPattern("owner +1 +1 +1h / 1h ");
   }
 
+  @Tag("slow")
   @Test
   void theInputsPodsGetAWarningAndNeitherTheyNorTheJobsThatTheyBlockAreInTheTable() throws IOException {
     SimulationResult result = on(CLUSTER + SERVER).withJobLog(log("0,guest-lab,8,1h\n1m,guest-lab,16,1h")).run();
@@ -319,6 +324,7 @@ class JobLogRunTest {
         blocked -> assertThat(blocked).contains("jobs.csv:3: the job cannot run"));
   }
 
+  @Tag("slow")
   @Test
   void sacctsOutputBackfillsByItsLimitsAndAJobPastItsLimitRunsOnce() {
     String fleet = node("n1") + node("n2") + node("n3") + node("n4") + queue("research", 16) + queue("serving", 16);
@@ -340,6 +346,7 @@ class JobLogRunTest {
     assertAllStartAtOnce(helios.withJobLogColumns(Map.of("team", "vc")).run(), 1, 2);
   }
 
+  @Tag("slow")
   @Test
   void theReportFitsOnAScreenAndHasTheUseOfTheGpus() throws IOException {
     SimulationResult result = playing("0,owner,1,5h\n".repeat(16) + "5h,owner,1,5h\n".repeat(8)).run();
@@ -397,6 +404,7 @@ class JobLogRunTest {
     return run.withProfiles(profile -> profile.enable("Counter", handle -> counter));
   }
 
+  @Tag("slow")
   @Test
   void finishedJobsLeaveTheClusterButNotTheReport() throws IOException {
     var setup = new Setup();
@@ -419,6 +427,7 @@ class JobLogRunTest {
     assertThat(worlds.get(0).cluster().list(ResourceKind.PODS)).hasSizeLessThan(10);
   }
 
+  @Tag("slow")
   @Test
   void aLogOfTooManyPodsIsRefusedBeforeItPlays() throws IOException {
     String fleet = IntStream.range(0, 200).mapToObj(i -> node("n" + i)).collect(Collectors.joining()) + QUEUES;

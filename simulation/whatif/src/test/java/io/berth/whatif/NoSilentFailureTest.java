@@ -169,6 +169,7 @@ class NoSilentFailureTest {
     assertThat(needed.toString()).contains("after the preemption of default/old");
   }
 
+  @Tag("slow")
   @Test
   void aPlanOnManifestsWithoutPodsWarnsAndCanStartAfterScheduling() {
     WhatIf manifests = WhatIf.ofText(ONE_NODE + NODE.formatted("n2") + web(2, 3, ""));
@@ -187,6 +188,7 @@ class NoSilentFailureTest {
     assertThat(plan.warnings()).anyMatch(warning -> warning.contains("these new pods stay pending: default/web-"));
   }
 
+  @Tag("slow")
   @Test
   void aSolverMayAnswerFromItsOwnThread() {
     WhatIf cluster = WhatIf.of(Path.of("../../examples/manifests/fragmented"));
@@ -230,6 +232,7 @@ class NoSilentFailureTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void everyAnswerThatAPluginsExceptionHasSpoiltSaysSo() {
     WhatIf broken = WhatIf.ofText(ONE_NODE + NODE.formatted("n2") + web(1, 1, "")).withPlugin("Mine", handle -> new Running(() -> {

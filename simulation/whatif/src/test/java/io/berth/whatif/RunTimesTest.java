@@ -3,6 +3,7 @@ package io.berth.whatif;
 import io.berth.whatif.result.SimulationResult;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,7 @@ class RunTimesTest {
     assertThat(result.incomplete().get("Job default/long")).contains(cause);
   }
 
+  @Tag("slow")
   @Test
   void aRunWaitsForRunTimes() {
     SimulationResult result = cluster(job("a", 1, 8, "1d") + job("b", 1, 8, "1d") + job("c", 1, 8, "1d")).run();

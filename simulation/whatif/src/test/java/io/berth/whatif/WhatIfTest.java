@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -126,6 +127,7 @@ class WhatIfTest {
         .withMessageContaining("no pod to explain");
   }
 
+  @Tag("slow")
   @Test
   void headroomAndNodesNeededTakeANameOrAFile() throws IOException {
     Headroom room = WhatIf.of(List.of(node("n1", 2), node("n2", 3), web(0))).headroom("web");
@@ -203,6 +205,7 @@ class WhatIfTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void anOwnPluginDecidesAndIsClosedAfterEachQuestion() {
     var open = new AtomicInteger();

@@ -17,6 +17,7 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class WrongSignatureContractTest {
@@ -90,6 +91,7 @@ final class WrongSignatureContractTest {
     assertThatThrownBy(() -> checkScore(false)).hasStackTraceContaining("of Frozen").hasStackTraceContaining("scoreSignature");
   }
 
+  @Tag("slow")
   @Test
   void aCompleteSignaturePasses() {
     assertThatCode(() -> checkFilter(true)).doesNotThrowAnyException();

@@ -15,6 +15,7 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
@@ -70,6 +71,7 @@ final class LogOptionsTest {
   }
 
   /** SLF4J chooses its provider once, so this needs a process of its own. */
+  @Tag("slow")
   @Test
   void aProcessWritesLoggersAndMessagesAsJson(@TempDir Path folder) throws IOException, InterruptedException {
     Path kubeconfig = Files.writeString(folder.resolve("kubeconfig"), """

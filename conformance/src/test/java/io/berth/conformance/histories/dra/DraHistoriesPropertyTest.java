@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.histories.FailureSearch;
 import io.berth.testkit.SeededCases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A short share of the random histories about devices; {@code conformance/histories --with dra} runs as many as are wanted. */
+@Tag("slow")
 class DraHistoriesPropertyTest {
   private static final int COUNT = 4;
 

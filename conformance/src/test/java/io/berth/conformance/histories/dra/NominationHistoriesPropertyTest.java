@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.histories.FailureSearch;
 import io.berth.testkit.SeededCases;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A short share of the random histories in which pods preempt each other for devices; {@code conformance/histories --with preemption,dra} runs
  * as many as are wanted.
  */
+@Tag("slow")
 class NominationHistoriesPropertyTest {
   private static final int COUNT = 3;
 

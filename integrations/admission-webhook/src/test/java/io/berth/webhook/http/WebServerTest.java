@@ -70,6 +70,7 @@ final class WebServerTest {
     assertThat(call(post(4) + "1234")).isEqualTo("200 got 1234");
   }
 
+  @Tag("slow")
   @Test
   void closesConnectionsWithIncompleteRequestsAfterTheTimeout() throws IOException {
     server = builder.requestTimeout(Duration.ofMillis(100)).start();
@@ -164,6 +165,7 @@ final class WebServerTest {
     assertThatIOException().isThrownBy(() -> callTrusting(first));
   }
 
+  @Tag("slow")
   @Test
   void servesWithAnEd25519Key() throws IOException {
     var certificate = Keytool.selfSigned(List.of("localhost"), "-keyalg", "Ed25519");

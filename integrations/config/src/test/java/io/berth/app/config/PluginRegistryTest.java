@@ -8,6 +8,7 @@ import io.berth.opsche.Opsche;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +34,7 @@ final class PluginRegistryTest {
         .asString().contains("built-in plugin NodeAffinity", "with(name, args -> factory)");
   }
 
+  @Tag("slow")
   @Test
   void theNameOfAPluginThatIsOffByDefaultIsBuiltInToo() {
     assertThat(warningsOfTwoProfiles(builtIn.plugin("Backfill", Args.class, (handle, args) -> () -> "Backfill"))).singleElement()

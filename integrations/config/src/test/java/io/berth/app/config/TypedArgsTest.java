@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.core.type.TypeReference;
@@ -188,6 +189,7 @@ final class TypedArgsTest {
     assertThatThrownBy(() -> read("{'inner': {'size': 1}}", Outer.class)).hasMessageContainingAll("inner: ", "$OneParameter", "a record");
   }
 
+  @Tag("slow")
   @Test
   void aRecordInAClosedModuleIsNamedWithTheRemedy(@TempDir Path folder) throws IOException, ClassNotFoundException {
     Path module = Files.writeString(folder.resolve("module-info.java"), "module closed {}");

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The fast path for dumps gives the tokens, lines and errors of the general parser. */
+@Tag("slow")
 class DumpTokensPropertyTest {
   private static final String ITEM = """
       - apiVersion: v1

@@ -34,6 +34,7 @@ class ReaderLimitsTest {
     assertThat(Reading.of(NODE + "  labels:\n" + keys).only(Node.class).getMetadata().getLabels()).hasSize(30_000).containsEntry("k7", "b");
   }
 
+  @Tag("slow")
   @Test
   void tooManyValuesBeforeTheKindMatterOnlyIfTheKindIsRead() {
     String head = "{\"data\": [" + "1,".repeat(1_000_000) + "1], \"apiVersion\": \"v1\", \"kind\": ";

@@ -130,6 +130,7 @@ class CpSatSolverTest {
     assertThat(proven(problem.withRefusals(List.of(new Refusal(p, List.of("a"), List.of(), false))))).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void findsAndProvesAChainBeyondTheLocalSearch() {
     Problem problem = staircase(22);
@@ -203,6 +204,7 @@ class CpSatSolverTest {
     assertThat(split.limit(3, 11)).isZero();
   }
 
+  @Tag("slow")
   @Test
   void anEmptyClusterHasNoPlan() {
     assertThat(proven(pending())).isEmpty();

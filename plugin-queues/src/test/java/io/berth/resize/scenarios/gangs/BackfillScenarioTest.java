@@ -56,6 +56,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,11 +123,13 @@ class BackfillScenarioTest {
         .then(waits("other", "had their room held for gang default/g"));
   }
 
+  @Tag("slow")
   @Test
   void roomStaysHeldWhileTheJobWaitsForTheLicenceOfAPodThatEnds() {
     awaitingLicences().when("both are free", ends("s1")).after(GONE).then(runs("g-0")).then(runs("g-1")).run();
   }
 
+  @Tag("slow")
   @Test
   void theTurnEndsWhenALaterPodTakesTheLicence() {
     awaitingLicences().arrives(job("s2", 1).label("licence", "cad")).after(GONE).then(runs("s2")).then(runs("other")).run();
@@ -235,6 +238,7 @@ class BackfillScenarioTest {
         .arrives(job("small", 1)).then(stage -> assertThat(stage.pod("small")).isOn("n0")).run();
   }
 
+  @Tag("slow")
   @Test
   void aHoldWithoutProgressExpiresAndDoesNotWaitForTheSamePodAgain() {
     cluster(nodes(3)).running(job("notebook", 1).on("n0")).arrives(job("large", 3)).after(DUE).arrives(job("small", 1))
@@ -242,6 +246,7 @@ class BackfillScenarioTest {
         .after(Duration.ofHours(1)).arrives(job("later", 1)).then(runs("later")).run();
   }
 
+  @Tag("slow")
   @Test
   void afterAMoveToSoonerNodesTheEndsOfTheirPodsAreProgress() {
     cluster(nodes(3, 3))
@@ -302,6 +307,7 @@ class BackfillScenarioTest {
         .after(SETTLE).then(waits("rival", "topology domain held for pod default/large")).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anAntiAffinityClosesAHeldDomainOnlyIfItSelectsTheLabelsOfTheNamespace(boolean selects) {
@@ -345,6 +351,7 @@ class BackfillScenarioTest {
     return cluster(nodes).using(QueueCapacity.NAME, QueueCapacity.factory());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
   void roomUnderTheLimitOfAParentIsKept(String queueOfSmallPods) {
@@ -511,6 +518,7 @@ class BackfillScenarioTest {
         .when("the other one too", ends("a-1")).after(GONE).then(bound("g", 3)).run();
   }
 
+  @Tag("slow")
   @Test
   void aPodThatHasOutlastedAHoldIsAwaitedAgainWhenItsDeadlineIsNear() {
     cluster(nodes(3)).with(ending(job("long", 1).on("n0"), 12 * 60)).arrives(job("large", 3)).after(Duration.ofHours(5))

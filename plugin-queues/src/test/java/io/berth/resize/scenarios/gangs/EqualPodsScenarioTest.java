@@ -229,12 +229,14 @@ class EqualPodsScenarioTest {
         .then(stage -> assertThat(failedAttempts).isEqualTo(MANY - 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void withAPostFilterPluginWithoutASignatureEveryPodIsRetried() {
     backlog(Setup.DEFAULT, MANY).using(new Unsigned()).when("one ends", ends("a")).after(SETTLE)
         .then(stage -> assertThat(failedAttempts).isEqualTo(MANY - 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void podsThatAUsersFilterRejectsAreAllRetried() {
     cluster(Setup.DEFAULT, nodes(10)).using(new OnePerTeam()).running(pod("a-0").on("n0"), pod("b-0").label("team", "b").on("n0"))
@@ -251,12 +253,14 @@ class EqualPodsScenarioTest {
         .then(onlyOneJobHasFailed(setup)).run();
   }
 
+  @Tag("slow")
   @Test
   void theNextPodTakesOverWhenTheFirstIsDeleted() {
     backlog(Setup.DEFAULT, MANY).when("the first is deleted", stage -> stage.delete("w0-0")).after(SETTLE)
         .when("one ends", ends("a")).after(SETTLE).then(bound("w1-", 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void aPodThatChangesNoLongerWaitsForTheFirst() {
     backlog(Setup.DEFAULT, MANY).when("a tainted node comes", stage -> stage.create(node("t").cpu("1").obj().edit().editOrNewSpec()
@@ -274,6 +278,7 @@ class EqualPodsScenarioTest {
         .then(bound("w40-", 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void aNewReasonReachesAllPodsAtOnceAndNewNumbersWithinFiveMinutes() {
     backlog(Setup.DEFAULT, MANY).when("a node comes", stage -> stage.create(node("small").cpu("1"))).after(Duration.ofMinutes(5))
@@ -283,6 +288,7 @@ class EqualPodsScenarioTest {
         .then(stage -> assertThat(stage.pod("w99-0")).isPendingBecause("1 node(s) were unschedulable")).run();
   }
 
+  @Tag("slow")
   @Test
   void theNextGangTakesRoomThatTheFirstHasMissedByOneMember() {
     backlog(Setup.GANGS, MANY).when("one member ends", stage -> stage.delete("a-0")).after(Duration.ZERO)
@@ -302,6 +308,7 @@ class EqualPodsScenarioTest {
         });
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"QUEUES", "GANGS_IN_QUEUES"})
   void atALimitOnlyTheJobsThatFitAreTouched(Setup setup) {
@@ -317,6 +324,7 @@ class EqualPodsScenarioTest {
         .then(stage -> assertThat(stage.pod("w50-0")).isPendingBecause("OverLimit")).run();
   }
 
+  @Tag("slow")
   @Test
   void atALimitAPodThatFindsNoNodeDoesNotHoldUpItsEquals() {
     atALimit(Setup.QUEUES).when("the waiting pods go", stage -> IntStream.range(2, MANY).forEach(i -> stage.delete("w" + i + "-0")))
@@ -325,6 +333,7 @@ class EqualPodsScenarioTest {
         .when("one ends", ends("w0")).after(Duration.ofSeconds(1)).then(bound("y-", 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void atALimitAGangWhoseMinimumIsLoweredLeavesItsLine() {
     atALimit(Setup.GANGS_IN_QUEUES)

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -116,6 +117,7 @@ class GangFieldsTest {
         field -> listed.stream().anyMatch(name -> name.endsWith("*") ? field.startsWith(name.replace("*", "")) : field.equals(name)));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void eachFieldThatIsListedAsWarnedOfGetsOneWarning(Format format) throws IOException {

@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The group cycle. Most cases are reduced from faults that users have reported against other gang schedulers. */
@@ -88,6 +89,7 @@ class GangPlacementScenarioTest {
     Scenario.withNodes(nodes(2)).strict().with(group("g", 3)).arrives(members("g", 3)).then(bound("g", 2)).run();
   }
 
+  @Tag("slow")
   @Test
   void aGangThatCannotFitIsTriedOnceForEachHelpfulEvent() {
     upstream(nodes(8)).with(group("g", 16)).arrives(members("g", 16)).arrives(pod("other")).after(Duration.ofMinutes(2))

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -234,6 +235,7 @@ class GangRunsScenarioTest {
         .then(stage -> assertThat(events(stage, "a", "GangWaiting")).singleElement().asString().contains("does not exist")).run();
   }
 
+  @Tag("slow")
   @Test
   void theReasonSaysThatTheSearchHasReachedItsLimit() {
     upstream(nodes(100, 100, 100, 100, 100, 100, 100, 100, 100, 100, 100)).inThisOrderOnly().with(group("g", 12))

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,7 @@ class SeveralTurnsScenarioTest {
         .map(pod -> requireNonNull(pod.getMetadata().getName()))).containsExactlyInAnyOrder(pods);
   }
 
+  @Tag("slow")
   @Test
   void aJobOfAnotherPoolHasItsTurnBehindAnyNumberOfWaitingJobs() {
     pools(2).arrives(IntStream.range(10, 40).mapToObj(i -> largeIn(0, "a" + i)).toArray(PodFixture[]::new)).after(SETTLE)
@@ -73,6 +75,7 @@ class SeveralTurnsScenarioTest {
         .then(turnsOf("first")).when("the first job gives up", stage -> stage.delete("first")).after(SETTLE).then(turnsOf("either")).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "limit {0}")
   @ValueSource(ints = {-1, 3999, 4000})
   void jobsCompeteForALimitThatCannotHoldBoth(int limit) {

@@ -65,6 +65,7 @@ final class ConstrainedSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("loan", 1L));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"RECLAIM", "PREEMPTION"})
   void anAffinityKeepsTheVictimsInTheCheapestDomain(BusyNodes.Remedy remedy) {

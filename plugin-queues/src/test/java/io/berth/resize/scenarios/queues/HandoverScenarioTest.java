@@ -56,6 +56,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -179,6 +180,7 @@ final class HandoverScenarioTest {
 
   private enum Moment { BEFORE_THE_WRITE, BEFORE_THE_REPLACEMENT, AFTER_THE_REPLACEMENT }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"BEFORE_THE_WRITE, false, -1", "BEFORE_THE_REPLACEMENT, false, -1", "AFTER_THE_REPLACEMENT, false, -1",
     "BEFORE_THE_REPLACEMENT, true, -1", "AFTER_THE_REPLACEMENT, true, 2", "AFTER_THE_REPLACEMENT, false, 2"})
@@ -368,6 +370,7 @@ final class HandoverScenarioTest {
   }
 
   /** The pod runs for 80 minutes. Of those, the time up to five minutes after the last write counts. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 10h, 64", "true, 10h, 60", "false, 20h, 64"})
   void anIdleClusterWritesItsUsageEveryFiveMinutesAndAtAStop(boolean killed, String nextWindow, double minutesKept) {
@@ -435,6 +438,7 @@ final class HandoverScenarioTest {
   }
 
   /** One invalid entry would discard the whole state, and so the usage too. */
+  @Tag("slow")
   @Test
   void eachPartOfVersionOneStaysReadable() throws IOException {
     String json = """
@@ -520,6 +524,7 @@ final class HandoverScenarioTest {
     assertThat(running()).containsExactly("guest-0");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1, true", "1, false", "2, true", "2, false"})
   void aRestartKeepsTheRoomOfADeploymentsPodThatComesAfterItsSibling(int oldSize, boolean isSiblingStored) {

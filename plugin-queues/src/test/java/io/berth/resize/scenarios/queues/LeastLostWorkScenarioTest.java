@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,7 @@ class LeastLostWorkScenarioTest {
         .after(SETTLE);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"10, 4", "20, 0"})
   void aLoanEvictsOnlyJobsThatHaveJustStarted(int minutes, int reclaimed) {
@@ -107,6 +109,7 @@ class LeastLostWorkScenarioTest {
     twoBorrowers(many("a", 8, pod -> since(600, of("ReplicaSet", "web", pod)).on("n0"))).then(placed("b", 4)).run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"notebook-name, lab", "component, singleuser-server", "kubevirt.io, virt-launcher", "ray.io/node-type, worker"})
   void aLoanEvictsNoNotebookVirtualMachineOrRayCluster(String label, String value) {
@@ -191,6 +194,7 @@ class LeastLostWorkScenarioTest {
         .arrives(job("c", "owner", 4)).after(SETTLE).then(evicted("sibling", "stranger")).then(placed("owner", 1)).run();
   }
 
+  @Tag("slow")
   @Test
   void aJobIsNoOwnerWhileALaterOneIsAboutToFillTheQuotaInItsTurn() {
     Scenario scenario = saving(8, 4).using(Backfill.NAME, Backfill.factory()).with(queue("a", "", 8), queue("b", "", 0));
@@ -270,6 +274,7 @@ class LeastLostWorkScenarioTest {
         .when("the owner ends", stage -> stage.delete("owner")).after(SETTLE);
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "limit {0}, backfill {1}")
   @CsvSource({"-1, false", "-1, true", "8, false", "8, true"})
   void anEvictedJobStartsBeforeLaterJobsOfItsQueue(int limit, boolean backfill) {
@@ -277,6 +282,7 @@ class LeastLostWorkScenarioTest {
     afterAnEviction(scenario, limit).then(placed("train-1", 1)).then(placed("later", 0)).run();
   }
 
+  @Tag("slow")
   @Test
   void theProtectionAfterAnEvictionGrowsUpToTwoHours() {
     Scenario scenario = afterAnEviction(saving(8), -1).when("the later job gives up", stage -> stage.delete("later"));
@@ -290,6 +296,7 @@ class LeastLostWorkScenarioTest {
     scenario.run();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"too large", "no such node"})
   void aPodThatNoNodeCouldHoldEarnsNoShare(String reason) {
@@ -300,6 +307,7 @@ class LeastLostWorkScenarioTest {
   }
 
   /** The pod cannot start without its group, so a share for it would only stay with the queue that came first. */
+  @Tag("slow")
   @Test
   void aPodEarnsAShareOnlyOnceItsGroupExists() {
     saving(12).with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 4)).running(many("a", 12, "n0"))

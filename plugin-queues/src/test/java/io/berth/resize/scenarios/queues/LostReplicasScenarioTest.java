@@ -39,6 +39,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +128,7 @@ final class LostReplicasScenarioTest {
   }
 
   /** The set that reports an unready leader extends the hold. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1, 1, 2", "0, 1, 20", "0, 5, 20"})
   void aLeaderThatKeepsCrashingDoesNotRenewTheHoldOfItsWorker(int readyLeaders, int minutesBetweenCrashes, int end) {

@@ -116,6 +116,7 @@ class NeedlessEvictionsScenarioTest {
     withRoomBesideTheHold(16).arrives(job("b", "owner", 3)).after(ofMinutes(1)).then(placed("owner", 0)).then(evicted()).run();
   }
 
+  @Tag("slow")
   @Test
   void queuesThatRunExactlyTheirQuotasDoNotEvictEachOther() {
     Scenario scenario = batchCluster(8).with(queue("a", "", 24), queue("b", "", 24), queue("c", "", 16), gangOfTwo("a", "borrower"))

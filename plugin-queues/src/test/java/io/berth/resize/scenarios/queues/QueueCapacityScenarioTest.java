@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -245,6 +246,7 @@ final class QueueCapacityScenarioTest {
         .arrives(in("job", "b", "1"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"4,-1", "8,4000"})
   void nodeFitAndQueuesFollowTheSameRule(String nodeCpu, int limit) {

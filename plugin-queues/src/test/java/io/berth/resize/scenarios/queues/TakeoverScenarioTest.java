@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,7 @@ class TakeoverScenarioTest {
   }
 
   /** At the restart one victim is gone, and its replacement fits under the limit. The preemptors can use only node n0. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"1, n0, false", "1, n0, true", "1, n1, false", "1, n1, true", "2, n0, false", "2, n0, true", "2, n1, false", "2, n1, true"})
   void aPreemptionAtALimitKeepsItsRoomInTheQueue(int members, String nodeOfVictims, boolean reclaim) {
@@ -72,6 +74,7 @@ class TakeoverScenarioTest {
   }
 
   /** The victims are gone after 30 s of outage, so that nothing but the nomination is left of the reclaim. */
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 0", "false, 30", "true, 0", "true, 30"})
   void aReclaimKeepsItsRoomAgainstAHigherPriorityOfTheQueueThatGave(boolean respectBudgets, int outageSeconds) {

@@ -110,6 +110,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).containsOnlyKeys("free");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aLargeLastVictimSparesEarlierOnes(BusyNodes.Remedy remedy) {
@@ -131,6 +132,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("young", 128L));
   }
 
+  @Tag("slow")
   @Test
   void aGangFindsTheCheapestOfManyRacks() {
     String queue = nodes.prepare(BusyNodes.Remedy.RECLAIM, 512);
@@ -229,6 +231,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("small", 100L));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource
   void aLauncherAndItsWorkersEvictOnlyWhatTheyNeed(BusyNodes.Remedy remedy) {
@@ -237,6 +240,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("small", 19L));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"RECLAIM", "PREEMPTION"})
   void aPortThatNoTableCountsDecidesTheVictims(BusyNodes.Remedy remedy) {
@@ -298,6 +302,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.metrics.value("berth_victim_searches_given_up_total", "reclaim")).isPositive();
   }
 
+  @Tag("slow")
   @Test
   void aSearchThatHasGivenUpIsRepeatedOnlyAfterAChange() {
     submitGangWhoseSearchGivesUp(176);
@@ -321,6 +326,7 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.podsOf("urgent")).allMatch(pod -> pod.getStatus().getNominatedNodeName() != null);
   }
 
+  @Tag("slow")
   @Test
   void aLaterJobDoesNotTakeTheQuotaOfOneWhoseSearchHasGivenUp() {
     submitGangWhoseSearchGivesUp(40);
@@ -332,6 +338,7 @@ final class VictimSearchScenarioTest {
   }
 
   /** The gang is within its quota only without all 64 small jobs, and it can take the nodes of 16. */
+  @Tag("slow")
   @Test
   void aGangWhoseOwnVictimsWouldStartAgainIsRefusedWithoutGivingUp() {
     nodes.addNodes(16);

@@ -30,10 +30,12 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The index answers as a look at all nodes and pods does, whatever happens to the cluster and in simulations. */
+@Tag("slow")
 class InterPodAffinityPropertyTest {
   private static final int STEPS = 20;
 

@@ -23,10 +23,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The index answers as a count over all nodes and pods does, whatever happens to the cluster and in simulations. */
+@Tag("slow")
 class PodTopologySpreadPropertyTest {
   private static final int STEPS = 20;
 

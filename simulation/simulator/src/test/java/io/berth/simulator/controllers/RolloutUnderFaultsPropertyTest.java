@@ -24,10 +24,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollouts of StatefulSets and DaemonSets replace each pod once and one at a time, although requests fail and the controller restarts. */
+@Tag("slow")
 class RolloutUnderFaultsPropertyTest {
   private static final int PODS = 3;
 

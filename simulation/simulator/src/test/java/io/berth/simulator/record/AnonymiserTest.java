@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ class AnonymiserTest {
     return RecordedKind.ALL;
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @MethodSource("kinds")
   void nothingPersonalIsLeftOfAnyField(RecordedKind<?> kind) {

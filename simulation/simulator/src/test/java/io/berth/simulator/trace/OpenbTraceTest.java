@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ class OpenbTraceTest {
     assertThat(problems).singleElement().asString().contains("has no column deletion_time");
   }
 
+  @Tag("slow")
   @Test
   void anEndlessLineIsRefused() throws IOException {
     assertThat(read(NODES + "n0,1,1,0,\n", "x".repeat(17 << 20))).isEmpty();

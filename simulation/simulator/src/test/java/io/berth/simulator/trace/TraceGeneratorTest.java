@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -102,6 +103,7 @@ class TraceGeneratorTest {
     assertThat(found.stream().mapToDouble(d -> d).average().orElseThrow()).isCloseTo(expected, within(0.1 * expected));
   }
 
+  @Tag("slow")
   @Test
   void whatChanceDecidesHasTheMeansOfItsDistribution() {
     List<Workload> all = new ArrayList<>();

@@ -114,6 +114,7 @@ class ExplanationsTest {
     assertThat(explanations.coverage()).isEqualTo(new Explanations.Coverage(1000, 63));
   }
 
+  @Tag("slow")
   @Test
   void aCycleThatFindsNoNodeIsExplainedAfterwardsWhenItWasLeftOut() {
     var explanations = withNodes(10_000);

@@ -23,6 +23,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The brake, an operator's limits and the rules of plugins, each of which refuses a request. */
@@ -119,6 +120,7 @@ class EvictionLimitsTest {
     bench.pass(1);
   }
 
+  @Tag("slow")
   @Test
   void theRoundsAndThePauseOfTheBrakeOutlastRestarts() {
     var storage = new MemoryStorage();

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,6 +172,7 @@ final class StoredStateTest {
     assertThat(warnings).singleElement().asString().contains(json.contains("2") ? "has version 2" : "damaged");
   }
 
+  @Tag("slow")
   @Test
   void aCutOrAChangedByteNeverGivesWrongEntries() {
     store(List.of(ENTRY));
@@ -203,6 +205,7 @@ final class StoredStateTest {
     assertThat(entries).containsExactly(new Entry("a", List.of()));
   }
 
+  @Tag("slow")
   @Test
   void aStateThatIsTooLargeKeepsItsLaterEntries() {
     List<Entry> many = new Random(1).longs(70_000).mapToObj(number -> new Entry(Long.toHexString(number), List.of())).toList();

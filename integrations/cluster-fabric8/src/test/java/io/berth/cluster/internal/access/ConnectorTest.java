@@ -19,11 +19,13 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ConnectorTest extends ConnectionFixture {
+  @Tag("slow")
   @Test
   void tlsServerNameIsSentAndVerifiedInPlaceOfTheHost() throws IOException {
     LoopbackServer named = serve(Identity.KUBERNETES);
@@ -36,6 +38,7 @@ final class ConnectorTest extends ConnectionFixture {
     assertThat(server.requests).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void insecureSkipTlsVerifyAcceptsAnyIssuerAndName() throws IOException {
     LoopbackServer named = serve(Identity.KUBERNETES);
@@ -79,6 +82,7 @@ final class ConnectorTest extends ConnectionFixture {
     assertThat(get(client, "version").join().code()).isEqualTo(200);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void proxyUrlTunnelsRequestsAndWebSocketsToAnHttpsServer(boolean tlsToProxy) throws IOException {
@@ -122,6 +126,7 @@ final class ConnectorTest extends ConnectionFixture {
     }
   }
 
+  @Tag("slow")
   @Test
   void aVersionWhoseBodyStallsEndsTheStart() {
     server.routes.put("/version", request -> request.response().setChunked(true).write("{"));

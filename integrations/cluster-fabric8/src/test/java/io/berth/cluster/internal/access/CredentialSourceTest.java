@@ -16,11 +16,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class CredentialSourceTest extends ConnectionFixture {
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       token: inline, from-the-future: 1                                               | Bearer inline
@@ -73,6 +75,7 @@ final class CredentialSourceTest extends ConnectionFixture {
     assertThat(headers.getAll("Impersonate-Extra-acme.example%2Fx%20y")).containsExactly("c", "d");
   }
 
+  @Tag("slow")
   @Test
   void aKubeconfigWithACertificateIsReadOnlyOnce() throws IOException {
     KubernetesClient client = connect(server.cluster(), "client-certificate-data: %s, client-key-data: %s"
@@ -84,6 +87,7 @@ final class CredentialSourceTest extends ConnectionFixture {
     assertThat(server.last().authorization()).isNull();
   }
 
+  @Tag("slow")
   @Test
   void aRotatedCertificateIsUsedOnceItsKeyFollowsAndOldWatchesEnd() throws IOException {
     write("crt", Identity.ALICE.certificate());
@@ -106,6 +110,7 @@ final class CredentialSourceTest extends ConnectionFixture {
     assertThatThrownBy(() -> watch.done().get()).isInstanceOf(ExecutionException.class);
   }
 
+  @Tag("slow")
   @Test
   void anExpiredOidcTokenIsRefreshedAndSaved() throws IOException {
     String first = jwt("2030-01-01T01:00:00Z");

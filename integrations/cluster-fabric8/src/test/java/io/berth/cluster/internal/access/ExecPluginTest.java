@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ final class ExecPluginTest extends ConnectionFixture {
     assertThat(server.last().authorization()).isEqualTo("Bearer t");
   }
 
+  @Tag("slow")
   @Test
   void aCertificateWithoutExpiryIsLoadedOnce() throws IOException {
     returns(Map.of("clientCertificateData", Identity.BOB.certificate(), "clientKeyData", Identity.BOB.key()));
@@ -104,6 +106,7 @@ final class ExecPluginTest extends ConnectionFixture {
     assertThat(call(client).authorization()).isEqualTo("Bearer new");
   }
 
+  @Tag("slow")
   @Test
   void thePluginGetsItsArgumentsVariablesAndCluster() throws IOException {
     returns(Map.of("token", "t"));

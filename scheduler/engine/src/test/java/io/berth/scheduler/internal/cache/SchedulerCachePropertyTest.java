@@ -18,10 +18,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Random changes on the cache and on a model that is too simple to be wrong. */
+@Tag("slow")
 class SchedulerCachePropertyTest {
   private static final int STEPS = 400;
 

@@ -28,12 +28,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Random interleavings of everything that can happen to a queue, each step compared with {@link ReferenceQueue}, whose attempts keep
  * a diary of their own: an event between pop and failure that the real queue missed would show as a pod in the wrong place.
  */
+@Tag("slow")
 final class SchedulingQueuePropertyTest {
   private static final List<String> PLUGINS = List.of("A", "B", "C", "D", "E", "G");
 
