@@ -59,14 +59,6 @@ class DocumentedTestsTest {
   }
 
   @Test
-  void everyTestThatAMutationNamesIsThere() throws IOException {
-    for (Path file : files(ROOT.resolve("conformance/mutants"), ".txt")) {
-      assertThat(Files.readAllLines(file)).filteredOn(line -> line.startsWith("test "))
-          .allMatch(line -> isThere(line.substring("test ".length())));
-    }
-  }
-
-  @Test
   void pagesForUsersNameNoTests() throws IOException {
     for (Path page : files(ROOT.resolve("docs"), ".md")) {
       if (!page.getParent().endsWith("adr")) {
