@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
@@ -86,6 +87,7 @@ class ComparisonTest {
     assertThat(calls("run")).containsExactly("gang --nodes 3 --pods 42 --runs 1");
   }
 
+  @Tag("slow")
   @Test
   void theStoppedTrialOfABacklogIsTheFirstRun() throws Exception {
     String perf = program("perf", upstream(false, 8, 8), upstream(true, 8, 4));

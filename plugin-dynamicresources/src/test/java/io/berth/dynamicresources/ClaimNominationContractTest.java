@@ -7,7 +7,9 @@ import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
 import io.berth.testkit.contract.NominationContract;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 final class ClaimNominationContractTest extends NominationContract<DynamicResources> {
   private DeviceHolds holds;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Records what {@code berth run} serves while its connection fails. Time is real here, so one scrape stands for minutes of a fault. */
+@Tag("slow")
 final class ConnectionAlertsTest {
   private static final String LEASES = "/apis/coordination.k8s.io/v1/namespaces/team/leases";
   private static final String LEADS = "leader_election_master_status{name=\"berth\"} 1";
@@ -39,7 +40,6 @@ final class ConnectionAlertsTest {
 
   @TempDir private Path folder;
 
-  @Tag("slow")
   @Test
   void aStandbyThatIsCutOffCannotBeScrapedOnTheSecurePort() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();
@@ -72,7 +72,6 @@ final class ConnectionAlertsTest {
     recording.verify("replica-starting");
   }
 
-  @Tag("slow")
   @Test
   void noReplicaGetsTheLease() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();
@@ -83,7 +82,6 @@ final class ConnectionAlertsTest {
     recording.verify("no-leader");
   }
 
-  @Tag("slow")
   @Test
   void rightsToWatchAreMissing() throws Exception {
     AlertRecording recording = AlertRecording.ofScheduler();

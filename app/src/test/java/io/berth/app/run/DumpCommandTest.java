@@ -83,6 +83,7 @@ final class DumpCommandTest {
         .contains("/it'\\''s $HOME' '--context=" + context + "' \"$@\"; }\n");
   }
 
+  @Tag("slow")
   @Test
   void olderVersionIsReadIfTheNewestIsNotServed() {
     server.refuse("/apis/resource.k8s.io/(v1|v1beta2|v1alpha3)/.*", 404);
@@ -145,6 +146,7 @@ final class DumpCommandTest {
     assertThat(berth(0, "dump", kubeconfig)).contains("apiVersion: " + apiVersion, "kind: " + kind);
   }
 
+  @Tag("slow")
   @Test
   void forbiddenKindsAreNamedOnlyIfTheServerHasThem() {
     server.serveObject("/apis", """
@@ -169,6 +171,7 @@ final class DumpCommandTest {
     assertThat(berth(0, "queues", kubeconfig)).contains("research");
   }
 
+  @Tag("slow")
   @Test
   void dumpRemembersForbiddenKinds() {
     server.refuse(".*/(services|poddisruptionbudgets)", 403);
@@ -182,6 +185,7 @@ final class DumpCommandTest {
         "warning: the input lacks services, if the cluster has any (affects the default spreading of a/p); read the cluster as");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"pods, 403", "services, 500"})
   void failedListLeavesAnEarlierDump(String kind, int status) throws IOException {

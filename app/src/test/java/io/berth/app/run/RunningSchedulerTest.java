@@ -46,6 +46,7 @@ final class RunningSchedulerTest {
 
   @TempDir private Path folder;
 
+  @Tag("slow")
   @Test
   void bindsThePodsThatAskForItAndServesItsState() throws Exception {
     try (MockApiServer server = new MockApiServer()) {

@@ -137,6 +137,7 @@ class AlternativesScenarioTest {
     assertThat(GpuOutcome.of(story, "1h2m", folder).starts("me")).containsExactly(60);
   }
 
+  @Tag("slow")
   @Test
   void anAlternativeThatNoNodeHasIsIgnored() throws IOException {
     GpuStory story = cluster().node(0, "").node(8, "").queue("a", 8, 9, "").queue("b", 0)
@@ -167,6 +168,7 @@ class AlternativesScenarioTest {
     assertThat(GpuOutcome.of(story, "3h2m", folder).minutes("preempted", "long")).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest(name = "quota {0}")
   @CsvSource({"2, n0", "4, n1"})
   void aWinnerTakesALargerAlternativeThatComesFreeFirstOnlyWithinItsQuota(int quota, String node) throws IOException {

@@ -145,6 +145,7 @@ class JobLogCommandTest {
         .contains("The means cover 2026-03-02T07:00:00Z to 2026-03-02T12:00:00Z (5h).", "1 finished, 2 unfinished");
   }
 
+  @Tag("slow")
   @Test
   void aScriptTakesTheLogsDatesAndOnlyItMayBeginBeforeTheLog() throws IOException {
     String script = file("[{at: '2026-03-02', cordon: '*'}, {at: '2026-03-02T10:00:00Z', uncordon: '*'}]");

@@ -336,6 +336,7 @@ class LongQueueScenarioTest {
     assertThat(outcome.minutes("cycle", "w")).contains(0).doesNotContain(3);
   }
 
+  @Tag("slow")
   @Test
   void aRefusalThatStandsIsToldWithTheLatestFigures() throws IOException {
     GpuStory story = cluster(2, false).queue("a", 8).queue("b", 8)

@@ -59,6 +59,7 @@ class LostNodesScenarioTest {
     assertThat(GpuOutcome.withRestart(Duration.ofSeconds(second), story, "19m", folder).starts("first")).containsExactly(0, 18);
   }
 
+  @Tag("slow")
   @Test
   void aGangKeepsItsPlaceIfAllItsPodsAreCreatedAgainAfterTheLoss() throws IOException {
     GpuOutcome outcome = play(nodes(false, 2).queue("research", 16).at("0s", job("first", "research", 8).gang(2))
@@ -68,6 +69,7 @@ class LostNodesScenarioTest {
     assertThat(outcome.starts("first")).containsExactly(0, 0, 18, 18);
   }
 
+  @Tag("slow")
   @Test
   void aPlanServesTheOlderOfTwoEqualJobs() throws IOException {
     GpuOutcome outcome = play(nodes(false, 3).queue("research", 32).withPlans().step("0s", "cordon: n2")
@@ -168,6 +170,7 @@ class LostNodesScenarioTest {
     assertThat(outcome.starts("later")).isEmpty();
   }
 
+  @Tag("slow")
   @Test
   void theTimelineKeepsTheTurnOfAGangThatGivesUpTheOtherPlacesOfItsReclaim() throws IOException {
     GpuOutcome outcome = play(nodes(false, 3).queue("research", 16).queue("vision", 8)

@@ -75,6 +75,7 @@ final class ManagedClustersTest {
     assertThat(ran.err()).isEmpty();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
       NoExecute  | []                                                             | 20m | true  | false

@@ -292,6 +292,7 @@ class ServiceControllersScenarioTest {
   }
 
   /** The kubelet grants a resize while no scheduler runs, so no scheduler can keep it from held CPUs. */
+  @Tag("slow")
   @Test
   void aReplicaReclaimsElsewhereIfTheKubeletHasGivenItsCpusToAResize() throws IOException {
     String uneven = "berth.io/simulated-stop-time: '1s,240s'";
@@ -380,6 +381,7 @@ class ServiceControllersScenarioTest {
     assertThat(outcome.starts("guest")).hasSize(isService ? 0 : 1);
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 8, -1, 11", "true, 8, -1, 11", "false, 8, 8, 15", "false, 7, -1,"})
   void aReplicaCountsOnceAgainstTheQuotaOfAnotherServiceAndTwiceAgainstALimit(boolean claims, int quota, int limit, Integer start)

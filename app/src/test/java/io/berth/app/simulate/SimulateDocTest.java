@@ -12,9 +12,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Every console block of the guides is run, and must say what the guide says. */
+@Tag("slow")
 class SimulateDocTest {
 
   private static final Path ROOT = Path.of("..");

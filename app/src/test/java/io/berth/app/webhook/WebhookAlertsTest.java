@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Records what {@code berth webhook} serves during its faults. Time is real here, so one scrape stands for minutes of a fault. */
+@Tag("slow")
 final class WebhookAlertsTest {
   private final FakeClusterEvents cluster = new FakeClusterEvents();
   private final ServingCertificate certificate = ServingCertificate.selfSigned(List.of("127.0.0.1"));
@@ -74,7 +75,6 @@ final class WebhookAlertsTest {
     recording.verify("certificate-expiring");
   }
 
-  @Tag("slow")
   @Test
   void aResizeCannotBeChecked() throws Exception {
     AlertRecording recording = AlertRecording.ofWebhook(certificate.notAfter().minus(Duration.ofDays(30)));

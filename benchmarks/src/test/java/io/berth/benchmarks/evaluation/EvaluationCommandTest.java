@@ -94,6 +94,7 @@ class EvaluationCommandTest {
     assertThat(made).doesNotHaveDuplicates().noneMatch(key -> key.contains(",false,1,"));
   }
 
+  @Tag("slow")
   @Test
   void aMissedClaimFailsTheHeadline() {
     assertThat(run("--headline")).isEqualTo(1);

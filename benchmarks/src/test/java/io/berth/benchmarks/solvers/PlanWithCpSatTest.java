@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code berth plan --solver cpsat}. This is the only module that has both the command and OR-Tools. */
+@Tag("slow")
 class PlanWithCpSatTest {
   private static String plan(String arguments) {
     var text = new StringWriter();
@@ -26,7 +27,6 @@ class PlanWithCpSatTest {
     assertThat(Files.readString(Path.of("../docs/features/solvers.md"))).contains(arguments + "\n" + plan("../" + arguments) + "```");
   }
 
-  @Tag("slow")
   @Test
   void plansWithSharedDevicesAreProven() {
     String arguments = "../app/src/test/resources/plan/shared-gpus.yaml --solver cpsat --time-limit 10m";

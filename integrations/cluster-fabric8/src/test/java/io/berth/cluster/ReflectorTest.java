@@ -184,6 +184,7 @@ final class ReflectorTest {
     assertThat(server.requestsSoFar()).filteredOn(r -> !r.contains("watch=true")).hasSize(1);
   }
 
+  @Tag("slow")
   @Test
   void aWatchThatIsAheadOfTheServerAfterAnOutageMakesAllKindsListAgain() throws InterruptedException {
     QueuedSink<Node> nodes = new QueuedSink<>();

@@ -63,6 +63,7 @@ class RememberedTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void soIsWhatHasBeenDerived() throws Exception {
     CelCompiler compiler = new CelCompiler(CelFeatures.STORED);

@@ -244,6 +244,7 @@ class WhatIfTest {
         .withMessageContaining("the values are east, west");
   }
 
+  @Tag("slow")
   @Test
   void threadsThatShareAClusterGetTheSameAnswer() {
     assertThat(IntStream.range(0, 4).parallel().mapToObj(i -> ZONES.loseZone("west").toJson()).distinct()).hasSize(1);

@@ -497,6 +497,7 @@ final class HandoverScenarioTest {
     assertThat(running()).containsExactly("llm-0");
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"false, 20", "true, 12"})
   void restartsNeitherEndNorRenewTheWaitForAController(boolean recoversAfterTenMinutes, int end) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 final class ExecPluginTest extends ConnectionFixture {
   private static final String VERSION = "client.authentication.k8s.io/v1";
 
@@ -50,7 +51,6 @@ final class ExecPluginTest extends ConnectionFixture {
     assertThat(server.last().authorization()).isEqualTo("Bearer t");
   }
 
-  @Tag("slow")
   @Test
   void aCertificateWithoutExpiryIsLoadedOnce() throws IOException {
     returns(Map.of("clientCertificateData", Identity.BOB.certificate(), "clientKeyData", Identity.BOB.key()));
@@ -106,7 +106,6 @@ final class ExecPluginTest extends ConnectionFixture {
     assertThat(call(client).authorization()).isEqualTo("Bearer new");
   }
 
-  @Tag("slow")
   @Test
   void thePluginGetsItsArgumentsVariablesAndCluster() throws IOException {
     returns(Map.of("token", "t"));
