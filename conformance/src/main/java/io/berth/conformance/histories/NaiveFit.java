@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -84,6 +85,7 @@ final class NaiveFit {
   /**
    * With the theme {@code waits}, a winner may start before the other winners of its node, if all of them fit once the leaving pods have
    * gone. {@link WaitsTheme} checks that no waiter starts late for it. After a change or fault, the room may not suffice for all equals.
+   * One of them starts then, as upstream; see {@code NomineeOrderScenarioTest.oneOfTwoEqualNomineesStartsIfAHigherPriorityLeavesRoomForOne}.
    */
   private boolean leavesNomineesTheirRoom(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
     if (themes.stream().noneMatch(WaitsTheme.Run.class::isInstance)) {
@@ -98,11 +100,15 @@ final class NaiveFit {
     if (own.stream().anyMatch(promise -> promise.has(Excuse.CHANGE) || promise.has(Excuse.FAULT) || promise.has(Excuse.RESTART))) {
       nominees.stream().filter(other -> other.priority() == pod.priority()).forEach(other -> leaving.add(other.uid()));
     }
-    boolean hasWaiter = evictions.held().stream().anyMatch(promise -> promise.room.victims().isEmpty()
+    boolean hasWaiter = evictions.held().stream().anyMatch(promise -> hasEvictedNobody(promise.room.request())
         && promise.room.winners().stream().anyMatch(winner -> winner.nodeName().equals(node.name())));
     List<PodInfo> counted = nominees.stream().filter(other -> !leaving.contains(other.uid())).toList();
     return !own.isEmpty() && hasWaiter && without(withNominees, leaving).objection(pod, node) == null
         && objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
+  }
+
+  private static boolean hasEvictedNobody(RoomRequest request) {
+    return request.isResumed() || request.victims().stream().allMatch(victim -> victim.pod().terminating());
   }
 
   /**

@@ -2,14 +2,12 @@ package io.berth.framework.disruption.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.refusals.Refusals;
-import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
@@ -31,7 +29,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -328,52 +325,8 @@ public final class HeldRoom {
         && job.arrivingOn(node).stream().anyMatch(old -> RoomTracker.latest(room.handle(), old.pod()) == null));
   }
 
-  /**
-   * Returns whether a preemptor may ignore a later nomination to its node, because one of the two pods waits for terminating pods instead of
-   * evicting. The later pod has left it its room. If each counted the other, both would wait until the last pod has gone.
-   */
-  public boolean waitsBefore(PodInfo nominated, PodInfo pod, String node) {
-    OpenReservation.Slot own = room.slotOf(pod);
-    OpenReservation.Slot later = own == null ? null : room.slotOf(nominated);
-    if (own == null || later == null || !own.placement.node().equals(node)) {
-      return false;
-    }
-    return (goesFirst(own, later) || waitAlike(own, later))
-        && (onlyWaits(later) || (onlyWaits(own) && nominated.priority() <= pod.priority()));
-  }
-
-  /**
-   * Returns the victims that a pod which only waits need not count beside these winners: those for which all of them wait. If the pod fits
-   * now, and beside the winners once those victims have gone, it delays none of them.
-   */
-  public List<PodInfo> goneBeforeAll(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
-    OpenReservation.Slot own = room.slotOf(pod);
-    if (own == null || !own.placement.node().equals(node.name()) || !onlyWaits(own)) {
-      return List.of();
-    }
-    return node.pods().stream().filter(other -> room.isLeaving(other) && winners.stream().allMatch(winner -> isVictimOf(winner, other)))
-        .toList();
-  }
-
-  private boolean isVictimOf(PodInfo winner, PodInfo pod) {
-    OpenReservation.Slot slot = room.slotOf(winner);
-    return slot != null && slot.reservation.request().victims().stream().anyMatch(victim -> victim.pod().uid().equals(pod.uid()));
-  }
-
-  /** Equals that await the same pods, as after a restart, have no order. Each starts as soon as it fits. */
-  private boolean waitAlike(OpenReservation.Slot one, OpenReservation.Slot other) {
-    return one.pod().priority() == other.pod().priority() && onlyWaits(one) && onlyWaits(other) && awaitedBy(one).equals(awaitedBy(other));
-  }
-
-  private static Set<String> awaitedBy(OpenReservation.Slot slot) {
-    return slot.reservation.request().awaited().stream().map(PodInfo::uid).collect(Collectors.toSet());
-  }
-
-  private boolean onlyWaits(OpenReservation.Slot slot) {
-    RoomRequest request = slot.reservation.request();
-    return room.handle().featureGates().enabled(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS) && request.cause().isPreemption()
-        && request.victims().isEmpty() && request.placements().size() == 1
-        && QueueVictims.of(room.handle()).searchFor(slot.pod()).isEmpty();
+  public NomineeOrder nomineeOrder() {
+    return room.nomineeOrder;
   }
 
   /** Returns whether the pod may use a job's room in the present search. */
@@ -495,7 +448,7 @@ public final class HeldRoom {
   }
 
   /** Returns whether the first slot is that of a preemptor which asked before the other's request. */
-  private static boolean goesFirst(OpenReservation.Slot preemptor, OpenReservation.Slot other) {
+  static boolean goesFirst(OpenReservation.Slot preemptor, OpenReservation.Slot other) {
     return !preemptor.reservation.isExclusive() && preemptor.reservation.number < other.reservation.number;
   }
 

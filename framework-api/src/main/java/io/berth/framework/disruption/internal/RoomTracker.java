@@ -68,6 +68,7 @@ public final class RoomTracker implements RoomService {
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
   final LeavingPods victims = new LeavingPods(this::handle);
+  final NomineeOrder nomineeOrder = new NomineeOrder(this);
   final Brake brake;
   final WinnerBrake winnerBrake;
   final List<KeptPlaces> keptPlaces = new ArrayList<>();
@@ -243,8 +244,10 @@ public final class RoomTracker implements RoomService {
     if (held.opensPlanInsteadOf(request)) {
       return new Opening.Refused(FITS_BESIDE_PLAN, null);
     }
-    Handle handle = profiles.apply(request.placements().get(0).pod().schedulerName());
-    var reservation = new OpenReservation(this, request, listener, handle, manager, nextNumber++);
+    RoomRequest.Placement first = request.placements().get(0);
+    Handle handle = profiles.apply(first.pod().schedulerName());
+    long number = numberAfter(request.cause().isPreemption() ? nomineeOrder.resumedWaitOf(first.pod()) : null, first.node());
+    var reservation = new OpenReservation(this, request, listener, handle, manager, number);
     Snapshot snapshot = handle.planning().currentSnapshot();
     reservation.blame.noteNeighbours(snapshot);
     if (manager == Manager.SERVICE) {
@@ -267,6 +270,11 @@ public final class RoomTracker implements RoomService {
     }
     start(handle, reservation, () -> {});
     return new Opening.Opened(reservation);
+  }
+
+  /** A request that continues an earlier one on the same node keeps its position. */
+  private long numberAfter(OpenReservation.@Nullable Slot earlier, String node) {
+    return earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
   }
 
   /** The highest priority goes first, so that each winner sees the devices that are held for the others. */
@@ -310,8 +318,7 @@ public final class RoomTracker implements RoomService {
     }
     supersede(pod);
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
-    long number = earlier != null && earlier.placement.node().equals(node) ? earlier.reservation.number : nextNumber++;
-    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Manager.POD, number);
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Manager.POD, numberAfter(earlier, node));
     reservation.blame.noteNeighbours(handle.snapshot());
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {

@@ -44,9 +44,10 @@ final class SpareResources {
 
   /** Returns a test for the nodes on which the pod may fit. No room is held against a system-critical pod. */
   Predicate<NodeInfo> mayFit(PodInfo pod) {
-    if (pod.isSystemCritical()) {
-      return node -> true;
-    }
+    return pod.isSystemCritical() ? node -> true : hasResourcesFor(pod);
+  }
+
+  Predicate<NodeInfo> hasResourcesFor(PodInfo pod) {
     Resources wanted = pod.resources().incoming();
     List<ResourceName> names = wanted.names().stream().filter(name -> kinds.checksAmountOf(name, pod)).toList();
     return node -> hasRoom(node, wanted, names);

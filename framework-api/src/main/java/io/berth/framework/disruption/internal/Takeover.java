@@ -206,7 +206,7 @@ public final class Takeover {
 
   private List<Nominee> nominees(Collection<PodInfo> pods) {
     List<PodInfo> nominated = pods.stream().filter(this::isNominee)
-        .sorted(Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(PodInfo::key)).toList();
+        .sorted(Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(room.nomineeOrder.afterRestart())).toList();
     var snapshot = handle.planning().currentSnapshot();
     return nominated.stream().flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nominatedNodeName())).map(node -> new Nominee(pod, node,
         node.pods().stream().filter(other -> Evictor.isEvicted(other) || room.isLeaving(other)).toList(),

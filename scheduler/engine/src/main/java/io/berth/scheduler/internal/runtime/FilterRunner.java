@@ -217,7 +217,7 @@ final class FilterRunner {
     CycleState stateBeside = state.copy();
     NodeInfo.Edit edit = node.edit();
     List<PodInfo> winners = Stream.concat(nominated.stream(), holds.stream().map(RoomFilter::winnerOf)).toList();
-    room.goneBeforeAll(winners, pod, node).forEach(edit::remove); // plugins still count their devices, which the pod must not get
+    room.goneAtLastStart(winners, pod, node).forEach(edit::remove); // plugins still count their devices, which the pod must not get
     for (PodInfo other : winners) {
       edit.add(other);
       Status status = extensions.addPod(stateBeside, pod, other, edit.view());

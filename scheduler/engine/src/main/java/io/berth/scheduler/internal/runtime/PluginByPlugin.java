@@ -133,6 +133,7 @@ public final class PluginByPlugin {
   private Status beside(List<PodInfo> nominated, FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {
     NodeInfo.Edit edit = node.edit();
     CycleState copy = state.copy();
+    room.goneAtLastStart(nominated, pod, node).forEach(edit::remove);
     for (PodInfo other : nominated) {
       edit.add(other);
       Status status = extensions.addPod(copy, pod, other, edit.view());

@@ -84,12 +84,12 @@ public final class RoomFilter {
 
   /** Returns whether the pod's cycle may ignore a nomination, because it takes the room of its own predecessor, or has waited there first. */
   boolean passes(PodInfo nominated, PodInfo pod, NodeInfo node) {
-    return !isSearching() && (held.replacesBefore(nominated, pod, node.name()) || held.waitsBefore(nominated, pod, node.name()));
+    return !isSearching() && (held.replacesBefore(nominated, pod, node.name()) || held.nomineeOrder().ignores(pod, nominated, node.name()));
   }
 
   /** Returns the pods of the node that the pod's cycle need not count together with these winners. */
-  List<PodInfo> goneBeforeAll(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
-    return isSearching() ? List.of() : held.goneBeforeAll(winners, pod, node);
+  List<PodInfo> goneAtLastStart(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
+    return isSearching() ? List.of() : held.nomineeOrder().goneAtLastStart(winners, pod, node);
   }
 
   static PodInfo winnerOf(RoomHold request) {
