@@ -13,10 +13,11 @@ GATE = '--feature-gates=PreemptionWaitsForTerminatingPods=true'
 OPSCHE = Path(__file__).resolve().parents[3] / 'examples/config/opsche.yaml'
 
 
-def spread(world, per_node, each=None):
+def spread(world, per_node, each=None, shuffled=True):
     """Returns the nodes of workloads with `each` replicas, or of a single workload, which together have so many pods on every node."""
     slots = world.nodes * per_node
-    world.random.shuffle(slots)
+    if shuffled:
+        world.random.shuffle(slots)
     each = each or len(slots)
     return [slots[i:i + each] for i in range(0, len(slots), each)]
 
@@ -45,7 +46,7 @@ def rolled_out(replicas, may_evict=0):
     return faults
 
 
-def full_gpu_cluster(nodes, strategy=USUAL, each=4, claims=False, serving=4, job_gpus=4):
+def full_gpu_cluster(nodes, strategy=USUAL, each=4, claims=False, serving=4, job_gpus=4, apart=False):
     """Services have some of each node's eight GPUs, which is their quota. Ten teams train on the rest, and more jobs wait.
 
     Returns the world, and the next revisions of the services.
@@ -53,8 +54,13 @@ def full_gpu_cluster(nodes, strategy=USUAL, each=4, claims=False, serving=4, job
     world = World(nodes, 128, 8, claims, 'berth')
     world.queue('serving', serving * nodes)
     teams = [world.queue(f'team{i}', (8 - serving) * nodes // 10) for i in range(10)]
-    revisions = [world.deployment(f'svc{i}', part, world.template(f'svc{i}', 8000, 1, 125, 'serving'), strategy, 1)
-                 for i, part in enumerate(spread(world, serving, each))]
+    revisions = []
+    for i, part in enumerate(spread(world, serving, each, shuffled=not apart)):
+        template = world.template(f'svc{i}', 8000, 1, 125, 'serving')
+        if apart:
+            term = {'topologyKey': 'kubernetes.io/hostname', 'labelSelector': {'matchLabels': {'app': f'svc{i}'}}}
+            template['spec']['affinity'] = {'podAntiAffinity': {'requiredDuringSchedulingIgnoredDuringExecution': [term]}}
+        revisions.append(world.deployment(f'svc{i}', part, template, strategy, 1))
     for i, node in enumerate(world.nodes * ((8 - serving) // job_gpus)):
         world.run_job(f'run{i}', teams[i % 10], job_gpus, node)
     world.step(1, create=[world.job(f'wait{i}', teams[i % 10], world.random.choice([1, 1, 2, 4])) for i in range(nodes // 5)])
@@ -66,6 +72,13 @@ def gpu_rollout(nodes, strategy=USUAL, each=None, claims=False):
     world.step(START, apply=revisions)
     if strategy == RECREATE:
         world.until = 60
+    return world, rolled_out(4 * nodes)
+
+
+def rollouts_apart(nodes):
+    """No two replicas of a service may share a node, so their holds also close topology domains."""
+    world, revisions = full_gpu_cluster(nodes, apart=True)
+    world.step(START, apply=revisions)
     return world, rolled_out(4 * nodes)
 
 
@@ -231,6 +244,7 @@ def namespace_deleted(nodes):
 STORIES = {
     'many-rollouts': (1000, partial(gpu_rollout, each=4)),
     'many-rollouts-claims': (300, partial(gpu_rollout, each=4, claims=True)),
+    'many-rollouts-apart': (1000, rollouts_apart),
     'big-rollout': (1000, gpu_rollout),
     'big-rollout-claims': (300, partial(gpu_rollout, claims=True)),
     'big-recreate': (1000, partial(gpu_rollout, strategy=RECREATE)),

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HeldNodes {
   /** Pods with equal values are kept off the same nodes. */
-  private record Need(List<JobRoom> holds, Resources requests, boolean devices, String ownNode) {}
+  private record Need(Set<JobRoom> holds, Resources requests, boolean devices, String ownNode) {}
 
   private final HeldRoom holds;
   private final List<SnapshotNode> nodes;
@@ -38,7 +38,7 @@ final class HeldNodes {
     if (against.isEmpty()) {
       return given;
     }
-    var need = new Need(against, pod.requests(), !pod.devices().demands().isEmpty(), holds.ownNode(pod.arriving()));
+    var need = new Need(Set.copyOf(against), pod.requests(), !pod.devices().demands().isEmpty(), holds.ownNode(pod.arriving()));
     Set<String> open = openByNeed.computeIfAbsent(need,
         absent -> nodes.stream().filter(node -> isOpen(node, need)).map(SnapshotNode::name).collect(Collectors.toSet()));
     if (open.size() == nodes.size()) {
@@ -53,8 +53,8 @@ final class HeldNodes {
     return pod.info().nodeName().isEmpty() ? against.get() : holds.withoutLastResort(against);
   }
 
-  private static boolean isOpen(SnapshotNode node, Need need) {
-    List<JobRoom> here = need.holds.stream().filter(hold -> !hold.arrivingOn(node.name()).isEmpty()).toList();
+  private boolean isOpen(SnapshotNode node, Need need) {
+    List<JobRoom> here = holds.allOn(node.name(), JobRoom.class).stream().filter(need.holds::contains).toList();
     if (here.isEmpty() || node.name().equals(need.ownNode)) {
       return true;
     }

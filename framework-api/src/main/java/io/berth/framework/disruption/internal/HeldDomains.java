@@ -7,6 +7,7 @@ import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,14 +35,22 @@ public final class HeldDomains {
     this.namespaces = NamespaceLabels.of(room.handle());
     this.pod = pod;
     this.snapshot = snapshot;
-    List<JobRoom> jobs = held.jobsAgainst(pod);
-    for (RoomHold hold : held.closingDomainsTo(pod)) {
-      if (hold instanceof OpenReservation.Slot slot && !ignored.test(slot.pod().uid()) && appliesTo(slot, pod)) {
+    List<JobRoom> jobs = closingAmong(held.jobsClosingDomainsTo(pod));
+    if (held.shortcutCheck().isOn()) {
+      held.shortcutCheck().expectSame("the holds that close domains to pod " + pod.key(), jobs, () -> closingAmong(held.jobsAgainst(pod)));
+    }
+    for (OpenReservation.Slot slot : held.winnersClosingDomainsTo(pod)) {
+      if (!ignored.test(slot.pod().uid()) && appliesTo(slot, pod)) {
         closeForWinner(slot);
-      } else if (jobs.contains(hold)) {
-        hold.arriving().forEach(member -> closeAround(member, hold));
       }
     }
+    jobs.forEach(job -> job.arriving().forEach(member -> closeAround(member, job)));
+  }
+
+  /** Returns the holds that close any domain, in their order of precedence. */
+  private List<JobRoom> closingAmong(List<JobRoom> jobs) {
+    return jobs.stream().filter(job -> job.arriving().stream().anyMatch(member -> closedKeys(member.pod(), job).findAny().isPresent()))
+        .sorted(Comparator.comparing(RoomHold::kind)).toList();
   }
 
   /** A preemptor's domains are held against the same priorities as its node. */
@@ -92,11 +101,14 @@ public final class HeldDomains {
 
   private void closeAround(RoomRequest.Placement arriving, RoomHold hold) {
     NodeInfo node = snapshot.node(arriving.node());
-    PodInfo holder = arriving.pod();
+    closedKeys(arriving.pod(), hold).forEach(key -> close(key, node, hold));
+  }
+
+  private Stream<String> closedKeys(PodInfo holder, RoomHold hold) {
     // The replicas of a workload preempt side by side, since their dry runs count each other.
     boolean isReplica = hold.isOfSinglePreemptor() && holder.topologySpreadConstraints().equals(pod.topologySpreadConstraints());
-    Stream.of(isReplica ? Stream.<String>empty() : spreadKeys(holder, pod), antiAffinityKeys(holder, pod), antiAffinityKeys(pod, holder))
-        .flatMap(keys -> keys).forEach(key -> close(key, node, hold));
+    Stream<String> antiAffinity = Stream.concat(antiAffinityKeys(holder, pod), antiAffinityKeys(pod, holder));
+    return isReplica ? antiAffinity : Stream.concat(spreadKeys(holder, pod), antiAffinity);
   }
 
   /**

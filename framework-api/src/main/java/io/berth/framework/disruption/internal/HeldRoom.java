@@ -12,7 +12,6 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -65,6 +64,8 @@ public final class HeldRoom {
   private final Map<String, List<RoomHold>> byNode = new HashMap<>();
   private final List<JobRoom> jobs = new CopyOnWriteArrayList<>();
   private final HoldSamples samples = new HoldSamples();
+  /** It is kept from its first use on, since many clusters have no rules about other pods. */
+  private @Nullable HoldsByLabel byLabel;
   /** The slots of reclaims and plans, oldest first. */
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   /** The slots of preemptors whose victims have higher priorities than they. */
@@ -208,6 +209,9 @@ public final class HeldRoom {
     if (hold instanceof JobRoom job) {
       jobs.add(job);
       samples.add(job);
+      if (byLabel != null) {
+        byLabel.add(job);
+      }
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.put(slot.pod().uid(), slot);
       if (slot.reservation.isExclusive() && !slot.isResize()) {
@@ -231,6 +235,9 @@ public final class HeldRoom {
     if (hold instanceof JobRoom job) {
       jobs.remove(job);
       samples.remove(job);
+      if (byLabel != null) {
+        byLabel.remove(job);
+      }
       retryKeptOut(job);
     } else if (hold instanceof OpenReservation.Slot slot) {
       byWinner.remove(slot.pod().uid(), slot);
@@ -538,10 +545,18 @@ public final class HeldRoom {
     return hasRules && !view.assumes(Assumption.EMPTY_CLUSTER);
   }
 
-  /** Returns those holds in their order of precedence. */
-  List<RoomHold> closingDomainsTo(PodInfo pod) {
-    Stream<RoomHold> holds = pod.hasRequiredAntiAffinity() ? Stream.concat(holdingDomains.stream(), jobs.stream()) : withRules.stream();
-    return holds.sorted(Comparator.comparing(RoomHold::kind)).toList();
+  /** Returns those of the winners, oldest first. */
+  List<OpenReservation.Slot> winnersClosingDomainsTo(PodInfo pod) {
+    return holdingDomains.stream().filter(slot -> pod.hasRequiredAntiAffinity() || withRules.contains(slot)).toList();
+  }
+
+  /** Returns those of the {@link #jobsAgainst} the pod, oldest first. */
+  List<JobRoom> jobsClosingDomainsTo(PodInfo pod) {
+    if (byLabel == null) {
+      byLabel = new HoldsByLabel();
+      jobs.forEach(byLabel::add);
+    }
+    return jobs.isEmpty() ? List.of() : byLabel.relatedTo(pod, ownersOf(pod), job -> isAgainst(job, pod));
   }
 
   /**

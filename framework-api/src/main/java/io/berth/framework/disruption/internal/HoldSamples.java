@@ -55,6 +55,10 @@ public final class HoldSamples {
     }
   }
 
+  int audiences() {
+    return holds.size();
+  }
+
   /** Returns the samples for a pod with these {@linkplain HeldRoom#ownersOf owners}. */
   public Samples of(List<String> owners) {
     Set<Audience> own = new LinkedHashSet<>();

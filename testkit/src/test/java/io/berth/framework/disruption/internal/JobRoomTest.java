@@ -1,5 +1,7 @@
 package io.berth.framework.disruption.internal;
 
+import static io.berth.testkit.AffinityKind.REQUIRED;
+import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +11,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.testkit.PodFixture;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -20,7 +23,11 @@ class JobRoomTest {
   private final PodInfo other = pod("other").info();
 
   private JobRoom holdWith(JobRoom.Access access) {
-    var view = new JobHold("pod default/job", List.of(new RoomRequest.Placement(pod("job").info(), "n1", false)), List.of(), null);
+    return holdFor(pod("job"), access);
+  }
+
+  private JobRoom holdFor(PodFixture job, JobRoom.Access access) {
+    var view = new JobHold("pod default/job", List.of(new RoomRequest.Placement(job.info(), "n1", false)), List.of(), null);
     var hold = new JobRoom("Test", view, List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY), pod -> access);
     held.put(null, hold);
     return hold;
@@ -64,5 +71,21 @@ class JobRoomTest {
 
     assertThat(held.jobsOn("n1", other)).isEmpty();
     assertThat(bench.handle.activated()).containsExactly(other);
+  }
+
+  @Test
+  void onlyTheHoldsThatARuleLinksToAPodMayCloseDomainsToIt() {
+    PodInfo web = pod("web").label("app", "web").podAntiAffinityIn("app", "zone", REQUIRED, "db").info();
+    JobRoom avoided = holdFor(pod("db").label("app", "db"), JobRoom.Access.CLOSED);
+    assertThat(held.jobsClosingDomainsTo(web)).containsExactly(avoided);
+
+    JobRoom avoiding = holdFor(pod("a").podAntiAffinityIn("app", "zone", REQUIRED, "web"), JobRoom.Access.CLOSED);
+    JobRoom avoidingAll = holdFor(pod("b").podAntiAffinityExists("app", "zone", REQUIRED), JobRoom.Access.CLOSED);
+    JobRoom spread = holdFor(pod("c").spreadConstraint(1, "zone", "DoNotSchedule", matching("app", "web")), JobRoom.Access.CLOSED);
+    holdFor(pod("unrelated").label("app", "mail").podAntiAffinityIn("app", "zone", REQUIRED, "mail"), JobRoom.Access.CLOSED);
+    holdFor(pod("open").label("app", "db"), JobRoom.Access.OPEN);
+    held.end(avoided, "the job has started");
+
+    assertThat(held.jobsClosingDomainsTo(web)).containsExactly(avoiding, avoidingAll, spread);
   }
 }
