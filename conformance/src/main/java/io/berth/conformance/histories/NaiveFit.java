@@ -103,8 +103,10 @@ final class NaiveFit {
     boolean hasWaiter = evictions.held().stream().anyMatch(promise -> hasEvictedNobody(promise.room.request())
         && promise.room.winners().stream().anyMatch(winner -> winner.nodeName().equals(node.name())));
     List<PodInfo> counted = nominees.stream().filter(other -> !leaving.contains(other.uid())).toList();
+    // That theme only says which pods may be evicted, and this placement evicts none.
+    var ofRoom = new NaiveFit(themes.stream().filter(theme -> !(theme instanceof PreemptionRun)).toList());
     return !own.isEmpty() && hasWaiter && without(withNominees, leaving).objection(pod, node) == null
-        && objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
+        && ofRoom.objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
   }
 
   private static boolean hasEvictedNobody(RoomRequest request) {

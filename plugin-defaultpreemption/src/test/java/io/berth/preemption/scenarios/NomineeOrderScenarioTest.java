@@ -115,6 +115,20 @@ class NomineeOrderScenarioTest {
         .run();
   }
 
+  /** An earlier scheduler has nominated both pods, and has crashed before it could evict for one of them. */
+  @Test
+  void aResumedNomineeDoesNotTakeRoomThatSufficesForOnlyOneOfTwo() {
+    fullNodes(true, 4).running(old("victim", 2, 30).priority(-1))
+        .when("the scheduler crashes", stage -> stage.crashScheduler())
+        .arrives(pod("one").cpu("2").priority(9).nominatedNodeName("n1"),
+            pod("two").cpu("2").priority(9).nominatedNodeName("n1"))
+        .when("the scheduler starts", stage -> stage.startScheduler()).after(MOMENT)
+        .then(stage -> assertThat(stage.pod("one")).isNominatedTo("n1").evictsExactly("victim"))
+        .after(Duration.ofSeconds(40))
+        .then(stage -> Stream.of("one", "two").forEach(name -> assertThat(stage.pod(name)).isOn("n1")))
+        .run();
+  }
+
   /** Without the gate, the two preempt as in kube-scheduler. There too, they do not keep each other out of the room that is left. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a pod waits for one CPU that is free in 30 s. A higher priority then evicts a pod with three CPUs and a grace period of ten
  * minutes. If it needs three CPUs, the first pod starts after 30 s. If it needs four, the first pod has lost its room.
  *
- * <p>After a restart, the cluster does not show for which nominee a pod was evicted, so all of them count as waiting.
+ * <p>After a restart, the cluster does not show for which nominee a pod was evicted, so all of them count as waiting. Their order is
+ * a guess, so the first rule ignores none for which the room does not suffice.
  */
 public final class NomineeOrder {
   private final RoomTracker room;
@@ -36,7 +37,7 @@ public final class NomineeOrder {
   public boolean ignores(PodInfo pod, PodInfo nominee, String node) {
     OpenReservation.Slot own = slotOn(node, pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(nominee);
-    if (own == null || later == null || !HeldRoom.goesFirst(own, later)) {
+    if (own == null || later == null || later.isOverbooked || !HeldRoom.goesFirst(own, later)) {
       return false;
     }
     if (nominee.priority() > pod.priority()) {

@@ -68,6 +68,8 @@ final class OpenReservation implements Reservation {
     boolean wasAssumed;
     /** True if a cycle of the winner has ended since the request was opened. */
     boolean attempted;
+    /** True if a {@link Takeover} has found that the leaving pods do not free enough for the winner, beside the other nominees. */
+    boolean isOverbooked;
     /** The winner as the watch last showed it: a pending pod can be resized or relabelled. */
     PodInfo current;
 

@@ -176,6 +176,9 @@ public final class Takeover {
         fits && (evictedByService || gangWaits || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);
     room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Manager.SERVICE : Manager.POD);
+    if (!fits) {
+      rest.stream().flatMap(nominee -> Stream.ofNullable(room.slotOf(nominee.pod))).forEach(slot -> slot.isOverbooked = true);
+    }
   }
 
   /** Preemption clears the nomination of a pod whose node is unresolvable, as every node is at a queue's limit. */
