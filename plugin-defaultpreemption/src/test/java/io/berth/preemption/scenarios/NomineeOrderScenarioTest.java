@@ -62,8 +62,9 @@ class NomineeOrderScenarioTest {
     int longestGrace = restarts ? 80 : 600; // after a restart, a pod may preempt instead of waiting beside a much slower one
     Scenario scenario = fullNodes(true, 1 + 2 * evicts.size()).running(old("quick", 1, 20));
     for (int i = 0; i < evicts.size(); i++) {
-      scenario = scenario.running(evicts.get(i) ? old("old" + i, 2, random.nextInt(50, longestGrace)).priority(random.nextBoolean() ? 5 : 20)
-          : old("old" + i, 2, random.nextInt(50, 80)));
+      scenario =
+          scenario.running(evicts.get(i) ? old("old" + i, 2, random.nextInt(50, longestGrace)).priority(random.nextBoolean() ? 5 : 20)
+              : old("old" + i, 2, random.nextInt(50, 80)));
     }
     scenario = scenario.when("the quick pod is deleted", stage -> stage.delete("quick")).arrives(pod("first").cpu("1").priority(9));
     List<String> evictors = new ArrayList<>();
