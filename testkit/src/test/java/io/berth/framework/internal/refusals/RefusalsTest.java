@@ -38,7 +38,8 @@ class RefusalsTest {
 
     assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false))
         .isEqualTo(
-            "The job does not fit now. Queue vision has its share. 0/2 nodes are available. reclaim: above its share, plan: no move helps");
+            "The job does not fit now. Queue vision has its share. Details: 0/2 nodes are available."
+                + " reclaim: above its share, plan: no move helps");
     assertThat(refusals.reasonOf(pod).fields()).containsEntry("kind", "AboveShare");
   }
 
