@@ -166,6 +166,70 @@ class AffordableAlternativesScenarioTest {
         });
   }
 
+  @ParameterizedTest(name = "{0} members, {1} fast GPUs or else {2} slow ones, {3} victims")
+  @CsvSource({"1, 1, 2, 2", "1, 1, 2, 1", "1, 2, 3, 3", "2, 1, 2, 4", "2, 1, 2, 1"})
+  void aJobPreemptsToAffordTheOnlyAlternativeThatItCanGet(int members, int fast, int slow, int victims) throws IOException {
+    int limit = members * slow;
+    GpuStory story = choosing("count: " + fast + ", " + FAST, "count: " + slow + ", " + SLOW).node(0, "").add(slice("n0", 9, ""))
+        .queue("a", limit, limit, "").at("0s", job("owner", "c", 0).claim("fast"))
+        .at("10s", job("low", "a", 1).pods(victims).priority("best-effort")).at("1h", me(members));
+
+    assertThat(Stream.of(GpuOutcome.of(story, "62m", folder), GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "62m", folder)))
+        .allSatisfy(outcome -> {
+          assertThat(outcome.starts("me")).hasSize(members).containsOnly(60);
+          assertThat(outcome.minutes("preempted", "low")).hasSize(victims);
+          assertThat(usage(outcome)).isEqualTo(limit);
+        });
+  }
+
+  @ParameterizedTest(name = "the fast GPU is used by queue {0}")
+  @CsvSource({"b, 2", "a, 3"})
+  void aJobEvictsNothingIfALeavingPodMakesTheFreeAlternativeAffordable(String queue, int limit) throws IOException {
+    GpuStory story = choosing(FAST, "count: 2, " + SLOW).node(0, "").add(slice("n0", 4, "")).queue("a", limit, limit, "")
+        .at("0s", job("user", queue, 0).claim("fast").priority("best-effort")).at("10s", job("other", "a", 1))
+        .step("1h", "delete: job/other").at("3601s", me(1));
+
+    assertThat(Stream.of(GpuOutcome.of(story, "62m", folder), GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "62m", folder)))
+        .allSatisfy(outcome -> {
+          assertThat(outcome.starts("me")).containsExactly(60);
+          assertThat(usage(outcome)).isEqualTo(limit);
+          assertThat(outcome.minutes("preempted", "user")).isEmpty();
+        });
+  }
+
+  @Test
+  void aJobThatCanStartDoesNotWaitToAffordMore() throws IOException {
+    GpuStory story = choosing("count: 2", "count: 1").node(8, "").queue("a", 2, 2, "").at("0s", job("other", "a", 1))
+        .step("50s", "delete: job/other").at("51s", me(1));
+
+    assertThat(GpuOutcome.of(story, "2m", folder).starts("me")).containsExactly(0);
+  }
+
+  @ParameterizedTest(name = "the first has alternatives: {0}, class of the second: {1}")
+  @CsvSource({"true, train", "true, build", "false, build"})
+  void nomineesShareTheSpareGpusAfterARestart(boolean hasAlternatives, String priority) throws IOException {
+    Work first = hasAlternatives ? job("first", "a", 0).claim("either") : job("first", "a", 4);
+    GpuStory story = choosing("count: 4", "count: 1").node(8, "").queue("a", 5, 5, "").at("0s", job("victim", "b", 4).pods(2))
+        .at("1h", first).at("3605s", me(1).pods(4).priority(priority)); // four pods raise the share to five
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "62m", folder);
+
+    assertThat(Stream.of("first", "me")).allSatisfy(name -> {
+      assertThat(outcome.starts(name)).containsOnly(60);
+      assertThat(outcome.report().get("timeline").toString()).contains("a resumed reclaim for default/" + name);
+    });
+    assertThat(usage(outcome)).isEqualTo(5);
+  }
+
+  @ParameterizedTest(name = "limit {0}")
+  @CsvSource({"3, 3", "2, 0"})
+  void oneClaimOfAPodTakesAllSpareGpusIfTheOtherNeedsNone(int limit, int gpus) throws IOException {
+    GpuStory story = choosing(FAST, "count: 2, " + SLOW).node(0, "").add(slice("n0", 5, "")).queue("a", limit, limit, "")
+        .alternatives("other", "deviceClassName: gpu, " + FAST, "deviceClassName: gpu, count: 2, " + SLOW).at("0s", me(1).claim("other"));
+
+    assertThat(usage(GpuOutcome.of(story, "1m", folder))).isEqualTo(gpus);
+  }
+
   static IntStream seeds() {
     return IntStream.rangeClosed(1, Sweep.share(Integer.getInteger("alternatives.runs", 100)));
   }

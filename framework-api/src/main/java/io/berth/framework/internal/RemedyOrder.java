@@ -63,7 +63,7 @@ public final class RemedyOrder {
     beforeCycle.forEach(Runnable::run);
   }
 
-  /** Adds an action for each pod that is taken from the scheduling queue, before its cycle or that of its gang. */
+  /** Adds an action that runs before the cycle of a pod or its gang, and before its nomination is resumed after a restart. */
   public void beforeEachAttempt(Consumer<PodInfo> action) {
     beforeAttempt = beforeAttempt.andThen(action);
   }

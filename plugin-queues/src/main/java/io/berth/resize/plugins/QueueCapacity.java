@@ -273,12 +273,12 @@ public final class QueueCapacity
         ResourceKind.DEVICE_CLASSES, ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS);
   }
 
-  /** Writes off the pods of lost nodes and restricts the alternatives of nominated pods, as the previous scheduler had. */
+  /** Writes off the pods of lost nodes, as the previous scheduler had. Nominees have their smallest alternatives until resumed. */
   @Override
   public void start() {
     queues.lost().review();
-    List.copyOf(queues.pending().podKeys()).stream().flatMap(key -> Stream.ofNullable(handle.pod(key))).filter(this::isNominated)
-        .forEach(limits.remedies()::fitAlternatives);
+    queues.alternatives().keepToSmallest(
+        queues.pending().podKeys().stream().flatMap(key -> Stream.ofNullable(handle.pod(key))).filter(this::isNominated).toList());
   }
 
   /** A nominated pod passes, because only a failed cycle releases the node's room that its nomination holds. */

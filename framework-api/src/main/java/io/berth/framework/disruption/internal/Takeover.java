@@ -10,6 +10,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
@@ -147,6 +148,7 @@ public final class Takeover {
   }
 
   private void resumeJob(List<Nominee> job) {
+    RemedyOrder.of(handle).attemptBegins(job.get(0).pod);
     List<PodInfo> leaving = job.stream().flatMap(nominee -> nominee.leaving().stream()).distinct().toList();
     List<PodInfo> placed = job.stream().map(nominee -> nominee.pod.withNodeName(nominee.node.name())).toList();
     List<PodInfo> awaited = new ArrayList<>(leaving);

@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.accounting;
 
+import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.gpus.AllowedAlternatives;
@@ -14,10 +15,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the claims of a waiting job to the alternatives that its queues can afford.
@@ -31,11 +34,13 @@ import java.util.stream.Stream;
  * outdated ceiling can only delay a pod: Filter still compares the charge with the bounds.
  */
 public final class ClaimAlternatives implements AllowedAlternatives.Rule {
+  private final Handle handle;
   private final SchedulerQueues queues;
   private final HeldRoom held;
   private final ClaimCeilings ceilings;
 
-  ClaimAlternatives(SchedulerQueues queues, HeldRoom held) {
+  ClaimAlternatives(Handle handle, SchedulerQueues queues, HeldRoom held) {
+    this.handle = handle;
     this.queues = queues;
     this.held = held;
     this.ceilings = queues.accounting().ceilings();
@@ -62,10 +67,21 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     return !openClaimsOf(pods).isEmpty();
   }
 
+  /** Returns the ceilings of these pending pods that can still change. */
+  public List<BigDecimal> openCeilingsOf(List<PodInfo> pods) {
+    return openClaimsOf(pods).stream().flatMap(claim -> ceilings.of(claim).stream()).toList();
+  }
+
+  /** Returns the pod's job if it has ceilings that can still change, or else {@code null}. */
+  public @Nullable PendingJob restrictedJobOf(PodInfo pod) {
+    PendingJob job = ceilings.mayBeNeeded() ? queues.pending().of(pod) : null;
+    return job == null || openCeilingsOf(job.core()).isEmpty() ? null : job;
+  }
+
   /**
    * Divides the GPUs that the bounds leave beyond the least demand of the pod's job among its requests.
    *
-   * @param fitsFreely tests whether a gang can start without ceilings. One member may then take more than its part, since others need less
+   * @param fitsFreely tests whether the job can start with its present ceilings. One claim may exceed its part if others need less
    */
   public void fitToBounds(PodInfo pod, Predicate<PendingJob> fitsFreely) {
     if (!ceilings.mayBeNeeded()) {
@@ -82,14 +98,44 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     if (spare.compareTo(span) >= 0 || (spare.signum() > 0 && job.core().size() > 1 && fitsFreely.test(job))) {
       return;
     }
-    set(claims, claim -> ceilings.dividing(spare, span, claim));
+    Function<String, List<BigDecimal>> evenly = claim -> ceilings.dividing(spare, span, claim);
+    set(claims, evenly);
+    boolean hasOtherDivisions = spare.signum() > 0 && job.members().size() == 1 && claims.size() > 1;
+    if (hasOtherDivisions && !fitsFreely.test(job) && !giveAllToOne(claims, spare, () -> fitsFreely.test(job))) {
+      set(claims, evenly);
+    }
+  }
+
+  /** Gives the spare GPUs to each claim of a pod in turn, until the pod fits. Returns whether it does. */
+  private boolean giveAllToOne(List<String> claims, BigDecimal spare, BooleanSupplier fits) {
+    for (String chosen : claims) {
+      set(claims, claim -> claim.equals(chosen) ? ceilings.dividing(spare, ceilings.spanOf(claim), claim) : ceilings.lowestOf(claim));
+      if (fits.getAsBoolean()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private Optional<BigDecimal> spareGpusOf(PendingJob job) {
     CapacityCheck capacity = queues.planned().newCapacityCheck();
+    nomineesResumedAfter(job).forEach(capacity::assume);
     return job.core().stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
         .flatMap(member -> capacity.gpusLeftFor(member).stream()).reduce(BigDecimal::min)
         .map(left -> left.subtract(job.demand().get(QueueResource.GPU)).max(BigDecimal.ZERO));
+  }
+
+  /** After a restart, the queues reserve room for one nominated job at a time. It must leave the later ones their least demand. */
+  private Stream<QueuePod> nomineesResumedAfter(PendingJob job) {
+    if (job.core().stream().noneMatch(member -> isNominated(member.uid()))) {
+      return Stream.empty();
+    }
+    return queues.pending().podKeys().stream().flatMap(key -> Stream.ofNullable(queues.accounting().pod(key)))
+        .filter(other -> isNominated(other.uid()) && !queues.planned().isReserved(other) && !job.isInCore(queues.info(other)));
+  }
+
+  private boolean isNominated(String uid) {
+    return handle.nominator().nominatedNode(uid) != null;
   }
 
   /** Leaves the pods only the smallest alternatives of each node. */
@@ -102,9 +148,9 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     return with(pods, ceilings::lowestOf, steps);
   }
 
-  /** Answers a question as if the pod's claims had no ceilings. */
-  public <T> T withAll(PodInfo pod, Supplier<T> question) {
-    return with(List.of(pod), claim -> List.of(), question);
+  /** Runs steps in which the pods' claims have no ceilings. A pod that wins room in them stays without. */
+  public <T> T withAll(List<PodInfo> pods, Supplier<T> steps) {
+    return with(pods, claim -> List.of(), steps);
   }
 
   private <T> T with(List<PodInfo> pods, Function<String, List<BigDecimal>> meanwhile, Supplier<T> steps) {

@@ -122,7 +122,7 @@ public final class SchedulerQueues implements QueueListener {
     books.addListener(this::charged);
     held.onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
-    alternatives = new ClaimAlternatives(this, held);
+    alternatives = new ClaimAlternatives(handle, this, held);
     AllowedAlternatives.of(handle).provide(alternatives);
   }
 

@@ -14,6 +14,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -22,6 +23,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.Batch;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.ObjectChanges;
+import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
 import io.berth.resize.plugins.internal.search.Choice;
@@ -41,7 +43,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -75,6 +79,15 @@ public final class LimitPreemption implements QueueListener {
     newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
     ticker = new Ticker(handle, this::searchAgain);
     HeldRoom.of(handle).onGivenUp(hold -> changed());
+    RemedyOrder.of(handle).beforeEachAttempt(this::noteCeilings);
+  }
+
+  /** No filter of the queues rejects a gang that lacks only the alternatives above its ceilings. */
+  private void noteCeilings(PodInfo pod) {
+    PendingJob job = queues.alternatives().restrictedJobOf(pod);
+    if (job != null && job.gang() != null) {
+      held(pod);
+    }
   }
 
   private void searchAgain() {
@@ -176,7 +189,8 @@ public final class LimitPreemption implements QueueListener {
   private void serve(PodInfo pod, StepBudget steps) {
     remedies.fitAlternatives(pod);
     WaitingJob job = WaitingJob.of(pod, handle);
-    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts) || !isHeld(job, pod, steps)) {
+    if (job == null || job.core().stream().anyMatch(PodInfo::neverPreempts)
+        || !(isHeld(job, pod, steps) || isHeldFromLarger(job, pod, steps))) {
       return;
     }
     String queue = queues.job(pod).membership().queue();
@@ -193,11 +207,30 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     remedies.searchBegins(pod);
-    Choice found = remedies.searchInQueue(job, pod, steps).orElse(null);
-    if (found == null || remedies.objectionToVictims(job, pod, found, steps) != null
-        || !open(found, pod, "Preempted by " + job.name() + " at a limit of queue " + queue, steps)) {
+    String message = "Preempted by " + job.name() + " at a limit of queue " + queue;
+    if (!search(job, pod, steps, found -> open(found, pod, message, steps))) {
       refused.add(shape);
     }
+  }
+
+  /**
+   * Returns whether the job has victims that {@code accept} takes. It preempts to afford the larger alternatives of its claims only if no
+   * victims give it a smaller one. If no bound holds it from that one, its cycle preempts.
+   */
+  private boolean search(WaitingJob job, PodInfo pod, StepBudget steps, Predicate<Choice> accept) {
+    Predicate<Choice> isTaken = found -> remedies.objectionToVictims(job, pod, found, steps) == null && accept.test(found);
+    Optional<Choice> withinCeilings = remedies.searchInQueue(job, pod, steps);
+    if (withinCeilings.isPresent()) {
+      return isHeld(job, pod, steps) && isTaken.test(withinCeilings.get());
+    }
+    return !steps.isSpent() && isHeldFromLarger(job, pod, steps)
+        && queues.alternatives().withAll(job.pods(), () -> remedies.searchInQueue(job, pod, steps).filter(isTaken).isPresent());
+  }
+
+  /** A gang with ceilings always counts as held, since the trials of its own preemption keep them. */
+  private boolean isHeldFromLarger(WaitingJob job, PodInfo pod, StepBudget steps) {
+    return queues.alternatives().restrictedJobOf(pod) != null
+        && (!job.isSingle() || queues.alternatives().withAll(job.pods(), () -> isHeld(job, pod, steps)));
   }
 
   /**
@@ -221,7 +254,7 @@ public final class LimitPreemption implements QueueListener {
 
   private Collection<String> oneNodeForEachDemand(PodInfo pod, QueuePod counted, StepBudget steps) {
     Object replicas = NodeNeeds.hasClaims(pod) ? NodeNeeds.of(pod) : queues.pending().shapeOf(pod); // a template makes each shape differ
-    return nodesOfTask.computeIfAbsent(replicas, unused -> {
+    return nodesOfTask.computeIfAbsent(List.of(replicas, queues.alternatives().openCeilingsOf(List.of(pod))), unused -> {
       Map<QueueAmounts, String> byDemand = new HashMap<>();
       for (NodeInfo node : handle.planning().currentSnapshot().nodes()) {
         steps.spend(1);
@@ -233,10 +266,8 @@ public final class LimitPreemption implements QueueListener {
 
   /** After a change, a refusal stands until the next pass. */
   private void checkStillRefused(WaitingJob job, PodInfo pod, StepBudget steps) {
-    if (!hasMissedChange && remedies.searchInQueue(job, pod, steps)
-        .filter(found -> remedies.objectionToVictims(job, pod, found, steps) == null)
-        .filter(found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess())
-        .isPresent()) {
+    if (!hasMissedChange && search(job, pod, steps,
+        found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess())) {
       ShortcutCheck.of(handle).fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }

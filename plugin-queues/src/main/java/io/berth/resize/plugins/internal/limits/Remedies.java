@@ -26,11 +26,13 @@ import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
+import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.ClaimAlternatives;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
@@ -41,6 +43,7 @@ import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.plugins.internal.search.WaitingJob;
+import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
@@ -147,14 +150,46 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     uncleared.forEach(checks::add);
   }
 
-  /** A smaller alternative of a claim comes before all remedies. */
+  /** A smaller alternative of a claim comes before all remedies. A larger one that leaving pods make affordable comes before evictions. */
   public void fitAlternatives(PodInfo pod) {
-    queues.alternatives().fitToBounds(pod, this::fitsFreeRoom);
+    ClaimAlternatives alternatives = queues.alternatives();
+    alternatives.fitToBounds(pod, this::fitsFreeRoom);
+    PendingJob job = alternatives.restrictedJobOf(pod);
+    if (job == null || !handle.planning().isRunning()) {
+      return;
+    }
+    // A nominee of an earlier scheduler waits for its victims, however long they take.
+    List<PodInfo> leaving = handle.nominator().nominatedNode(pod.uid()) == null ? leavingSoon(handle) : queues.planned().leaving();
+    if (freesBoundOf(job, leaving) && !fitsFreeRoom(job) && !fitAlternativesWithout(leaving, job)) {
+      alternatives.fitToBounds(pod, this::fitsFreeRoom);
+    }
+  }
+
+  private boolean freesBoundOf(PendingJob job, List<PodInfo> leaving) {
+    List<QueueInfo> bounds = queues.boundsOf(job.membership());
+    return leaving.stream().map(pod -> queues.job(pod).membership().queue()).distinct()
+        .flatMap(leaf -> queues.accounting().tree().path(leaf).stream()).anyMatch(bounds::contains);
+  }
+
+  /** Returns whether the job fits once these pods have left. Its ceilings are raised to the bounds of that time, unless they suffice. */
+  private boolean fitAlternativesWithout(List<PodInfo> leaving, PendingJob job) {
+    return TrialView.REAL.without(queues.ended().all()).without(leaving).chargedTo(StepBudget.ofTask(queues)).trial(handle, trial -> {
+      if (fits(job, trial)) {
+        return true;
+      }
+      queues.alternatives().fitToBounds(job.core().get(0), same -> fits(same, trial));
+      return fits(job, trial);
+    });
   }
 
   private boolean fitsFreeRoom(PendingJob job) {
-    return handle.planning().isRunning() && !WaitingJob.ofGang(requireNonNull(job.gang()), job.core(), job.core())
-        .placeIn(handle, TrialView.REAL.chargedTo(StepBudget.ofTask(queues))).isEmpty();
+    return handle.planning().isRunning() && TrialView.REAL.chargedTo(StepBudget.ofTask(queues)).trial(handle, trial -> fits(job, trial));
+  }
+
+  private static boolean fits(PendingJob job, Trial trial) {
+    PodGroupState gang = job.gang();
+    WaitingJob waiting = gang == null ? WaitingJob.ofPod(job.core().get(0)) : WaitingJob.ofGang(gang, job.core(), job.core());
+    return !waiting.search(trial, node -> 0).isEmpty();
   }
 
   /** Answers a preemption in the pod's cycle. The answer stays the same until that cycle ends. */

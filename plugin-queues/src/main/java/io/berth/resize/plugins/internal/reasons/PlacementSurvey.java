@@ -265,7 +265,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (queues == null || !rejectedBy.contains(QueueCapacity.NAME)) {
       return Refusal.NOT_NEEDED;
     }
-    return queues.alternatives().withAll(pod, () -> chargedTooMuch(pod, finding.room));
+    return queues.alternatives().withAll(List.of(pod), () -> chargedTooMuch(pod, finding.room));
   }
 
   /** Explains the wait of a pod that its queue admits at its smallest charge, but not at its charge on a node with room. */
