@@ -25,7 +25,7 @@ const percent = (used, has) => { const p = has > 0 ? 100 * used / has : 0; retur
 const plural = (n, noun) => n.toLocaleString("en") + " " + noun + (n === 1 ? "" : "s");
 
 // The words of a reason before the text of kube-scheduler or of a blocking plugin, or else its first sentence.
-const opening = text => text.match(/^(?!0\/)(.*?\.) (?:0\/\d+ |It is held |[a-z])/)?.[1] ?? firstSentence(text);
+const opening = text => text.match(/^(?!0\/)(.*?\.) (?:Details: |0\/\d+ |It is held |[a-z])/)?.[1] ?? firstSentence(text);
 const firstSentence = text => text.split(/(?<=\.)\s+(?=\S)/, 1)[0];
 
 // The node of devices that are held.
