@@ -51,7 +51,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     return ceilingsOf(claim).isEmpty() || ceilings.allows(claim, alternative, node);
   }
 
-  /** Whether a job could ever run must not depend on what its queues have left now. */
+  /** The check that a job could ever run must not depend on what its queues have left now. */
   @Override
   public List<BigDecimal> ceilingsOf(String claim) {
     return held.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of() : ceilings.of(claim);
