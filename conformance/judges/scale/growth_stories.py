@@ -46,7 +46,7 @@ def rolled_out(replicas, may_evict=0):
     return faults
 
 
-def full_gpu_cluster(nodes, strategy=USUAL, each=4, claims=False, serving=4, job_gpus=4, apart=False):
+def full_gpu_cluster(nodes, strategy=USUAL, each=4, claims=False, serving=4, job_gpus=4, apart=False, zoned=False):
     """Services have some of each node's eight GPUs, which is their quota. Ten teams train on the rest, and more jobs wait.
 
     Returns the world, and the next revisions of the services.
@@ -60,6 +60,9 @@ def full_gpu_cluster(nodes, strategy=USUAL, each=4, claims=False, serving=4, job
         if apart:
             term = {'topologyKey': 'kubernetes.io/hostname', 'labelSelector': {'matchLabels': {'app': f'svc{i}'}}}
             template['spec']['affinity'] = {'podAntiAffinity': {'requiredDuringSchedulingIgnoredDuringExecution': [term]}}
+        if zoned:
+            template['spec']['topologySpreadConstraints'] = [{'maxSkew': len(part), 'topologyKey': 'topology.kubernetes.io/zone',
+                                                              'whenUnsatisfiable': 'DoNotSchedule', 'labelSelector': {'matchLabels': {'app': f'svc{i}'}}}]
         revisions.append(world.deployment(f'svc{i}', part, template, strategy, 1))
     for i, node in enumerate(world.nodes * ((8 - serving) // job_gpus)):
         world.run_job(f'run{i}', teams[i % 10], job_gpus, node)
@@ -185,9 +188,9 @@ def lend_half_of_the_quota(world):
             queue['spec']['resources']['gpu']['quota'] //= 2
 
 
-def nodes_leave(action, until, nodes):
+def nodes_leave(action, until, nodes, zoned=False):
     """A tenth of the nodes is lost or drained. Their replicas reclaim, and each victim makes room for four."""
-    world, _ = full_gpu_cluster(nodes)
+    world, _ = full_gpu_cluster(nodes, zoned=zoned)
     lend_half_of_the_quota(world)
     for node in world.nodes[:nodes // 10]:
         world.step(START, **{action: node})
@@ -262,6 +265,7 @@ STORIES = {
 # Each pod that these move searches all nodes, so their cost is quadratic. By default they run only at the whole size.
 MASS_EVENTS = {
     'rack-lost': (1000, partial(nodes_leave, 'lose', 500)),
+    'rack-lost-spread': (1000, partial(nodes_leave, 'lose', 500, zoned=True)),
     'pool-drained': (1000, partial(nodes_leave, 'drain', 200)),
     'gang-loses-nodes': (1000, gang_loses_nodes),
     'nodes-join': (1000, nodes_join),

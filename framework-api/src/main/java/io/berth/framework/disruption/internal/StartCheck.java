@@ -3,18 +3,24 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.selector.Selector;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,17 +79,31 @@ public final class StartCheck {
     TrialView view = earlier.startedIn(withoutVictims);
     Set<String> nodes = job.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     List<PodInfo> leaving = RoomTracker.of(handle).leavingPods();
-    // A pod that leaves another node can raise a skew, or end an affinity.
-    boolean countsOthers = job.stream().anyMatch(pod -> pod.hasAffinity() || !pod.topologySpreadConstraints().isEmpty());
     List<PodInfo> here = leaving.stream().filter(pod -> nodes.contains(pod.nodeName())).toList();
     Status verdict = wouldStart(handle, job, view.without(here));
+    boolean countsOthers = job.stream().anyMatch(pod -> pod.hasAffinity() || !pod.topologySpreadConstraints().isEmpty());
     if ((verdict.isSuccess() && !countsOthers) || here.size() == leaving.size()) {
       return verdict;
     }
     if (!verdict.isSuccess()) {
       leaving.forEach(await);
+      return wouldStart(handle, job, view.without(leaving));
     }
-    return wouldStart(handle, job, view.without(leaving));
+
+    // A pod that leaves another node can raise a skew, or end an affinity. An earlier winner may need any of them gone to start.
+    Predicate<PodInfo> matters = earlier.isEmpty() ? mayBeCountedBy(job).or(pod -> nodes.contains(pod.nodeName())) : pod -> true;
+    Status later = wouldStart(handle, job, view.without(leaving.stream().filter(matters).toList()));
+    ShortcutCheck.of(handle).expectSame("the start of pod " + job.get(0).key() + " without the leaving pods", later.isSuccess(),
+        () -> wouldStart(handle, job, view.without(leaving).assuming(Assumption.ONLY_A_CHECK).chargedTo(steps -> {})).isSuccess());
+    return later;
+  }
+
+  /** Selects the pods, of any namespace, whose labels match a hard spread constraint or a required affinity of the job. */
+  private static Predicate<PodInfo> mayBeCountedBy(List<PodInfo> job) {
+    Stream<Selector> ofSpread = job.stream().flatMap(SpreadWinners::hardConstraints).map(SpreadConstraint::mergedSelector);
+    Stream<Selector> ofAffinity = job.stream().flatMap(pod -> pod.requiredAffinityTerms().stream()).map(AffinityTerm::selector);
+    List<Selector> selectors = Stream.concat(ofSpread, ofAffinity).distinct().toList();
+    return pod -> selectors.stream().anyMatch(selector -> selector.matches(pod.labels()));
   }
 
   /**
