@@ -383,4 +383,21 @@ class LostNodesScenarioTest {
     assertThat(outcome.report().get("requests").get(0).get("reason").asString()).isEqualTo("the gang's running members are evicted");
     assertThat(outcome.minutes("roomAbandoned", "gang")).containsExactly(11);
   }
+
+  private static GpuStory serviceAtItsLimit() {
+    return nodes(false, 2).queue("serving", 8, 8, "").at("0s", deployment("web", "serving", 8).preferring("n0")).step("10m", "lose: n0");
+  }
+
+  @Test
+  void aReplacementIsPromisedTheTimeAtWhichItsQueueWritesTheLostPodOff() throws IOException {
+    assertThat(GpuOutcome.of(serviceAtItsLimit(), "15m20s", folder).message("web")).containsPattern("can start by \\S*T00:16:00Z");
+  }
+
+  @Test
+  void theReportSaysWhyAQueueWithALostPodSeemsToExceedItsLimit() throws IOException {
+    GpuOutcome outcome = play(serviceAtItsLimit());
+
+    assertThat(outcome.starts("web")).containsExactly(0, 16);
+    assertThat(outcome.report().get("queueWarnings").toString()).contains("queue serving includes terminating pods on unreachable nodes");
+  }
 }

@@ -9,6 +9,7 @@ import io.berth.app.timeline.internal.Note;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
@@ -38,6 +39,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -194,7 +196,21 @@ public final class ResizeSimulation {
 
   private List<String> findings() {
     QueueAccounting accounting = queues.accounting();
-    return Stream.concat(accounting.findings().stream(), accounting.workloadsWithoutQueue().stream()).map(Finding::message).toList();
+    Stream<Finding> findings = Stream.concat(accounting.findings().stream(), accounting.workloadsWithoutQueue().stream());
+    return Stream.concat(findings.map(Finding::message), usageOnLostNodes()).toList();
+  }
+
+  /** The report counts as the webhook does, so a queue whose lost pods have been replaced can seem to exceed its limit. */
+  private Stream<String> usageOnLostNodes() {
+    Set<String> lost = cluster.list(ResourceKind.NODES).stream().filter(NodeStates::isUnreachable)
+        .map(node -> node.getMetadata().getName()).collect(Collectors.toSet());
+    if (lost.isEmpty()) {
+      return Stream.empty();
+    }
+    return cluster.list(ResourceKind.PODS).stream().filter(pod -> pod.isMarkedForDeletion() && lost.contains(pod.getSpec().getNodeName()))
+        .flatMap(pod -> chargeOf(ResizeRequest.key(pod)).stream()).map(Charge::queue).filter(queue -> !queue.isEmpty()).distinct().sorted()
+        .map(queue -> "the usage of queue " + queue + " includes terminating pods on unreachable nodes; after two grace periods they "
+            + "block only resizes, and no new pods; delete those nodes to remove them");
   }
 
   /** Returns a warning for each workload of a profile with QueueCapacity whose pods have no queue. */
