@@ -121,6 +121,19 @@ class ConstrainedJobsScenarioTest {
     assertThat(outcome.minutes("preempted", "web")).hasSize(1);
   }
 
+  @ParameterizedTest(name = "{0} terminates")
+  @CsvSource({"cache, 0", "unrelated, 1"})
+  void aPodReclaimsOnlyIfThePodThatItMustBeNearStays(String leaving, int victims) throws IOException {
+    String near = """
+        affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
+          {topologyKey: rack, labelSelector: {matchLabels: {app: cache}}}]}}""";
+    GpuStory story = racks(3).queue("c", 16)
+        .at("0s", job("borrower", "b", 8).on("n0"), job("cache", "c", 8).on("n1"), job("unrelated", "c", 8).on("n2"))
+        .step("59m55s", "delete: job/" + leaving).at("1h", job("me", "a", 8).on("n0").spec(near));
+
+    assertThat(GpuOutcome.of(story, "1h10s", folder).minutes("preempted", "borrower")).hasSize(victims);
+  }
+
   /** The gang has all GPUs of n0 through one claim, and a lower priority of its queue has those of n1. */
   private static GpuStory gangThatSharesAClaim(int graceSeconds) {
     Work gang = job("gang", "b", 0).sharedClaim("shared").gang(2).spec("terminationGracePeriodSeconds: " + graceSeconds);

@@ -18,6 +18,7 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.Fixtures;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,8 @@ final class ShortcutCoverageTest {
     assertThat(unreached).anyMatch(place -> place.contains("FreedRoomRule"));
 
     playWithReplicaHold();
+    reclaimBesideATerminatingPod();
+    assertThat(unreached).noneMatch(place -> place.contains("StartCheck"));
     for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
         play(seed, THEMES.get(seed % THEMES.size()));
@@ -64,12 +67,8 @@ final class ShortcutCoverageTest {
   /** No history sets this argument. The scenarios of services run in the checking mode, and give its audit its cases. */
   private void playWithReplicaHold() {
     VirtualTime time = VirtualTime.create();
-    InMemoryCluster cluster = InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND).build();
-    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME)
-        .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of())).enable(FairShare.NAME, FairShare.factory(Map.of()))
-        .enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
-    Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).strict().singleThreaded(time, time.executor()).build();
-    ShortcutCheck.set(scheduler.room(), true);
+    InMemoryCluster cluster = clusterWithQueues(time);
+    Scheduler scheduler = checkedScheduler(cluster, time);
     cluster.createAll(
         List.of(Fixtures.node("n").obj(), KaiQueue.of("team", "")));
     scheduler.start();
@@ -80,6 +79,37 @@ final class ShortcutCoverageTest {
     ShortcutCheck.observe(scheduler.room(), this::ran);
     cluster.createAll(List.of(Fixtures.pod("later").label("kai.scheduler/queue", "team").obj()));
     time.advance(Duration.ofSeconds(1));
+  }
+
+  /** In few histories does a pod with a spread constraint reclaim while a pod leaves another node. */
+  private void reclaimBesideATerminatingPod() {
+    VirtualTime time = VirtualTime.create();
+    InMemoryCluster cluster = clusterWithQueues(time);
+    Scheduler scheduler = checkedScheduler(cluster, time);
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    cluster.createAll(List.of(KaiQueue.of("owner", "").withQuota("cpu", 2000), KaiQueue.of("guests", "").withQuota("cpu", 0),
+        Fixtures.node("large").label("zone", "a").cpu("2").obj(), Fixtures.node("small").obj(),
+        Fixtures.pod("borrower").label("kai.scheduler/queue", "guests").cpu("2").on("large").obj(),
+        Fixtures.pod("leaving").terminating().on("small").obj()));
+    scheduler.start();
+    Pod spread = Fixtures.pod("spread").label("kai.scheduler/queue", "owner").cpu("2").obj();
+    spread.getSpec().setTopologySpreadConstraints(List.of(
+        new TopologySpreadConstraintBuilder().withMaxSkew(1).withTopologyKey("zone").withWhenUnsatisfiable("DoNotSchedule").build()));
+    cluster.createAll(List.of(spread));
+    time.advance(Duration.ofSeconds(5));
+  }
+
+  private static InMemoryCluster clusterWithQueues(VirtualTime time) {
+    return InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND).build();
+  }
+
+  private static Scheduler checkedScheduler(InMemoryCluster cluster, VirtualTime time) {
+    Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME)
+        .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of())).enable(FairShare.NAME, FairShare.factory(Map.of()))
+        .enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
+    Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).strict().singleThreaded(time, time.executor()).build();
+    ShortcutCheck.set(scheduler.room(), true);
+    return scheduler;
   }
 
   private void play(int seed, String themes) {
