@@ -230,6 +230,63 @@ class AffordableAlternativesScenarioTest {
     assertThat(usage(GpuOutcome.of(story, "1m", folder))).isEqualTo(gpus);
   }
 
+  @ParameterizedTest(name = "{0} members, quota {1}")
+  @CsvSource({"1, 2, 2", "1, 3, 2", "2, 4, 4"})
+  void aJobReclaimsForAMiddleAlternativeWithinItsQuota(int members, int quota, int gpus) throws IOException {
+    GpuStory story = choosing("count: 4", "count: 2", "count: 1").node(8, "").queue("a", quota)
+        .at("0s", job("victim", "b", 8)).at("1h", me(members));
+
+    assertThat(usage(GpuOutcome.of(story, "61m", folder))).isEqualTo(gpus);
+    assertThat(usage(GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "61m", folder))).isEqualTo(gpus);
+  }
+
+  @ParameterizedTest(name = "{0} members, victim of queue {1}")
+  @CsvSource({"1, b", "2, b", "1, a", "2, a"})
+  void aWinnerTakesASmallerAlternativeIfItsLimitIsLowered(int members, String queue) throws IOException {
+    GpuStory story = choosing("count: 4", "count: 2", "count: 1").node(8, "").queue("a", 16, 16, "")
+        .at("0s", job("victim", queue, 8).priority("best-effort")).at("1h", me(members))
+        .step("3610s", boundsOfA(2));
+
+    assertThat(usage(GpuOutcome.of(story, "3635s", folder))).isEqualTo(2);
+  }
+
+  @ParameterizedTest(name = "{0} pods on each node, limit {1}")
+  @CsvSource({"1, 2, 2", "3, 6, 6", "1, 4, 4"})
+  void theReplacementsOfAPlanShareTheirLimit(int pods, int limit, int gpus) throws IOException {
+    GpuStory story = choosing("count: 3", "count: 1").node(8, "").node(8, "").queue("a", 0, 0, "").withPlans();
+    for (int i = 1; i <= 2 * pods; i++) {
+      story.step(i + "m", "uncordon: n" + i % 2).step(i + "m", "cordon: n" + (i + 1) % 2).step(i + "m", boundsOfA(i))
+          .at(i + "m", GpuStory.deployment("web-" + i, "a", 0).claim("either"));
+    }
+    story.step("10m", "uncordon: n1").step("10m", boundsOfA(limit)).at("1h", job("big", "c", 8));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "65m", folder);
+
+    assertThat(outcome.starts("big")).containsExactly(60);
+    assertThat(outcome.starts("web")).hasSize(3 * pods);
+    assertThat(outcome.report().get("timeline").toString()).doesNotContain("timed out");
+    assertThat(usage(outcome)).isEqualTo(gpus);
+  }
+
+  @ParameterizedTest(name = "limit {0}")
+  @CsvSource({"1, 0", "2, 1"})
+  void aPlanMovesAPodOnlyIfItsQueueCanAffordTheAlternativeThere(int limit, int moves) throws IOException {
+    GpuStory story = choosing(FAST, "count: 2, " + SLOW).node(0, "").add(slice("n0", 4, "")).node(0, "").add(slice("n1", 4, ""))
+        .queue("a", limit, limit, "").withPlans().at("0s", job("owner", "c", 0).claim("fast").on("n0"))
+        .step("1m", "cordon: n0").at("1m", GpuStory.deployment("web", "a", 0).claim("either")).step("2m", "uncordon: n0")
+        .at("1h", job("big", "c", 4));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "65m", folder);
+
+    assertThat(outcome.starts("big")).hasSize(moves);
+    assertThat(outcome.starts("web")).hasSize(1 + moves);
+    assertThat(usage(outcome)).isEqualTo(limit);
+  }
+
+  private static String boundsOfA(int gpus) {
+    return "patch: queue/a, with: {spec: {resources: {gpu: {quota: %1$d, limit: %1$d}}}}".formatted(gpus);
+  }
+
   static IntStream seeds() {
     return IntStream.rangeClosed(1, Sweep.share(Integer.getInteger("alternatives.runs", 100)));
   }

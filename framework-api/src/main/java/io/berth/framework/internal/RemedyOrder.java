@@ -63,7 +63,7 @@ public final class RemedyOrder {
     beforeCycle.forEach(Runnable::run);
   }
 
-  /** Adds an action that runs before the cycle of a pod or its gang, and before its nomination is resumed after a restart. */
+  /** Adds an action that runs before the cycle of a pod or its gang, the validation of its plan, and the resumption of its nomination. */
   public void beforeEachAttempt(Consumer<PodInfo> action) {
     beforeAttempt = beforeAttempt.andThen(action);
   }

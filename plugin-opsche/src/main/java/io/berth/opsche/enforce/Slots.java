@@ -19,6 +19,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
+import io.berth.opsche.plan.internal.ReplacementGpus;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotReader;
 import io.berth.opsche.snapshot.internal.StandIns;
@@ -63,6 +64,7 @@ final class Slots {
   private final Map<String, Slot> byHolder = new LinkedHashMap<>();
   private final Map<String, List<Slot>> vacantByWorkload = new HashMap<>();
   private final List<Slot> toNominate = new ArrayList<>();
+  private final ReplacementGpus replacementGpus;
   private @Nullable Reservation reservation;
   private boolean unrestricted;
   private boolean activated;
@@ -73,6 +75,7 @@ final class Slots {
     this.order = new ArrivalOrder(plan);
     this.nodes = Set.copyOf(plan.nodes());
     this.plan = plan;
+    replacementGpus = new ReplacementGpus(handle, plan);
     movedJobs = plan.moves().stream().map(step -> WatchedJobs.jobOf(step.pod().info())).filter(uid -> !uid.isEmpty()).toList();
     if (!movedJobs.isEmpty()) {
       WatchedJobs.of(handle).watch();
@@ -281,6 +284,7 @@ final class Slots {
   @Nullable Step assign(PodInfo pod) {
     Slot slot = byHolder.get(pod.uid());
     if (slot != null) {
+      replacementGpus.restrict(slot.step, pod); // its claims may be created after it has taken the slot
       return slot.step;
     }
     List<Slot> vacant = olderPods.contains(pod.uid()) ? null : vacantByWorkload.get(Pods.workload(pod));
@@ -314,6 +318,7 @@ final class Slots {
   }
 
   private void give(Slot slot, PodInfo pod) {
+    replacementGpus.restrict(slot.step, pod);
     reservation().handOver(standIn(slot), pod, false);
     slot.holder = pod;
     slot.wasReplaced = true;
@@ -375,6 +380,7 @@ final class Slots {
     if (pod == null || slot.reserved || !LivePods.isPending(handle, pod) || (activated && order.decidesDevicesOn(slot.step.to()))) {
       return Status.SUCCESS;
     }
+    replacementGpus.restrict(slot.step, pod);
     return reservation().nominate(pod);
   }
 

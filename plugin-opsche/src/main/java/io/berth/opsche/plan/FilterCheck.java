@@ -10,6 +10,7 @@ import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.planning.Trial;
+import io.berth.opsche.plan.internal.ReplacementGpus;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
@@ -44,7 +45,12 @@ final class FilterCheck {
 
   /** Applies the plan to the trial. Like the scheduler, it tries a rejected pod again after other pods have arrived. */
   Verdict run() {
+    var replacements = new ReplacementGpus(handle, plan);
     plan.steps().forEach(step -> remove(step.pod()));
+    return replacements.restricting(this::startAll);
+  }
+
+  private Verdict startAll() {
     List<Step> accepted = new ArrayList<>(plan.evictions());
     List<Step> waiting = inOrderOfArrival();
     while (!waiting.isEmpty()) {

@@ -19,6 +19,7 @@ import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The check of a plan against a fresh snapshot. It changes nothing, and runs on the scheduler's thread.
+ * The check of a plan against a fresh snapshot. It holds and evicts nothing, and runs on the scheduler's thread.
  *
  * <pre>
  * V0  the plan is an improvement               V5      no destination is overcommitted
@@ -77,6 +78,7 @@ public final class Validator {
     Plan current = Plan.of(plan.steps().stream()
         .flatMap(step -> Stream.ofNullable(fresh.pod(step.pod().uid())).map(pod -> new Step(pod, step.to())))
         .toList());
+    fitAlternatives(current);
     return check("V4", current.steps().stream().flatMap(step -> unusableNode(step, goal, fresh)))
         .or(() -> check("V5", overcommitments(current, fresh)))
         .or(() -> check("V6", current.victims().stream().map(Step::pod).flatMap(Validator::pinned)))
@@ -87,6 +89,16 @@ public final class Validator {
         .or(() -> objectionOfQueues(current, fresh))
         .or(() -> goal.emptiesNodes() ? Optional.empty() : new WaitCheck(handle, fresh, current).run())
         .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(handle, trial, fresh, current).run(), trial)));
+  }
+
+  /** Has queues restrict the claims of each pending job, as before a cycle. A job may have had none since its queues last changed. */
+  private void fitAlternatives(Plan plan) {
+    Set<String> gangs = new HashSet<>();
+    for (Step step : plan.placements()) {
+      if (step.pod().gang() == null || gangs.add(step.pod().gang())) {
+        RemedyOrder.of(handle).attemptBegins(step.pod().info());
+      }
+    }
   }
 
   /** Asks each gang whether its group cycle would accept the members' nodes. The trial has the whole plan applied. */

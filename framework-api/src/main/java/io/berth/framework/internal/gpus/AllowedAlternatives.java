@@ -1,8 +1,11 @@
 package io.berth.framework.internal.gpus;
 
 import io.berth.framework.Handle;
+import io.berth.framework.model.PodInfo;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The alternatives of unallocated claims that queues allow. The allocator skips the others, and so a queue need not charge them. Filter may
@@ -20,6 +23,23 @@ public final class AllowedAlternatives {
     /** Returns the most GPUs for each request, or nothing. Equal claims with equal ceilings get the same answers. */
     default List<BigDecimal> ceilingsOf(String claim) {
       return List.of();
+    }
+
+    /**
+     * Returns, by UID, the most GPUs for the claims that replace those of the pods which a plan moves. Pods without a bound are left out.
+     *
+     * @param placed the plan's pending pods, with their new nodes
+     */
+    default Map<String, BigDecimal> gpusForReplacements(List<PodInfo> moved, List<PodInfo> placed) {
+      return Map.of();
+    }
+
+    /** Divides so many GPUs among the unallocated claims of a replacement. */
+    default void keepTo(PodInfo replacement, BigDecimal gpus) {}
+
+    /** Runs steps of a trial in which the claims of these removed pods are charged like those of their replacements. */
+    default <T> T withNewClaims(List<PodInfo> removed, Supplier<T> steps) {
+      return steps.get();
     }
 
     /** Returns the plugins whose events may raise a ceiling. */

@@ -64,7 +64,9 @@ final class ClaimChecks {
     checks.label(field + ".name", request.getName());
     List<DeviceSubRequest> alternatives = request.getFirstAvailable();
     names.add(String.valueOf(request.getName()));
-    if ((request.getExactly() == null) == alternatives.isEmpty()) {
+    if (request.getExactly() != null && !alternatives.isEmpty()) {
+      checks.wrong(field, "has both exactly and firstAvailable", "remove one of them");
+    } else if (request.getExactly() == null && alternatives.isEmpty()) {
       checks.wrong(field, "needs one of exactly and firstAvailable", "give one of them (an empty list counts as missing)");
     } else if (request.getExactly() != null) {
       exactly(field + ".exactly", request.getExactly());

@@ -123,21 +123,27 @@ public final class StepReader {
 
   private Field field(String name, Origin at, Tokens tokens, Token value) {
     if (manifestFields.contains(name) && (value == Token.BEGIN_MAP || value == Token.BEGIN_LIST)) {
-      return new Field(at, null, manifests(tokens, value), null);
+      return new Field(at, null, manifests(name, at, tokens, value), null);
     }
     return patchField.equals(name) && value == Token.BEGIN_MAP
         ? new Field(at, null, List.of(), MergePatch.read(tokens))
         : new Field(at, new DocumentTree(tokens).value(value), List.of(), null);
   }
 
-  private List<Manifest> manifests(Tokens tokens, Token first) {
+  private List<Manifest> manifests(String field, Origin at, Tokens tokens, Token first) {
     found.clear();
+    boolean hasObjects = first == Token.BEGIN_MAP;
     if (first == Token.BEGIN_MAP) {
       documents.document(tokens, first, new Origin(file, 0, 0, tokens.line()));
     } else {
       for (Token token = tokens.next(); token != Token.END_LIST && token != Token.END; token = tokens.next()) {
+        hasObjects |= token == Token.BEGIN_MAP;
         documents.document(tokens, token, new Origin(file, 0, 0, tokens.line()));
       }
+    }
+    if (hasObjects && found.isEmpty() && !problems.hasErrors()) {
+      problems.error(new Problem(at, "", field, "has no object of a kind that an enabled plugin reads",
+          "enable the plugin with --config, such as QueueCapacity for a Queue, or remove the step"));
     }
     return List.copyOf(found);
   }

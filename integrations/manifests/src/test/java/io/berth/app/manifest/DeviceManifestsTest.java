@@ -209,6 +209,8 @@ class DeviceManifestsTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        "requests: [{name: g, exactly: {deviceClassName: gpu}, firstAvailable: [{name: a, deviceClassName: gpu}]}]"
+            + " | requests[0]: has both exactly and firstAvailable; remove one of them",
         "requests: [{name: g}] | requests[0]: needs one of exactly and firstAvailable; give one of them (an empty list counts as missing)",
         "requests: [{name: g, exactly: {}}] | requests[0].exactly.deviceClassName: is missing; give it",
         "requests: [{name: g, exactly: {deviceClassName: c, count: -1}}] | requests[0].exactly.count: -1 is negative; give 1 or more",

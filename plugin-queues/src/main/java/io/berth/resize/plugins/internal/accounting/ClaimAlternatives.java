@@ -7,10 +7,16 @@ import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.QueueUsage;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +36,12 @@ import org.jspecify.annotations.Nullable;
  * attempt. The allocator skips the alternatives above it, and the charge leaves them out. The searches for victims read that charge, and
  * their trials run that allocator.
  *
- * <p>The ceiling stays as it is once a pod of the claim is placed or has won room, since its queues have then admitted that charge. An
- * outdated ceiling can only delay a pod: Filter still compares the charge with the bounds.
+ * <p>The ceiling stays as it is once a pod of the claim is placed, since its queues have then admitted that charge. That of a winner of room
+ * changes only if its bounds no longer cover it. An outdated ceiling can only delay a pod: Filter still compares the charge with the bounds.
  */
 public final class ClaimAlternatives implements AllowedAlternatives.Rule {
+  private static final int DECIMALS_OF_CHARGES = 6;
+
   private final Handle handle;
   private final SchedulerQueues queues;
   private final HeldRoom held;
@@ -60,6 +68,107 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   @Override
   public List<String> plugins() {
     return List.of(QueueCapacity.NAME);
+  }
+
+  /** Each replacement may take the GPUs of its predecessor, and an equal part of the spare ones. More could leave another without any. */
+  @Override
+  public Map<String, BigDecimal> gpusForReplacements(List<PodInfo> moved, List<PodInfo> placed) {
+    CapacityCheck capacity = queues.planned().newCapacityCheckWith(usageByQueue(placed));
+    Map<String, BigDecimal> gpus = new HashMap<>();
+    for (QueuePod pod : counted(moved).filter(QueuePod::hasClaims).toList()) {
+      capacity.gpusLeftFor(pod).ifPresent(left -> {
+        BigDecimal part = left.max(BigDecimal.ZERO).divide(BigDecimal.valueOf(moved.size()), DECIMALS_OF_CHARGES, RoundingMode.DOWN);
+        gpus.put(pod.uid(), queues.accounting().claimedGpus(List.of(pod)).add(part));
+      });
+    }
+    return gpus;
+  }
+
+  private Map<String, QueueUsage> usageByQueue(List<PodInfo> placed) {
+    Map<String, QueueUsage> sums = new HashMap<>();
+    for (PodInfo pod : placed) {
+      QueueUsage usage = QueueUsage.placed(queues.demandOf(List.of(pod)), queues.job(pod).membership().preemptible());
+      queues.pathOf(pod).forEach(queue -> sums.merge(queue, usage, QueueUsage::plus));
+    }
+    return sums;
+  }
+
+  /** A winner whose claims all have their ceilings keeps them, since {@link #fitWinnerToBounds} may have lowered them. */
+  @Override
+  public void keepTo(PodInfo replacement, BigDecimal gpus) {
+    if (claimsOf(replacement).filter(ceilings::canChange).noneMatch(claim -> isOpen(claim) || ceilings.of(claim).isEmpty())) {
+      return;
+    }
+    BigDecimal least = queues.accounting().claimedGpus(List.of(entryOf(replacement).withNode("")));
+    divide(gpus.subtract(least).max(BigDecimal.ZERO), List.of(replacement));
+  }
+
+  @Override
+  public <T> T withNewClaims(List<PodInfo> removed, Supplier<T> steps) {
+    List<ResourceClaim> old = removed.stream().filter(this::hasOnlyPublishedGpus).flatMap(this::claimsOf).distinct()
+        .flatMap(key -> Stream.ofNullable(queues.gpus().claim(key))).filter(ClaimAlternatives::hasAlternatives).toList();
+    old.forEach(claim -> queues.assumeClaim(claim.edit().withStatus(null).build()));
+    try {
+      return steps.get();
+    } finally {
+      old.forEach(queues::assumeClaim);
+    }
+  }
+
+  /** A device whose slice is gone keeps its last charge, which could not be restored after the trial. */
+  private boolean hasOnlyPublishedGpus(PodInfo pod) {
+    List<String> claims = claimsOf(pod).toList();
+    BigDecimal published = queues.gpus().usesOf(pod).stream().filter(use -> claims.contains(use.holder()))
+        .map(use -> BigDecimal.valueOf(use.amount())).reduce(BigDecimal.ZERO, BigDecimal::add);
+    return published.compareTo(queues.accounting().claimedGpus(List.of(entryOf(pod)))) == 0;
+  }
+
+  private static boolean hasAlternatives(ResourceClaim claim) {
+    return claim.getSpec() != null && claim.getSpec().getDevices() != null
+        && claim.getSpec().getDevices().getRequests().stream().anyMatch(request -> request.getExactly() == null);
+  }
+
+  /** Lowers the ceilings of a job that has won more GPUs than its bounds will leave it, as after the edit of a limit. */
+  public void fitWinnerToBounds(PodInfo pod) {
+    PendingJob job = ceilings.mayBeNeeded() && !held.ownNode(pod).isEmpty() ? queues.pending().of(pod) : null;
+    if (job == null || !job.mayTakeMore()) {
+      return;
+    }
+    List<PodInfo> winners = job.members().stream().filter(member -> !held.ownNode(member).isEmpty()).toList();
+    BigDecimal least = queues.demandOf(winners).get(QueueResource.GPU);
+    BigDecimal won = queues.demandOf(winners.stream().map(each -> each.withNodeName(held.ownNode(each))).toList())
+        .get(QueueResource.GPU);
+    CapacityCheck later = queues.planned().newCapacityCheckAfterLeaving();
+    // The first winner has the most left, since no other member counts against it.
+    BigDecimal left = counted(winners).flatMap(each -> later.gpusLeftFor(each).stream()).reduce(BigDecimal::max).orElse(won);
+    if (left.compareTo(won) < 0 && left.compareTo(least) >= 0) {
+      divide(left.subtract(least), winners);
+    }
+  }
+
+  /** Divides spare GPUs among the claims of pods that may have won room, and gives back the rest of their reservations. */
+  private void divide(BigDecimal spare, List<PodInfo> pods) {
+    List<String> claims = pods.stream().flatMap(this::claimsOf).distinct().filter(ceilings::canChange).toList();
+    Function<String, List<BigDecimal>> evenly = evenly(spare, claims);
+    List<String> changed = claims.stream().filter(claim -> !ceilings.of(claim).equals(evenly.apply(claim))).toList();
+    set(changed, evenly);
+    for (String winner : queues.planned().winnersWithAnyOf(changed).toList()) {
+      queues.podChanged(winner);
+      Stream.ofNullable(handle.pod(winner)).flatMap(queues::pathOf).forEach(queue -> queues.usageChanged(queue, true));
+    }
+  }
+
+  private Function<String, List<BigDecimal>> evenly(BigDecimal spare, List<String> claims) {
+    BigDecimal span = spanOf(claims);
+    return claim -> ceilings.dividing(spare, span, claim);
+  }
+
+  private BigDecimal spanOf(List<String> claims) {
+    return claims.stream().map(ceilings::spanOf).reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  private Stream<QueuePod> counted(List<PodInfo> pods) {
+    return pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod)));
   }
 
   /** Returns whether one of these pending pods still has a choice of sizes. */
@@ -93,7 +202,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     if (job == null || claims.isEmpty()) {
       return;
     }
-    BigDecimal span = openClaimsOf(job.core()).stream().map(ceilings::spanOf).reduce(BigDecimal.ZERO, BigDecimal::add);
+    BigDecimal span = spanOf(openClaimsOf(job.core()));
     BigDecimal spare = spareGpusOf(job).orElse(span);
     if (spare.compareTo(span) >= 0 || (spare.signum() > 0 && job.core().size() > 1 && fitsFreely.test(job))) {
       return;
@@ -120,8 +229,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   private Optional<BigDecimal> spareGpusOf(PendingJob job) {
     CapacityCheck capacity = queues.planned().newCapacityCheck();
     nomineesResumedAfter(job).forEach(capacity::assume);
-    return job.core().stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
-        .flatMap(member -> capacity.gpusLeftFor(member).stream()).reduce(BigDecimal::min)
+    return counted(job.core()).flatMap(member -> capacity.gpusLeftFor(member).stream()).reduce(BigDecimal::min)
         .map(left -> left.subtract(job.demand().get(QueueResource.GPU)).max(BigDecimal.ZERO));
   }
 
@@ -138,14 +246,35 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     return handle.nominator().nominatedNode(uid) != null;
   }
 
-  /** Leaves the pods only the smallest alternatives of each node. */
-  public void keepToSmallest(List<PodInfo> pods) {
-    set(openClaimsOf(pods), ceilings::lowestOf);
+  /** Returns the spare GPUs to try in turn if a job may not reclaim all that its bounds leave: those within its quota, and then none. */
+  public List<BigDecimal> smallerSparesOf(List<PodInfo> pods) {
+    PendingJob job = haveChoice(pods) ? queues.pending().of(pods.get(0)) : null;
+    QueueInfo queue = job == null ? null : queues.accounting().tree().queue(job.membership().queue());
+    BigDecimal quota = queue == null ? null : queue.bound(Bound.QUOTA, QueueResource.GPU);
+    if (job == null || quota == null) {
+      return List.of(BigDecimal.ZERO);
+    }
+    QueueAmounts used = queues.planned().of(job.membership().queue()).allocated().plus(queues.demandOf(pods));
+    BigDecimal spare = quota.subtract(used.get(QueueResource.GPU));
+    BigDecimal span = spanOf(openClaimsOf(pods));
+    boolean isBetween = spare.signum() > 0 && spare.compareTo(spareGpusOf(job).orElse(span).min(span)) < 0;
+    return isBetween ? List.of(spare, BigDecimal.ZERO) : List.of(BigDecimal.ZERO);
   }
 
-  /** Runs steps in which the pods have only their smallest alternatives. A pod that wins room in them is kept to those. */
-  public <T> T withSmallest(List<PodInfo> pods, Supplier<T> steps) {
-    return with(pods, ceilings::lowestOf, steps);
+  /** Leaves the pods only the smallest alternatives of each node. */
+  public void keepToSmallest(List<PodInfo> pods) {
+    keepToSpare(BigDecimal.ZERO, pods);
+  }
+
+  /** Leaves the pods so many GPUs beyond their least demand. */
+  public void keepToSpare(BigDecimal spare, List<PodInfo> pods) {
+    List<String> claims = openClaimsOf(pods);
+    set(claims, evenly(spare, claims));
+  }
+
+  /** Runs steps in which the pods have so many GPUs beyond their least demand. A pod that wins room in them is kept to those. */
+  public <T> T withSpare(BigDecimal spare, List<PodInfo> pods, Supplier<T> steps) {
+    return with(pods, evenly(spare, openClaimsOf(pods)), steps);
   }
 
   /** Runs steps in which the pods' claims have no ceilings. A pod that wins room in them stays without. */
@@ -171,8 +300,12 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
 
   /** A pod without a queue may share a claim with one that has set its ceilings. */
   private Stream<String> claimsOf(PodInfo pod) {
+    return entryOf(pod).claims().stream();
+  }
+
+  private QueuePod entryOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    return (counted == null ? QueuePod.of(pod) : counted).claims().stream();
+    return counted == null ? QueuePod.of(pod) : counted;
   }
 
   private boolean isOpen(String claim) {

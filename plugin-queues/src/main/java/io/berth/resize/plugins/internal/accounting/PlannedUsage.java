@@ -122,6 +122,17 @@ public final class PlannedUsage {
     return new CapacityCheck(accounting, (pod, queue) -> keptFrom(pod, queue).minus(QueueUsage.placed(freed, true)));
   }
 
+  /** Returns the same check as if these queues used so much more. */
+  CapacityCheck newCapacityCheckWith(Map<String, QueueUsage> more) {
+    return new CapacityCheck(accounting, (pod, queue) -> keptFrom(pod, queue).plus(more.getOrDefault(queue, QueueUsage.ZERO)));
+  }
+
+  /** Returns the same check for the time when the leaving pods are gone. */
+  CapacityCheck newCapacityCheckAfterLeaving() {
+    return new CapacityCheck(accounting,
+        (pod, queue) -> keptFrom(pod, queue).plus(of(queue)).minus(reserved(queue)).minus(accounting.tree().usage(queue)));
+  }
+
   private QueueUsage keptFrom(QueuePod pod, String queue) {
     return reservedBefore(pod, queue, room.held().view()).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue));
   }
@@ -192,7 +203,7 @@ public final class PlannedUsage {
     return winnersByClaim.containsKey(claim);
   }
 
-  private Stream<String> winnersWithAnyOf(List<String> claims) {
+  Stream<String> winnersWithAnyOf(List<String> claims) {
     return claims.stream().flatMap(claim -> winnersByClaim.getOrDefault(claim, Set.of()).stream());
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The GPUs that pods take from their nodes, through requests or claims, and those that a pod could get on a node. */
 public final class PodGpus {
@@ -62,9 +63,12 @@ public final class PodGpus {
 
   /** Returns whether the claim with this {@code namespace/name} has its devices. */
   public boolean isAllocated(String key) {
+    return NodeNeeds.isAllocated(claim(key));
+  }
+
+  @Nullable ResourceClaim claim(String key) {
     int slash = key.indexOf('/');
-    ResourceClaim claim = slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
-    return NodeNeeds.isAllocated(claim);
+    return slash < 0 ? null : claims.get(key.substring(0, slash), key.substring(slash + 1));
   }
 
   /** Returns the node's GPUs of any kind, together with all GPUs that are local to no node. */

@@ -409,10 +409,7 @@ public final class SchedulerQueues implements QueueListener {
         starting.nodeChanged(node, after != null);
         nodes.nodeChanged(node.getMetadata().getName());
       } else if (object instanceof ResourceClaim) {
-        String key = object.getMetadata().getNamespace() + "/" + object.getMetadata().getName();
-        nodes.claimChanged(key);
-        pending.claimChanged(key);
-        planned.recountStandIns();
+        claimChanged(object);
       } else if (object instanceof DeviceClass || object instanceof ResourceSlice) { // any claim may need less now
         nodes.nodeChanged(GpuPool.NO_NODE);
         pending.allChanged();
@@ -421,6 +418,19 @@ public final class SchedulerQueues implements QueueListener {
         publisher.objectChanged(object.getMetadata().getName());
       }
     });
+  }
+
+  /** Counts another version of a claim in a trial. The caller restores the real one. */
+  void assumeClaim(ResourceClaim claim) {
+    accounting.put(claim, handle.effectiveRequests());
+    claimChanged(claim);
+  }
+
+  private void claimChanged(HasMetadata claim) {
+    String key = claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName();
+    nodes.claimChanged(key);
+    pending.claimChanged(key);
+    planned.recountStandIns();
   }
 
   /** An edit can change the paths of other queues and make them leaves or inner queues. Edits are rare, so everything is checked. */

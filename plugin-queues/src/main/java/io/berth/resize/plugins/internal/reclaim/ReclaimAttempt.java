@@ -37,6 +37,7 @@ import io.berth.resize.plugins.internal.search.VictimSearch;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -87,13 +88,12 @@ final class ReclaimAttempt {
    *
    * @param metProtection whether a protection that ends by time has kept any unit out of the search
    * @param borrowed the requests whose room the choice may need
-   * @param keptToSmallest the members that may take only the smallest alternatives of their claims
+   * @param restricted the members whose claims may take only {@code spareGpus} beyond their smallest alternatives
    */
-  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed, List<PodInfo> keptToSmallest)
-      implements
-        Outcome {
+  record Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed, List<PodInfo> restricted,
+      BigDecimal spareGpus) implements Outcome {
     Found(Choice choice, List<ReclaimChoice> reclaims, boolean metProtection, BorrowedRoom borrowed) {
-      this(choice, reclaims, metProtection, borrowed, List.of());
+      this(choice, reclaims, metProtection, borrowed, List.of(), BigDecimal.ZERO);
     }
   }
 
@@ -268,7 +268,7 @@ final class ReclaimAttempt {
   }
 
   /**
-   * A job whose share or quota does not cover its larger alternatives may still reclaim for its smallest. It does not preempt its own
+   * A job whose share or quota does not cover its larger alternatives may still reclaim for smaller ones. It does not preempt its own
    * queue's pods to afford a larger one.
    */
   private Outcome search(Entitlement entitlement, List<PricedUnit> own, QueueAmounts freed) {
@@ -276,14 +276,21 @@ final class ReclaimAttempt {
     if (!queues.alternatives().haveChoice(job.core())) {
       return once.get();
     }
-    if (!entitlement.preempts()) {
-      Outcome withLarger = once.get();
-      if (!(withLarger instanceof Refused refused && refused.lacksVictims) || steps.isSpent()) {
-        return withLarger;
+    if (entitlement.preempts()) {
+      return searchWithSpare(BigDecimal.ZERO, once);
+    }
+    Outcome outcome = once.get();
+    for (BigDecimal spare : queues.alternatives().smallerSparesOf(job.core())) {
+      if (outcome instanceof Refused refused && refused.lacksVictims && !steps.isSpent()) {
+        outcome = searchWithSpare(spare, once);
       }
     }
-    Outcome outcome = queues.alternatives().withSmallest(job.core(), once);
-    return outcome instanceof Found found ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core())
+    return outcome;
+  }
+
+  private Outcome searchWithSpare(BigDecimal gpus, Supplier<Outcome> search) {
+    Outcome outcome = queues.alternatives().withSpare(gpus, job.core(), search);
+    return outcome instanceof Found found ? new Found(found.choice, found.reclaims, found.metProtection, found.borrowed, job.core(), gpus)
         : outcome;
   }
 

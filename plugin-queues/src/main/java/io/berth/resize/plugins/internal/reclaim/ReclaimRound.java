@@ -250,7 +250,7 @@ final class ReclaimRound {
     DisruptionBudgets.Account account = shared.budgets.open(shared.budgetPurpose());
     Set<String> overBudget = victims.stream().filter(pod -> account.take(pod) != null).map(PodInfo::uid).collect(Collectors.toSet());
     Refusal refusal = shared.queues.alternatives()
-        .withSmallest(found.keptToSmallest(),
+        .withSpare(found.spareGpus(), found.restricted(),
             () -> Optional.ofNullable(shared.reclaims.open(found, overBudget, profile, steps.forNextJob())))
         .orElse(null);
     if (refusal == null) {

@@ -116,8 +116,11 @@ public final class Reclaims {
   /** Holds the room that an earlier scheduler has reclaimed for a pod or a gang, if all of it is still within the share of its queue. */
   public void resume(List<RoomRequest.Placement> nominees, List<PodInfo> leaving, Handle handle) {
     Membership member = queues.job(nominees.get(0).pod()).membership();
-    if (!isWithinShare(nominees, member)) {
-      queues.alternatives().keepToSmallest(nominees.stream().map(RoomRequest.Placement::pod).toList());
+    List<PodInfo> pods = nominees.stream().map(RoomRequest.Placement::pod).toList();
+    for (BigDecimal spare : queues.alternatives().smallerSparesOf(pods)) {
+      if (!isWithinShare(nominees, member)) {
+        queues.alternatives().keepToSpare(spare, pods);
+      }
     }
     if (!isWithinShare(nominees, member)) {
       return;

@@ -31,6 +31,7 @@ import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.internal.report.Utilisation;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Placement;
+import io.berth.whatif.result.PlanCost;
 import io.berth.whatif.result.PodChange;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -72,6 +73,7 @@ public final class Simulation {
   private List<Replica> initial = List.of();
 
   private @Nullable Map<Replica, Pod> baseline;
+  private @Nullable ChosenAlternatives alternativesOfBaseline;
   /** The workloads that were incomplete before the input's changes. */
   private Set<String> incompleteBefore = Set.of();
   private boolean hookStalled;
@@ -253,6 +255,7 @@ public final class Simulation {
   /** Makes the present state the one that {@link #differences} compares with. */
   public void mark() {
     baseline = Differences.snapshot(plane);
+    alternativesOfBaseline = new ChosenAlternatives(plane);
     applied.clear();
   }
 
@@ -275,6 +278,13 @@ public final class Simulation {
     JobShortfalls.warnOfOtherControllers(known, out);
     InputGaps.warn(known, scheduled, evictions, world.pluginInputs().kinds(), out);
     world.gangs().warnOfIgnored(known, scheduled, plane::owners, out);
+    lostAlternatives().forEach(
+        loss -> out.warning("alternative of " + loss.subject(), new Problem(null, "Pod " + loss.subject(), "", loss.description(), "")));
+  }
+
+  /** Returns the pods of the marked state whose replacements have got a later alternative of a claim. */
+  public List<PlanCost> lostAlternatives() {
+    return alternativesOfBaseline == null ? List.of() : alternativesOfBaseline.lost();
   }
 
   public World world() {

@@ -13,6 +13,7 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.internal.Plurals;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.OpscheArgs;
@@ -38,6 +39,7 @@ import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ManualStep;
+import io.berth.whatif.result.PlanCost;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,6 +175,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         probe.handle().schedulingExecutor());
     cluster.time().advance(Duration.ofSeconds(1));
     bound.join();
+    // This scheduler runs no cycles, before which queues would restrict the alternatives of claims.
+    probe.handle().schedulingExecutor().execute(() -> probe.reader().pending().forEach(RemedyOrder.of(probe.handle())::attemptBegins));
   }
 
   /** Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. */
@@ -231,8 +235,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         ? played.nodes()
         : plan.steps().stream().collect(Collectors.toMap(Step::pod, Step::to));
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
+    List<PlanCost> costs = Stream.concat(PlanCosts.of(snapshot, nodes, emptied).stream(), played.lostAlternatives().stream()).toList();
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        PlanCosts.of(snapshot, nodes, emptied), drain, cluster.givenPods(), cluster.lacksPods(),
+        costs, drain, cluster.givenPods(), cluster.lacksPods(),
         Stream.concat(cluster.premises().stream(), attempt.notes.stream()).toList());
   }
 
@@ -245,7 +250,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Plan plan = found.result.plan();
     Set<String> emptied = emptied(found.goal, found.snapshot, plan);
     if (plan.isEmpty() && emptied.isEmpty()) {
-      return new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of());
+      return new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of(), List.of());
     }
     Function<Simulation, Rehearsal> rehearsal = simulation -> new Rehearsal(simulation, found.snapshot, plan, emptied);
     Function<Set<String>, Rehearsal.Outcome> afterCordonOf = nodes -> cluster.simulate(ordinary, inquiry -> {

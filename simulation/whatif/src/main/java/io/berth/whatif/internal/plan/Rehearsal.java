@@ -21,6 +21,7 @@ import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ByHand.Verdict;
 import io.berth.whatif.result.ManualStep;
+import io.berth.whatif.result.PlanCost;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
@@ -52,14 +53,14 @@ final class Rehearsal {
   private static final int MOST_INTERRUPTIONS = 6;
 
   /** The verdict, and the node that each of the plan's pods or its replacement got; empty if none. */
-  record Outcome(ByHand byHand, Map<SnapshotPod, String> nodes) {
+  record Outcome(ByHand byHand, Map<SnapshotPod, String> nodes, List<PlanCost> lostAlternatives) {
 
     boolean comesTrue() {
       return byHand.verdict() == Verdict.COMES_TRUE;
     }
 
     Outcome with(Verdict verdict, String reason) {
-      return new Outcome(new ByHand(verdict, reason, byHand.steps()), nodes);
+      return new Outcome(new ByHand(verdict, reason, byHand.steps()), nodes, lostAlternatives);
     }
 
     /** Returns a failure if the plan harms any of these workloads, and has not failed otherwise. */
@@ -212,7 +213,7 @@ final class Rehearsal {
   private Outcome outcome(Optional<String> failure, String doubt, List<ManualStep> steps) {
     Verdict verdict = failure.isPresent() ? Verdict.FAILS : doubt.isEmpty() ? Verdict.COMES_TRUE : Verdict.UNCERTAIN;
     String reason = Stream.concat(failure.stream(), Stream.of(doubt)).filter(part -> !part.isEmpty()).collect(Collectors.joining("; "));
-    return new Outcome(new ByHand(verdict, reason, steps), destinations());
+    return new Outcome(new ByHand(verdict, reason, steps), destinations(), simulation.lostAlternatives());
   }
 
   /** Gives the nodes of each owner's new pods to its pods in the plan, first to those that the plan sends there. */

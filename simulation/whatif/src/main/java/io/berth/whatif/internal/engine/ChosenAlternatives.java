@@ -1,0 +1,92 @@
+package io.berth.whatif.internal.engine;
+
+import io.berth.app.workload.internal.ControlPlane;
+import io.berth.app.workload.internal.PodHistory.Replica;
+import io.berth.app.workload.internal.PodStates;
+import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.Plurals;
+import io.berth.whatif.result.PlanCost;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodResourceClaim;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The alternatives that the claims of running pods have at one time. A replacement may run with a later one, such as fewer GPUs. */
+final class ChosenAlternatives {
+  private final ControlPlane plane;
+  private final Map<Replica, List<Choice>> before = new LinkedHashMap<>();
+
+  /** The alternative at an index of a request, and the number of its devices. The claim is given by its name in the pod. */
+  private record Choice(String pod, String claim, DeviceRequest request, int index, long devices) {
+    boolean isWorseThan(Choice other) {
+      return claim.equals(other.claim) && request.getName().equals(other.request.getName()) && index > other.index;
+    }
+
+    String describe() {
+      return nameOf(request, index) + " (" + Plurals.count(devices, "device") + ")";
+    }
+  }
+
+  ChosenAlternatives(ControlPlane plane) {
+    this.plane = plane;
+    plane.history().all().forEach(replica -> before.put(replica, choicesOf(replica)));
+  }
+
+  /** Returns a cost for each request that has a later alternative by now. */
+  List<PlanCost> lost() {
+    List<PlanCost> costs = new ArrayList<>();
+    before.forEach((replica, choices) -> {
+      for (Choice old : choices) {
+        choicesOf(replica).stream().filter(now -> now.isWorseThan(old))
+            .map(now -> "its replacement on " + PodStates.node(replica.pod()) + " gets " + now.describe() + " instead of " + old.describe()
+                + " for claim " + old.claim)
+            .forEach(text -> costs.add(new PlanCost(PlanCost.Kind.LOST_PREFERENCE, old.pod, text)));
+      }
+    });
+    return costs;
+  }
+
+  private List<Choice> choicesOf(Replica replica) {
+    Pod pod = replica.pod();
+    List<Choice> choices = new ArrayList<>();
+    for (PodResourceClaim entry : replica.isGone() ? List.<PodResourceClaim>of() : pod.getSpec().getResourceClaims()) {
+      claimOf(pod, entry).ifPresent(claim -> addChoices(pod, entry, claim, choices));
+    }
+    return choices;
+  }
+
+  private Optional<ResourceClaim> claimOf(Pod pod, PodResourceClaim entry) {
+    Stream<String> generated = Stream.ofNullable(pod.getStatus()).flatMap(status -> status.getResourceClaimStatuses().stream())
+        .filter(status -> entry.getName().equals(status.getName())).flatMap(status -> Stream.ofNullable(status.getResourceClaimName()));
+    return Optional.ofNullable(entry.getResourceClaimName()).or(generated::findFirst)
+        .map(name -> plane.cluster().get(ResourceKind.RESOURCE_CLAIMS, pod.getMetadata().getNamespace(), name));
+  }
+
+  private static void addChoices(Pod pod, PodResourceClaim entry, ResourceClaim claim, List<Choice> choices) {
+    AllocationResult allocation = claim.getStatus() == null ? null : claim.getStatus().getAllocation();
+    if (allocation == null || allocation.getDevices() == null || claim.getSpec() == null || claim.getSpec().getDevices() == null) {
+      return;
+    }
+    for (DeviceRequest request : claim.getSpec().getDevices().getRequests()) {
+      for (int index = 0; index < request.getFirstAvailable().size(); index++) {
+        String name = nameOf(request, index);
+        long devices = allocation.getDevices().getResults().stream().filter(result -> name.equals(result.getRequest())).count();
+        if (devices > 0) {
+          choices.add(new Choice(Workloads.key(pod), entry.getName(), request, index, devices));
+        }
+      }
+    }
+  }
+
+  private static String nameOf(DeviceRequest request, int index) {
+    return request.getName() + "/" + request.getFirstAvailable().get(index).getName();
+  }
+}
