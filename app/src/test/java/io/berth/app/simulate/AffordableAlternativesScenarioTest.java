@@ -251,7 +251,7 @@ class AffordableAlternativesScenarioTest {
   }
 
   @ParameterizedTest(name = "{0} pods on each node, limit {1}")
-  @CsvSource({"1, 2, 2", "3, 6, 6", "1, 4, 4"})
+  @CsvSource({"1, 2, 2", "3, 6, 6", "3, 8, 6", "1, 4, 4"})
   void theReplacementsOfAPlanShareTheirLimit(int pods, int limit, int gpus) throws IOException {
     GpuStory story = choosing("count: 3", "count: 1").node(8, "").node(8, "").queue("a", 0, 0, "").withPlans();
     for (int i = 1; i <= 2 * pods; i++) {
@@ -281,6 +281,31 @@ class AffordableAlternativesScenarioTest {
     assertThat(outcome.starts("big")).hasSize(moves);
     assertThat(outcome.starts("web")).hasSize(1 + moves);
     assertThat(usage(outcome)).isEqualTo(limit);
+  }
+
+  @Test
+  void theMoveOfAPodWithoutAlternativesTakesNoPartOfTheSpareGpus() throws IOException {
+    GpuStory story = choosing(FAST, "count: 2, " + SLOW).node(0, "").add(slice("n0", 4, "")).node(0, "").add(slice("n1", 4, ""))
+        .queue("a", 2, 2, "").withPlans().at("0s", job("owner", "c", 0).claim("fast").on("n0")).step("1m", "cordon: n0")
+        .at("1m", GpuStory.deployment("web", "a", 0).claim("either")).at("90s", GpuStory.deployment("other", "c", 1))
+        .step("2m", "uncordon: n0").at("1h", job("big", "c", 4));
+
+    assertThat(GpuOutcome.of(story, "65m", folder).starts("big")).containsExactly(60);
+  }
+
+  @Test
+  void twoJobsThatWaitForAPlanShareTheirLimit() throws IOException {
+    GpuStory story = choosing("count: 8", "count: 6").queue("a", 14, 14, "").queue("serving", 32).withPlans();
+    for (int i = 0; i < 4; i++) {
+      story.node(8, "").at("0s", GpuStory.deployment("web-" + i, "serving", 4).preferring("n" + i));
+    }
+    story.at("1h", job("me-1", "a", 0).claim("either"), job("me-2", "a", 0).claim("either"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "80m", folder);
+
+    assertThat(outcome.starts("web")).hasSize(6);
+    assertThat(outcome.starts("me")).hasSize(2);
+    assertThat(usage(outcome)).isEqualTo(14);
   }
 
   private static String boundsOfA(int gpus) {

@@ -125,6 +125,7 @@ class ConstrainedJobsScenarioTest {
   @CsvSource({"cache, 0", "unrelated, 1"})
   void aPodReclaimsOnlyIfThePodThatItMustBeNearStays(String leaving, int victims) throws IOException {
     String near = """
+        topologySpreadConstraints: [{maxSkew: 1, topologyKey: rack, whenUnsatisfiable: DoNotSchedule}],
         affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [
           {topologyKey: rack, labelSelector: {matchLabels: {app: cache}}}]}}""";
     GpuStory story = racks(3).queue("c", 16)

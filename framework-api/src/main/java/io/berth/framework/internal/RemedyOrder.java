@@ -2,8 +2,11 @@ package io.berth.framework.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,5 +73,16 @@ public final class RemedyOrder {
 
   public void attemptBegins(PodInfo pod) {
     beforeAttempt.accept(pod);
+  }
+
+  /** Calls {@link #attemptBegins} once for each job of these pending pods. */
+  public static void attemptsBegin(Handle handle, List<PodInfo> pods) {
+    Set<PodGroupState> gangs = new HashSet<>();
+    for (PodInfo pod : pods) {
+      PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+      if (gang == null || gangs.add(gang)) {
+        of(handle).attemptBegins(pod);
+      }
+    }
   }
 }

@@ -19,7 +19,6 @@ import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,12 +92,7 @@ public final class Validator {
 
   /** Has queues restrict the claims of each pending job, as before a cycle. A job may have had none since its queues last changed. */
   private void fitAlternatives(Plan plan) {
-    Set<String> gangs = new HashSet<>();
-    for (Step step : plan.placements()) {
-      if (step.pod().gang() == null || gangs.add(step.pod().gang())) {
-        RemedyOrder.of(handle).attemptBegins(step.pod().info());
-      }
-    }
+    RemedyOrder.attemptsBegin(handle, plan.placements().stream().map(step -> step.pod().info()).toList());
   }
 
   /** Asks each gang whether its group cycle would accept the members' nodes. The trial has the whole plan applied. */

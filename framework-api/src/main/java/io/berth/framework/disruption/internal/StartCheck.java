@@ -92,7 +92,8 @@ public final class StartCheck {
 
     // A pod that leaves another node can raise a skew, or end an affinity. An earlier winner may need any of them gone to start.
     Predicate<PodInfo> matters = earlier.isEmpty() ? mayBeCountedBy(job).or(pod -> nodes.contains(pod.nodeName())) : pod -> true;
-    Status later = wouldStart(handle, job, view.without(leaving.stream().filter(matters).toList()));
+    List<PodInfo> gone = leaving.stream().filter(matters).toList();
+    Status later = gone.size() == here.size() ? verdict : wouldStart(handle, job, view.without(gone));
     ShortcutCheck.of(handle).expectSame("the start of pod " + job.get(0).key() + " without the leaving pods", later.isSuccess(),
         () -> wouldStart(handle, job, view.without(leaving).assuming(Assumption.ONLY_A_CHECK).chargedTo(steps -> {})).isSuccess());
     return later;
@@ -100,6 +101,9 @@ public final class StartCheck {
 
   /** Selects the pods, of any namespace, whose labels match a hard spread constraint or a required affinity of the job. */
   private static Predicate<PodInfo> mayBeCountedBy(List<PodInfo> job) {
+    if (job.stream().anyMatch(member -> member.topologySpreadConstraints().isEmpty())) {
+      return pod -> true; // only the plugin knows what the default constraints of its profile count
+    }
     Stream<Selector> ofSpread = job.stream().flatMap(SpreadWinners::hardConstraints).map(SpreadConstraint::mergedSelector);
     Stream<Selector> ofAffinity = job.stream().flatMap(pod -> pod.requiredAffinityTerms().stream()).map(AffinityTerm::selector);
     List<Selector> selectors = Stream.concat(ofSpread, ofAffinity).distinct().toList();

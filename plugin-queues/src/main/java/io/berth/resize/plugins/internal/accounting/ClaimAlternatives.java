@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,13 +76,25 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   public Map<String, BigDecimal> gpusForReplacements(List<PodInfo> moved, List<PodInfo> placed) {
     CapacityCheck capacity = queues.planned().newCapacityCheckWith(usageByQueue(placed));
     Map<String, BigDecimal> gpus = new HashMap<>();
+    List<PodInfo> choosing = moved.stream().filter(pod -> claimsWithAlternativesOf(pod).findAny().isPresent()).toList();
+    Map<String, Long> sharersByQueue =
+        counted(choosing).flatMap(this::boundingQueuesOf).collect(Collectors.groupingBy(queue -> queue, Collectors.counting()));
     for (QueuePod pod : counted(moved).filter(QueuePod::hasClaims).toList()) {
+      long sharers = boundingQueuesOf(pod).mapToLong(queue -> sharersByQueue.getOrDefault(queue, 1L)).max().orElse(1);
       capacity.gpusLeftFor(pod).ifPresent(left -> {
-        BigDecimal part = left.max(BigDecimal.ZERO).divide(BigDecimal.valueOf(moved.size()), DECIMALS_OF_CHARGES, RoundingMode.DOWN);
+        BigDecimal part = left.max(BigDecimal.ZERO).divide(BigDecimal.valueOf(sharers), DECIMALS_OF_CHARGES, RoundingMode.DOWN);
         gpus.put(pod.uid(), queues.accounting().claimedGpus(List.of(pod)).add(part));
       });
     }
     return gpus;
+  }
+
+  private Stream<String> boundingQueuesOf(QueuePod pod) {
+    return queues.boundsOf(queues.accounting().membership(pod)).stream().map(QueueInfo::name);
+  }
+
+  private Stream<ResourceClaim> claimsWithAlternativesOf(PodInfo pod) {
+    return claimsOf(pod).flatMap(key -> Stream.ofNullable(queues.gpus().claim(key))).filter(ClaimAlternatives::hasAlternatives);
   }
 
   private Map<String, QueueUsage> usageByQueue(List<PodInfo> placed) {
@@ -105,8 +118,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
 
   @Override
   public <T> T withNewClaims(List<PodInfo> removed, Supplier<T> steps) {
-    List<ResourceClaim> old = removed.stream().filter(this::hasOnlyPublishedGpus).flatMap(this::claimsOf).distinct()
-        .flatMap(key -> Stream.ofNullable(queues.gpus().claim(key))).filter(ClaimAlternatives::hasAlternatives).toList();
+    List<ResourceClaim> old = removed.stream().filter(this::hasOnlyPublishedGpus).flatMap(this::claimsWithAlternativesOf).toList();
     old.forEach(claim -> queues.assumeClaim(claim.edit().withStatus(null).build()));
     try {
       return steps.get();
@@ -131,7 +143,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   /** Lowers the ceilings of a job that has won more GPUs than its bounds will leave it, as after the edit of a limit. */
   public void fitWinnerToBounds(PodInfo pod) {
     PendingJob job = ceilings.mayBeNeeded() && !held.ownNode(pod).isEmpty() ? queues.pending().of(pod) : null;
-    if (job == null || !job.mayTakeMore()) {
+    if (job == null || !job.mayTakeMore() || job.members().stream().flatMap(this::claimsOf).noneMatch(ceilings::canChange)) {
       return;
     }
     List<PodInfo> winners = job.members().stream().filter(member -> !held.ownNode(member).isEmpty()).toList();

@@ -176,7 +176,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     cluster.time().advance(Duration.ofSeconds(1));
     bound.join();
     // This scheduler runs no cycles, before which queues would restrict the alternatives of claims.
-    probe.handle().schedulingExecutor().execute(() -> probe.reader().pending().forEach(RemedyOrder.of(probe.handle())::attemptBegins));
+    probe.handle().schedulingExecutor().execute(() -> RemedyOrder.attemptsBegin(probe.handle(), probe.reader().pending()));
   }
 
   /** Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. */

@@ -207,7 +207,9 @@ final class Steering {
           || evictForGood()
           || moves.stream().anyMatch(move -> tryWave(List.of(move), false));
       if (!progress) {
-        doubt("pod " + moves.get(0).pod() + " and others must swap places, which cordons cannot arrange");
+        Step stuck = moves.get(0);
+        doubt(sources.contains(stuck.to()) ? "pod " + stuck.pod() + " and others must swap places, which cordons cannot arrange"
+            : "pod " + stuck.pod() + " may not fit on node " + stuck.to() + " if the pods move one after the other");
         moves.forEach(move -> trial.remove(move.pod().info()));
         arrive(moves);
         waves.add(new Wave(new TreeSet<>(moves.stream().map(Step::to).toList()), moves, false));
