@@ -70,9 +70,21 @@ final class Mutant implements AutoCloseable {
       Object search = loader.loadClass(SEARCH).getConstructor(String.class).newInstance(themes);
       @SuppressWarnings("unchecked") // the class is ours, in another loader
       LongFunction<String> typed = (LongFunction<String>) search;
-      return typed;
+      return seed -> inOwnContext(typed, seed);
     } catch (ReflectiveOperationException broken) {
       throw new IllegalStateException(broken);
+    }
+  }
+
+  /** fabric8 finds its model through the thread's class loader, which would give it the classes of the unchanged program. */
+  private String inOwnContext(LongFunction<String> search, long seed) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      return search.apply(seed);
+    } finally {
+      thread.setContextClassLoader(before);
     }
   }
 
