@@ -84,8 +84,9 @@ final class NaiveFit {
 
   /**
    * With the theme {@code waits}, a winner may start before the other winners of its node, if all of them fit once the leaving pods have
-   * gone. {@link WaitsTheme} checks that no waiter starts late for it. After a change or fault, the room may not suffice for all equals.
-   * One of them starts then, as upstream; see {@code NomineeOrderScenarioTest.oneOfTwoEqualNomineesStartsIfAHigherPriorityLeavesRoomForOne}.
+   * gone. {@link WaitsTheme} checks that no waiter starts late for it. After a change, a fault or the start of a higher priority, the room
+   * may not suffice for all equals. One of them starts then, as upstream; see
+   * {@code NomineeOrderScenarioTest.oneOfTwoEqualNomineesStartsIfAHigherPriorityLeavesRoomForOne}.
    */
   private boolean leavesNomineesTheirRoom(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
     if (themes.stream().noneMatch(WaitsTheme.Run.class::isInstance)) {
@@ -100,6 +101,8 @@ final class NaiveFit {
     if (own.stream().anyMatch(promise -> promise.has(Excuse.CHANGE) || promise.has(Excuse.FAULT) || promise.has(Excuse.RESTART))) {
       nominees.stream().filter(other -> other.priority() == pod.priority()).forEach(other -> leaving.add(other.uid()));
     }
+    evictions.held().stream().filter(promise -> promise.has(Excuse.OUTRANKED)).flatMap(promise -> promise.waiting().stream())
+        .filter(other -> other.priority() == pod.priority() && !other.uid().equals(pod.uid())).forEach(other -> leaving.add(other.uid()));
     boolean hasWaiter = evictions.held().stream().anyMatch(promise -> hasEvictedNobody(promise.room.request())
         && promise.room.winners().stream().anyMatch(winner -> winner.nodeName().equals(node.name())));
     List<PodInfo> counted = nominees.stream().filter(other -> !leaving.contains(other.uid())).toList();

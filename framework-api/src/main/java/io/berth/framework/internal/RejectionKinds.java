@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class RejectionKinds {
   private final Map<String, RejectionSource> byName = new HashMap<>();
   private final Map<String, PreFilterPlugin> spreadByProfile = new HashMap<>();
+  private final Map<String, PreFilterPlugin> devicesByProfile = new HashMap<>();
   private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
   private final Set<String> profilesWithOtherRemedies = new HashSet<>();
   private final Set<String> profilesIgnoringResources = new HashSet<>();
@@ -43,6 +44,9 @@ public final class RejectionKinds {
         }
         if (source.rejectionKind() == RejectionKind.SPREAD && filters.contains(plugin) && plugin instanceof PreFilterPlugin spread) {
           spreadByProfile.put(profile, spread);
+        }
+        if (source.rejectionKind() == RejectionKind.DEVICES && filters.contains(plugin) && plugin instanceof PreFilterPlugin devices) {
+          devicesByProfile.put(profile, devices);
         }
       }
       boolean isPlannerOrUnknown = !(plugin instanceof FailureSigner) || kindOf(plugin.name()) == RejectionKind.PLAN;
@@ -101,5 +105,10 @@ public final class RejectionKinds {
   /** Returns the plugin that enforces the pod's spread constraints, unless its profile has none. */
   public Optional<PreFilterPlugin> spreadPluginOf(PodInfo pod) {
     return Optional.ofNullable(spreadByProfile.get(pod.schedulerName()));
+  }
+
+  /** Returns the plugin that allocates the pod's claims, unless its profile has none. */
+  public Optional<PreFilterPlugin> devicePluginOf(PodInfo pod) {
+    return Optional.ofNullable(devicesByProfile.get(pod.schedulerName()));
   }
 }

@@ -67,6 +67,24 @@ class DevicePreemptionScenarioTest {
         .run();
   }
 
+  /** The second pod lacks only CPUs, and the free device is held for it. The first would otherwise take that one. */
+  @Test
+  void withTheGateForWaitingAnEarlierNomineeLeavesALaterOneItsDevice() {
+    withNodes(node("n").cpu("4")).gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .with(slice("n", "d1", "d2")).with(claims("a", "b", "c"))
+        .withClaimController()
+        .arrives(user("old", 100, "a").cpu("3"))
+        .after(SETTLED)
+        .when("the scheduler crashes", Stage::crashScheduler)
+        .when("old is deleted", stage -> stage.delete("old"))
+        .arrives(user("first", 100, "b").cpu("1").nominatedNodeName("n"), user("second", 100, "c").cpu("2").nominatedNodeName("n"))
+        .when("the scheduler starts", Stage::startScheduler)
+        .after(VICTIMS_ARE_GONE)
+        .then(stage -> assertThat(stage.devicesAllocatedTo("b")).containsExactly("n/d1"))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("c")).containsExactly("n/d2"))
+        .run();
+  }
+
   private static void lowIsToldWhyItGoes(Stage stage) {
     assertThat(podOf(stage, "low").getStatus().getConditions())
         .filteredOn(condition -> condition.getType().equals("DisruptionTarget"))

@@ -1,9 +1,12 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
+import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.Comparator;
@@ -16,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * counted the others, as upstream does, all would wait until the last pod has gone. There are two rules:
  *
  * <ol>
- *   <li>A pod ignores a later nominee that has left it its room. A higher priority that has chosen victims has not.
+ *   <li>A pod ignores a later nominee that has left it its room. A higher priority that has chosen victims has not. The devices that
+ *       are held for an ignored nominee still count, or a third pod could take those that come free instead.
  *   <li>It starts before the remaining nominees if it fits now, and delays none of them in the node's {@link StartTimes}.
  * </ol>
  *
@@ -44,6 +48,18 @@ public final class NomineeOrder {
       return mayBeWaiting(later) && later.reservation.request().victims().isEmpty();
     }
     return mayBeWaiting(own) || mayBeWaiting(later);
+  }
+
+  /** Returns the nominees that the pod {@link #ignores}, and would count by their priority. */
+  public List<PodInfo> ignoredBy(PodInfo pod, String node) {
+    return slotOn(node, pod) == null ? List.of() : room.handle().nominator().nominatedPodsForNode(node).stream()
+        .filter(nominee -> nominee.priority() >= pod.priority() && ignores(pod, nominee, node)).toList();
+  }
+
+  /** Adds the devices of an ignored nominee to the state of the pod's cycle. */
+  public void countDevicesOf(PodInfo ignored, CycleState state, PodInfo pod, NodeInfo node) {
+    RejectionKinds.of(room.handle()).devicePluginOf(pod).map(PreFilterPlugin::preFilterExtensions)
+        .ifPresent(devices -> devices.addPod(state, pod, ignored, node));
   }
 
   /** Returns the pods that are gone when the last of these winners starts, if the second rule lets the pod start now. Otherwise none. */

@@ -87,6 +87,11 @@ public final class RoomFilter {
     return !isSearching() && (held.replacesBefore(nominated, pod, node.name()) || held.nomineeOrder().ignores(pod, nominated, node.name()));
   }
 
+  /** Returns the nominees of which the pod's cycle counts only the devices. */
+  List<PodInfo> laterNominees(PodInfo pod, NodeInfo node) {
+    return held.isEmpty() || isSearching() ? List.of() : held.nomineeOrder().ignoredBy(pod, node.name());
+  }
+
   /** Returns the pods of the node that the pod's cycle need not count together with these winners. */
   List<PodInfo> goneAtLastStart(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
     return isSearching() ? List.of() : held.nomineeOrder().goneAtLastStart(winners, pod, node);
