@@ -98,7 +98,7 @@ final class HoldChecks {
         if (current == null || !current.getMetadata().getUid().equals(winner.uid()) || current.isMarkedForDeletion()) {
           continue;
         }
-        boolean usesDevices = !current.getSpec().getResourceClaims().isEmpty();
+        boolean usesDevices = usesDevices(current, known.node(winner.nodeName()));
         if (usesDevices && !excludes(promise.room, winner, pod) && node.equals(winner.nodeName())) {
           promise.excuse(Excuse.OUTRANKED); // it may have taken the held devices and left others, which are not held
         }
@@ -122,6 +122,14 @@ final class HoldChecks {
         }
       }
     }
+  }
+
+  /** An extended resource that the node does not offer comes from devices. */
+  private static boolean usesDevices(Pod pod, @Nullable Node node) {
+    Stream<String> extended = pod.getSpec().getContainers().stream().flatMap(container -> Stream.ofNullable(container.getResources()))
+        .flatMap(resources -> resources.getRequests().keySet().stream()).filter(name -> name.contains("/"));
+    return !pod.getSpec().getResourceClaims().isEmpty()
+        || (node != null && extended.anyMatch(name -> !node.getStatus().getAllocatable().containsKey(name)));
   }
 
   /** As upstream, a preemptor loses its nomination to one of higher priority on its node, also while its own evictions go on. */
