@@ -5,6 +5,7 @@ import io.berth.conformance.histories.Seen;
 import io.berth.dynamicresources.DynamicResourcesInvariants;
 import io.berth.dynamicresources.DynamicResourcesInvariants.Held;
 import io.berth.dynamicresources.DynamicResourcesInvariants.InFlight;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
@@ -130,10 +131,12 @@ final class NominationChecks implements WorldObserver {
 
   private void again(World world, Handle handle, Decision before, List<PodInfo> victims) {
     List<String> open = open(handle, before);
-    if (isNominated(world, before) && !open.isEmpty() && !before.mayBeHopeless()) {
+    boolean others = !victims.stream().map(PodInfo::uid).allMatch(victim -> isVictimOn(before.node, victim));
+    // With this gate, a request that only waits names the pods that it waits for, and evicts none.
+    boolean onlyWaits = !others && handle.featureGates().enabled(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS);
+    if (!onlyWaits && isNominated(world, before) && !open.isEmpty() && !before.mayBeHopeless()) {
       world.violated(RULE, before + ", preempts again, and claims " + open + " are still to be released");
     }
-    boolean others = !victims.stream().map(PodInfo::uid).allMatch(victim -> isVictimOn(before.node, victim));
     if (others && !isGoingUntold(world, before) && !before.isSpoilt() && !before.dependsOnOthers()
         && !before.foundVictimsGoing()) {
       world.violated(RULE, before + ", preempts again, and nothing has happened that explains it");
