@@ -65,7 +65,8 @@ final class KeptPlaces {
     gang = handle.podGroups().of(members.get(0));
     uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
     alarm = new Alarm(handle, this::review);
-    List<PodInfo> present = leaving.stream().filter(pod -> RoomTracker.latest(handle, pod) != null).toList();
+    // A victim that was taken back before its binding still exists, but has left its node and will not end.
+    List<PodInfo> present = leaving.stream().filter(pod -> RoomTracker.latest(handle, pod) != null && room.isPlaced(pod)).toList();
     Instant now = handle.timers().now();
     Stream<Instant> endsOfVictims = lacksMembers() ? present.stream().map(pod -> LeavingPods.dueAt(pod, now)) : Stream.empty();
     expiry = endsOfVictims.filter(now.plus(LONGEST_FOR_REPLACEMENT)::isAfter).reduce(now.plus(LONGEST),

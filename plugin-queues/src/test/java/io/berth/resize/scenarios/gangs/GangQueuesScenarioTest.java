@@ -17,12 +17,15 @@ import static io.berth.scenario.internal.gangs.Gangs.racks;
 import static io.berth.scenario.internal.gangs.Gangs.upstream;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.PermitDecision;
 import io.berth.framework.PermitPlugin;
+import io.berth.framework.disruption.JobHold;
+import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiPodGroup;
@@ -38,6 +41,7 @@ import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -142,6 +146,25 @@ class GangQueuesScenarioTest {
     kai(nodes(3)).using("Slow", handle -> new Slow("g-2")).with(kaiGroup("g", 2)).arrives(members[0], members[1]).after(SETTLE)
         .arrives(members[2]).after(SETTLE).arrives(pod("urgent").label("kai.scheduler/queue", "q").cpu("1").priority(9)).after(GONE)
         .then(bound("urgent", 1)).then(bound("g", 2)).then(evicted()).run();
+  }
+
+  @Test
+  void theKeptPlacesOfAGangDoNotAwaitAVictimThatWasNeverBound() {
+    List<JobHold> holds = new ArrayList<>();
+    RoomListener listener = new RoomListener() {
+      @Override
+      public void holdChosen(JobHold hold) {
+        holds.add(hold);
+      }
+    };
+    kai(nodes(1, 1)).using("Slow", handle -> new Slow("reserved")).kubelets(options -> options.withTerminationDelay(GONE))
+        .with(kaiGroup("g", 2)).running(single("q", "n1").terminationGracePeriodSeconds(60))
+        .arrives(pod("reserved").label("kai.scheduler/queue", "q").cpu("1")).after(SETTLE)
+        .then(stage -> requireNonNull(stage.world().scheduler()).room().addListener(listener))
+        .arrives(kaiMembers("g", 2, (pod, i) -> pod.priority(9))).after(SETTLE)
+        .when("the other victim's node is deleted", stage -> stage.removeNode("n1")).after(SETTLE).run();
+
+    assertThat(holds).isNotEmpty().flatExtracting(JobHold::awaited).extracting(PodInfo::name).doesNotContain("reserved");
   }
 
   @Test
