@@ -28,6 +28,7 @@ import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
@@ -363,6 +364,14 @@ class BackfillScenarioTest {
         .when("a pod ends", ends("z")).after(GONE).arrives(in(queueOfSmallPods, job("small", 1))).after(SETTLE)
         .then(stage -> assertThat(stage.pod("small")).isHeldBecause("room in the queue is held for gang default/g"))
         .when("another pod ends", ends("x")).after(GONE).then(bound("g", 2)).then(bound("small", 0)).run();
+  }
+
+  @Test
+  void aQueueKeepsNoRoomForAJobThatHasMovedToAMissingQueue() {
+    withQueues(nodes(4, 1)).with(KaiQueue.of("a", "").withLimit("cpu", 4000), KaiPodGroup.of("default", "g", "a"))
+        .running(job("x", 1).on("n0")).arrives(job("large", 4).annotation("pod-group-name", "g")).after(DUE)
+        .arrives(in("a", job("small", 1))).after(SETTLE).then(bound("small", 0))
+        .when("the job moves", stage -> stage.update(KaiPodGroup.of("default", "g", "missing"))).after(SETTLE).then(runs("small")).run();
   }
 
   @Test

@@ -71,6 +71,17 @@ class PublishedReasonsScenarioTest {
   }
 
   @Test
+  void aPodThatStillFitsNoNodeIsToldTheNewCauseWithoutACycle() {
+    List<Integer> cycles = new ArrayList<>();
+    cluster(8, 2).with(queue("a", "", 8))
+        .when("the large node is cordoned", stage -> stage.changeNode("n0", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
+        .arrives(in("a", "me", 4)).after(SETTLE).then(says("n0, which is cordoned")).then(stage -> cycles.add(attempts(stage)))
+        .when("it is deleted", stage -> stage.removeNode("n0")).after(SETTLE)
+        .then(stage -> assertThat(message(stage)).doesNotContain("cordoned").contains("largest"))
+        .then(stage -> assertThat(cycles).containsExactly(attempts(stage))).run();
+  }
+
+  @Test
   void aQuietWaitWritesOnlyAnEventEachHalfHour() {
     full().then(this::noteVersion).after(Duration.ofMinutes(110)).then(this::noteVersion)
         .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).filteredOn(message(stage)::equals).hasSize(4)).run();

@@ -299,7 +299,7 @@ final class Turn {
     var search = new SoonestRoom(handle, ends, queues, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
     if (awaitsNode(held == null, now)) {
-      state = State.OBSTRUCTED;
+      sitOutObstacle();
       return null;
     }
     if (held == null && isOvertaken(job, search)) {
@@ -310,7 +310,7 @@ final class Turn {
     if (best != null) {
       put(job, best);
     } else if (now.isBefore(endOfPatience()) && (held == null || mayPass(search.verdict(held, List.of())))) {
-      state = State.OBSTRUCTED;
+      sitOutObstacle();
     } else {
       return new End("its room cannot come free any more", withoutSearch != null ? withoutSearch : parts.obstacles.noRoom(job));
     }
@@ -323,6 +323,13 @@ final class Turn {
       queues.tellHeldPods(requireNonNull(entry));
     }
     return null;
+  }
+
+  /** Keeps the held nodes. The obstacle may be that the job has moved to another queue, and then the old one must keep no room for it. */
+  private void sitOutObstacle() {
+    state = State.OBSTRUCTED;
+    JobRoom held = requireNonNull(entry);
+    HeldRoom.of(handle).amend(held, held.inQueues());
   }
 
   /** Returns whether the hold stays as it is, because one of its nodes is {@linkplain AwayNodes away} and may return. */

@@ -136,9 +136,15 @@ public final class PlacementSurvey implements Refusals.Survey {
   private void reviewHopelessPods() {
     for (PodWait wait : handle.podWaits()) {
       Refusal told = refusals.answer(wait.pod(), Remedy.PLACEMENT);
-      if (told != null && told.kind().isHopeless() && !told.hasSameCause(whyHopeless(wait.pod()))) {
+      if (told == null || !told.kind().isHopeless()) {
+        continue;
+      }
+      Refusal current = whyHopeless(wait.pod());
+      if (current == null) {
         refusals.withdraw(wait.pod(), Remedy.PLACEMENT);
         handle.activate(wait.pod());
+      } else if (!told.hasSameCause(current)) {
+        refusals.record(wait.pod(), Remedy.PLACEMENT, current); // a cycle would fail again, so only the message changes
       }
     }
   }
