@@ -49,6 +49,8 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private static final Duration REVIEW = Duration.ofMillis(100);
   /** The time for a review, the release of devices and a backoff. */
   private static final Duration START = Duration.ofSeconds(55);
+  /** A hold waits a minute for a node that is away, from the review that notices it to the one that gives it up. */
+  private static final Duration RETURN_OF_NODE = Duration.ofMinutes(1).plus(REVIEW.multipliedBy(2));
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final NaiveFit reader = new NaiveFit(List.of());
@@ -364,10 +366,16 @@ final class BackfillRun implements ThemeRun, WorldObserver {
         .anyMatch(pod -> hold.awaited().stream().anyMatch(awaited -> awaited.uid().equals(pod.getMetadata().getUid())));
     if (awaits || now().isBefore(unreviewedUntil)) {
       freeSince.remove(hold.job());
-    } else if (freeSince.computeIfAbsent(hold.job(), job -> now()).plus(START).isBefore(now())) {
+    } else if (freeSince.computeIfAbsent(hold.job(), job -> now()).plus(awaitsAwayNode(hold) ? RETURN_OF_NODE : START).isBefore(now())) {
       here.violated("turn missed",
           "the pods that " + hold.job() + " has waited for are gone, but it does not start on " + hold.placements());
     }
+  }
+
+  private boolean awaitsAwayNode(JobHold hold) {
+    return !isOfNewNodes(hold) && membersOf(hold).stream().anyMatch(member -> Stream.ofNullable(known().node(member.nodeName()))
+        .map(reader::read)
+        .anyMatch(node -> node.cordoned() || NaiveWorld.objectionOfLabelsOrTaints(reader.read(member.pod()), node) != null));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
+import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.PodInfo;
@@ -52,6 +53,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private final List<Promise> promises = new ArrayList<>();
   private final Set<String> victimNames = new HashSet<>();
   private final Set<String> victims = new HashSet<>();
+  /** The victims that were neither spared nor taken back before their binding. */
+  private final Set<String> beingEvicted = new HashSet<>();
   private final List<String> preemptors = new ArrayList<>();
   private final List<String> evictedSinceChange = new ArrayList<>();
   private final Set<String> braked = new HashSet<>();
@@ -99,6 +102,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     evictedSinceChange.clear();
     promises.forEach(promise -> promise.end(here.time().now()));
     victims.clear();
+    beingEvicted.clear();
     scheduler.room().addListener(new RoomListener() {
       @Override
       public void opened(Reservation reservation) {
@@ -114,6 +118,13 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         }
         lastRelease = reservation.reason().isEmpty() || reservation.request().cause().isPreemption() ? lastRelease : here.time().now();
         promises.stream().filter(promise -> promise.reservation.equals(reservation)).forEach(promise -> promise.end(here.time().now()));
+      }
+
+      @Override
+      public void spared(Reservation reservation, RoomRequest.Victim victim, boolean failed) {
+        if (scheduler.equals(here.scheduler())) {
+          beingEvicted.remove(victim.pod().uid());
+        }
       }
 
       @Override
@@ -182,6 +193,16 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     return victims.contains(pod.getMetadata().getUid());
   }
 
+  /** Returns whether a request evicts the pod. The rest of a gang follows its first victim even after the request has ended. */
+  boolean isBeingEvicted(String uid) {
+    return beingEvicted.contains(uid) || held().stream().anyMatch(promise -> promise.room.evicts(uid));
+  }
+
+  @Override
+  public void unreserved(World here, PodInfo pod, String node, KnownCluster known) {
+    beingEvicted.remove(pod.uid());
+  }
+
   /** The brake needs three rounds. It is excused if demand or the cluster changed, or a fault occurred, since the first of them. */
   private void braked(World here, String workload) {
     here.story().tell("the brake protects " + workload);
@@ -228,6 +249,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     }
     promises.add(promise);
     room.victims().forEach(victim -> victims.add(victim.uid()));
+    room.victims().forEach(victim -> beingEvicted.add(victim.uid()));
     room.victims().forEach(victim -> victimNames.add(victim.name()));
     lastEviction = here.time().now();
     excuseAtStart(here, promise);

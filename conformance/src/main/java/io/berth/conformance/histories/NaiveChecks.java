@@ -102,6 +102,9 @@ final class NaiveChecks implements WorldObserver {
   private void check(World world, KnownCluster known, Explanation explanation) {
     NaiveWorld seen = fit.see(known).without(explanation.pod().uid());
     NaivePod pod = fit.read(explanation.pod().pod());
+    if (seen.isResizing(pod)) { // its node was removed, but like any placed pod it is explained as if it were pending
+      pod = NaivePod.of(pod.bean().edit().editSpec().withNodeName(null).endSpec().build());
+    }
     for (Explanation.NodeExplanation said : explanation.nodes()) {
       NaiveNode node = fit.read(Objects.requireNonNull(known.node(said.nodeName())));
       Asked asks = said.fits() ? Asked.may(world, known) : Asked.surely(world, Seen.by(known));

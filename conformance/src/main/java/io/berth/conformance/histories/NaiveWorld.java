@@ -123,7 +123,7 @@ record NaiveWorld(
   /** Returns whether a question about the pod concerns its deferred resize: it is on its node here, or that node was removed. */
   boolean isResizing(NaivePod pod) {
     String own = pod.bean().getSpec().getNodeName();
-    return pod.isDeferred()
+    return pod.isDeferred() && PodStates.hasNode(pod.bean())
         && (nodes.stream().noneMatch(node -> node.name().equals(own))
             || podsOn(own).stream().anyMatch(other -> other.uid().equals(pod.uid())));
   }

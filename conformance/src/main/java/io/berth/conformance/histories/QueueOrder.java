@@ -1,5 +1,7 @@
 package io.berth.conformance.histories;
 
+import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -27,6 +29,12 @@ final class QueueOrder implements WorldObserver {
   @Override
   public void schedulerStarted(World world, Scheduler scheduler) {
     before = List.of();
+    // Plugins may activate pods just before the scheduler takes the next one. Their actions were added earlier, and so run first.
+    RemedyOrder.of(((RoomTracker) scheduler.room()).handle()).beforeEachCycle(() -> {
+      if (scheduler.equals(world.scheduler())) {
+        before = scheduler.queue().pods();
+      }
+    });
   }
 
   @Override
@@ -35,7 +43,7 @@ final class QueueOrder implements WorldObserver {
     if (scheduler == null) {
       return;
     }
-    List<PendingPod> now = scheduler.queue().pods();
+    List<PendingPod> now = PendingPods.after(world);
     Map<String, PendingPod> later = new HashMap<>();
     now.forEach(pod -> later.put(pod.pod().uid(), pod));
     // A member of a gang takes its siblings along, so only the first of the pods that were tried must have had its turn.

@@ -20,7 +20,6 @@ import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.whatif.internal.plan.Question;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -378,19 +377,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   /** Fair share retries a pod whenever its answer from reclaim changes. A timer retries a pod of a queue to change its reason. */
   @Override
   public boolean mayWake(String plugin, PodInfo pod, KnownCluster.@Nullable Told told) {
-    return fairShare || plugin.equals(QueueCapacity.NAME) || ((told == null || mayHaveRefusedSearch(told.object(), pod.pod()))
-        && requireNonNull(reader).usesQueues(pod.pod()));
-  }
-
-  /** A cycle ends at the first filter that rejects a node. A search for victims may get further, and be refused for devices or volumes. */
-  private static boolean mayHaveRefusedSearch(HasMetadata changed, Pod pod) {
-    return switch (changed.getKind()) {
-      case "ResourceSlice", "ResourceClaim" -> !pod.getSpec().getResourceClaims().isEmpty();
-      case "PersistentVolume", "PersistentVolumeClaim", "VolumeAttachment" ->
-          pod.getSpec().getVolumes().stream()
-              .anyMatch(volume -> volume.getPersistentVolumeClaim() != null || volume.getEphemeral() != null);
-      default -> false;
-    };
+    return fairShare || plugin.equals(QueueCapacity.NAME) || (told == null && requireNonNull(reader).usesQueues(pod.pod()));
   }
 
   /** A second after a change, the status is written, and the held pods that did not fit together with others are woken. */

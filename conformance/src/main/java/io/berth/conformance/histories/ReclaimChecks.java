@@ -201,7 +201,7 @@ final class ReclaimChecks implements FairShareObserver, WorldObserver {
   private boolean isLeaving(Pod pod) {
     String uid = pod.getMetadata().getUid();
     return pod.isMarkedForDeletion() || doubtful.contains(uid)
-        || (!judged.contains(uid) && evictions.held().stream().anyMatch(promise -> promise.room.evicts(uid)))
+        || (!judged.contains(uid) && evictions.isBeingEvicted(uid))
         || open.values().stream().flatMap(reclaim -> reclaim.victims().stream()).anyMatch(victim -> victim.pod().uid().equals(uid));
   }
 

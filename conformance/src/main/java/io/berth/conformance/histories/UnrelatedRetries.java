@@ -1,6 +1,10 @@
 package io.berth.conformance.histories;
 
+import io.berth.framework.disruption.internal.AwaitedEvents;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
+import io.berth.profile.DefaultProfile;
+import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.berth.scenario.WorldObserver;
@@ -10,6 +14,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -23,9 +28,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A pod that was rejected for one reason is not tried again because of something that has nothing to do with that reason. */
 final class UnrelatedRetries implements WorldObserver {
+  private static final List<String> FILTERS_OF_SEARCHES = Stream.concat(
+      DefaultProfile.builder(PodSpec.OURS).build().plugins().stream().map(plugin -> plugin.name()), Stream.of(QueueCapacity.NAME)).toList();
+
   private Map<String, PendingPod> before = new HashMap<>();
   /** By the UID of a pod that followed an equal one before this event, the UID of that leader. */
   private final Map<String, String> leaders = new HashMap<>();
+  /** By UID, the plugins that had refused a pod's search for victims before this event. A search gets further than the pod's cycle. */
+  private final Map<String, List<String>> searchRefusedBy = new HashMap<>();
   private Set<String> nominations = new HashSet<>();
   private final Set<String> activated = new HashSet<>();
   private final List<ThemeRun> themes;
@@ -123,6 +133,15 @@ final class UnrelatedRetries implements WorldObserver {
     leaders.clear();
     now.forEach((uid, pod) -> themes.stream().flatMap(theme -> Stream.ofNullable(theme.leaderOf(pod.pod())))
         .forEach(leader -> leaders.put(uid, leader.uid())));
+    noteRefusedSearches(scheduler);
+  }
+
+  private void noteRefusedSearches(Scheduler scheduler) {
+    AwaitedEvents awaited = AwaitedEvents.of(((RoomTracker) scheduler.room()).handle());
+    searchRefusedBy.clear();
+    for (String plugin : FILTERS_OF_SEARCHES) {
+      awaited.podsOf(plugin).forEach(uid -> searchRefusedBy.computeIfAbsent(uid, unused -> new ArrayList<>()).add(plugin));
+    }
   }
 
   private static boolean hasLeftThePool(PendingPod was, PendingPod is) {
@@ -151,7 +170,9 @@ final class UnrelatedRetries implements WorldObserver {
     if (lost) {
       matters.add(Matter.POD_GONE);
     }
-    for (String plugin : was.rejectedBy()) {
+    List<String> refusing = new ArrayList<>(was.rejectedBy());
+    refusing.addAll(searchRefusedBy.getOrDefault(was.pod().uid(), List.of()));
+    for (String plugin : refusing) {
       if (themes.stream().anyMatch(theme -> theme.mayWake(plugin, was.pod(), told))) {
         return;
       }
