@@ -26,6 +26,7 @@ import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
+import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
@@ -113,6 +114,7 @@ public final class LimitPreemption implements QueueListener {
   public void enableFor(Handle profile) {
     profiles.add(profile.profileName());
     remedies.watchBudgets(profile);
+    EmptyCluster.of(profile).onChange(this::changed); // a hopeless job runs no search, so it awaits no events of plugins
     Stream.of(ResourceKind.NODES, ResourceKind.RESOURCE_CLAIMS, ResourceKind.RESOURCE_SLICES, KaiQueue.KIND, KaiPodGroup.KIND)
         .forEach(kind -> ObjectChanges.follow(profile.informer(kind), (before, after) -> changed()));
   }
