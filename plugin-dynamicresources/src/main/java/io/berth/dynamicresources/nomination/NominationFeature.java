@@ -31,6 +31,7 @@ public final class NominationFeature {
     measure(holds, handle.metrics());
     var wide = new WideHolds(handle, devices, holds);
     NominationLifecycle lifecycle = new NominationLifecycle(handle, devices, holds, wide, victims, simulator, releases, wakeUps);
+    devices.claims().addListener(lifecycle::claimChanged);
     return new ClaimPreemption(devices, lifecycle, wide, simulator, releases, wakeUps);
   }
 

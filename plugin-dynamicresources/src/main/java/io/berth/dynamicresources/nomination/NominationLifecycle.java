@@ -28,6 +28,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RefusedNomination;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
@@ -456,6 +457,37 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     if (hold != null && named.stream().anyMatch(claim -> lapses(claim, List.of()) && holds.holders(claim.uid()).findAny().isEmpty())) {
       renewHold(hold);
     }
+  }
+
+  /**
+   * Renews the hold of a winner that has counted on the allocation which its claim has just lost. For example, its binding fails after the
+   * claim was written, and the claim controller frees the devices. Without a new hold, any pod could take them in the winner's backoff.
+   */
+  void claimChanged(@Nullable ClaimInfo before, @Nullable ClaimInfo after) {
+    if (before == null || !before.isAllocated() || (after != null && after.isAllocated())) {
+      return;
+    }
+    for (ClaimNomination hold : holdsWithinReachOf(requireNonNull(before.allocation()))) {
+      if (RoomTracker.of(handle).isManaged(hold.pod()) && isClaimOf(hold.pod(), before)
+          && holds.holders(before.uid()).findAny().isEmpty()) {
+        renewHold(hold);
+      }
+    }
+  }
+
+  private List<ClaimNomination> holdsWithinReachOf(ClaimAllocation allocation) {
+    Set<String> nodes = allocation.taken().ids().stream().findFirst().map(id -> devices.pools().nodesOf(id.poolId())).orElse(Set.of());
+    if (nodes.size() != 1) {
+      return holds.all();
+    }
+    String node = nodes.iterator().next();
+    return handle.nominator().nominatedPodsForNode(node).stream().flatMap(pod -> Stream.ofNullable(holds.find(pod.uid(), node))).toList();
+  }
+
+  /** A pod owns its claim for extended resources, but does not name it. */
+  private boolean isClaimOf(PodInfo pod, ClaimInfo claim) {
+    return ClaimRelease.isForExtendedResources(claim) ? OwnerReferences.isControlledBy(claim.claim(), pod.pod())
+        : devices.release().namedBy(pod).anyMatch(named -> named.uid().equals(claim.uid()));
   }
 
   @Override

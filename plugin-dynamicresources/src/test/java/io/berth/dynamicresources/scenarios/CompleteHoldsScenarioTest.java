@@ -8,6 +8,7 @@ import static io.berth.dynamicresources.scenarios.DevicePreemptions.user;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.scenario.internal.gangs.Gangs.evicted;
 import static io.berth.testkit.DeviceFixtures.claim;
+import static io.berth.testkit.DeviceFixtures.deviceClass;
 import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -77,6 +78,37 @@ final class CompleteHoldsScenarioTest {
         }).after(ofSeconds(500)).then(evicted("old")).run();
 
     assertThat(released).isEmpty();
+  }
+
+  /** The winner's first attempt fails while another pod waits for the device. */
+  private Scenario reclaimFailingIn(FailsOnce.Phase phase) {
+    return nodeWith("d1").using(FailsOnce.NAME, handle -> new FailsOnce("winner", phase))
+        .arrives(user("old", 0, "a").terminationGracePeriodSeconds(30))
+        .arrives(user("winner", 0, "b"), DevicePreemptions.meek("rival", 50, "c"))
+        .when("the device is reclaimed", stage -> requestRoom(stage, "winner", "old"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWinnerKeepsItsDeviceWhenItsAttemptFails(FailsOnce.Phase phase) {
+    reclaimFailingIn(phase).after(ofSeconds(60)).then(stage -> assertThat(stage.devicesAllocatedTo("b")).containsExactly("n/d1")).run();
+  }
+
+  @Test
+  void aWinnerKeepsItsDeviceWhenTheClaimOfItsFailedBindingIsDeallocated() {
+    reclaimFailingIn(FailsOnce.Phase.PRE_BIND).after(ofSeconds(30).plusMillis(500))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("b")).containsExactly("n/d1"))
+        .when("the claim is deallocated in the winner's backoff", stage -> DevicePreemptions.release(stage, "b")).after(ofSeconds(30))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("b")).containsExactly("n/d1")).run();
+  }
+
+  @Test
+  void aWinnerKeepsItsDeviceWhenItsClaimForExtendedResourcesIsDeleted() {
+    nodeWith("d1").with(deviceClass("gpus", "example.com/gpu"))
+        .using(FailsOnce.NAME, handle -> new FailsOnce("winner", FailsOnce.Phase.PRE_BIND)).arrives(user("old", 0, "a"))
+        .arrives(user("winner", 0).request("example.com/gpu", "1"), DevicePreemptions.meek("rival", 50, "c"))
+        .when("the device is reclaimed", stage -> requestRoom(stage, "winner", "old")).after(ofSeconds(60))
+        .then(stage -> assertThat(DevicePreemptions.podOf(stage, "winner").getSpec().getNodeName()).isEqualTo("n")).run();
   }
 
   @Test
