@@ -13,4 +13,9 @@ public record GpuUse(String holder, String gpu, double amount, double eachDevice
   public static GpuUse ofAmount(String holder, double amount) {
     return new GpuUse(holder, "", amount, 0, 0);
   }
+
+  /** Returns whether this is the request of a claim that has no devices yet. Only such a use has a number of devices. */
+  public boolean isUnallocated() {
+    return devices > 0;
+  }
 }

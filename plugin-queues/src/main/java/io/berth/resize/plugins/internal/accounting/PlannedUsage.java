@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -231,6 +232,13 @@ public final class PlannedUsage {
     return withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue, room.held().view());
   }
 
+  /** Returns the GPUs of {@link #reserved} for the queues that hold any room, sorted by name. */
+  Map<String, BigDecimal> reservedGpusByQueue() {
+    Map<String, BigDecimal> gpus = new TreeMap<>();
+    reservations.keySet().forEach(queue -> gpus.put(queue, reserved(queue).allocated().get(QueueResource.GPU)));
+    return gpus;
+  }
+
   /** Returns whether a placed pod, with or without a queue, is expected to leave its node. */
   public boolean isLeaving(PodInfo pod) {
     return room.isLeaving(pod);
@@ -287,6 +295,11 @@ public final class PlannedUsage {
   /** The accounting does not know stand-ins, so it cannot report that one of their claims, or its other users, have changed. */
   void recountStandIns() {
     standInsWithClaims.forEach(this::podChanged);
+  }
+
+  /** The accounting does not know the nodes of winners, so it cannot report that the devices there have another cost now. */
+  void recountWinners() {
+    List.copyOf(winners.keySet()).forEach(this::podChanged);
   }
 
   /** Counts the winners and the leaving pods anew, after an edit of queues. */

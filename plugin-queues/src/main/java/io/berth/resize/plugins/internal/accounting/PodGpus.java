@@ -27,8 +27,22 @@ public final class PodGpus {
     this.claims = claims;
   }
 
-  /** Returns the GPUs that any pod takes from the node which it names. The fractions on a GPU stand for the pod that reserves it. */
+  /**
+   * Returns the GPUs that any pod takes from the node which it names. No scheduler allocates the claims of a pod that is already bound, such
+   * as one that was created with a node name. So the devices that those claims ask for stay free.
+   */
   public List<GpuUse> usesOf(PodInfo pod) {
+    List<GpuUse> uses = usesOnceAllocated(pod);
+    return NodeNeeds.hasClaims(pod) && isBoundToItsNode(pod) ? uses.stream().filter(use -> !use.isUnallocated()).toList() : uses;
+  }
+
+  /** Returns false for a pod that is only assumed on its node, or placed there in a trial. */
+  private static boolean isBoundToItsNode(PodInfo pod) {
+    return !pod.nodeName().isEmpty() && pod.nodeName().equals(pod.pod().getSpec().getNodeName());
+  }
+
+  /** The fractions on a GPU stand for the pod that reserves it. */
+  private List<GpuUse> usesOnceAllocated(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
     if (counted == null) {
       return SharedGpus.isReservation(pod.pod()) ? List.of() : queues.accounting().gpuUses(QueuePod.of(pod));

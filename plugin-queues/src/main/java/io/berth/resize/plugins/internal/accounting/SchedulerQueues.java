@@ -40,6 +40,7 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -399,23 +400,34 @@ public final class SchedulerQueues implements QueueListener {
   private <T extends HasMetadata> void follow(Informer<T> informer) {
     ObjectChanges.follow(informer, (before, after) -> {
       T object = after == null ? requireNonNull(before) : after;
-      if (after == null) {
-        accounting.remove(object);
-      } else {
-        accounting.put(object, handle.effectiveRequests());
+      Runnable update = after == null ? () -> accounting.remove(object) : () -> accounting.put(object, handle.effectiveRequests());
+      if (object instanceof DeviceClass || object instanceof ResourceSlice) {
+        changeDevices(update);
+        return;
       }
+      update.run();
       if (object instanceof Node node) {
         lost.nodeChanged(node, after != null);
         starting.nodeChanged(node, after != null);
         nodes.nodeChanged(node.getMetadata().getName());
       } else if (object instanceof ResourceClaim) {
         claimChanged(object);
-      } else if (object instanceof DeviceClass || object instanceof ResourceSlice) { // any claim may need less now
-        nodes.nodeChanged(GpuPool.NO_NODE);
-        pending.allChanged();
-        planned.recountStandIns();
       } else if (object instanceof KaiQueue) {
         publisher.objectChanged(object.getMetadata().getName());
+      }
+    });
+  }
+
+  /** Any claim may need less afterwards. If it is a winner's, the pods that its reservation has held at a bound are retried. */
+  private void changeDevices(Runnable update) {
+    Map<String, BigDecimal> reserved = planned.reservedGpusByQueue();
+    update.run();
+    nodes.nodeChanged(GpuPool.NO_NODE);
+    pending.allChanged();
+    planned.recountWinners();
+    reserved.forEach((queue, before) -> {
+      if (planned.reserved(queue).allocated().get(QueueResource.GPU).compareTo(before) < 0) {
+        notify(each -> each.usageChanged(queue, true));
       }
     });
   }
