@@ -99,7 +99,8 @@ final class HoldChecks {
           continue;
         }
         boolean usesDevices = usesDevices(current, known.node(winner.nodeName()));
-        if (usesDevices && !excludes(promise.room, winner, pod) && node.equals(winner.nodeName())) {
+        boolean competes = usesDevices && node.equals(winner.nodeName()) && usesDevices(pod.pod(), known.node(node));
+        if (competes && !excludes(promise.room, winner, pod)) {
           promise.excuse(Excuse.OUTRANKED); // it may have taken the held devices and left others, which are not held
         }
         count.accept("placements compared with a hold");

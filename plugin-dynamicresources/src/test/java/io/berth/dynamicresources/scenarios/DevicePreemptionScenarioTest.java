@@ -21,6 +21,7 @@ import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +80,9 @@ class DevicePreemptionScenarioTest {
         .when("old is deleted", stage -> stage.delete("old"))
         .arrives(user("first", 100, "b").cpu("1").nominatedNodeName("n"), user("second", 100, "c").cpu("2").nominatedNodeName("n"))
         .when("the scheduler starts", Stage::startScheduler)
+        .after(Duration.ofSeconds(5))
+        .then(stage -> assertThat(Objects.requireNonNull(stage.world().scheduler()).explainRejections("default/first").get("n"))
+            .containsExactly("DynamicResources: the pod would fit without the nominated pods [default/second]"))
         .after(VICTIMS_ARE_GONE)
         .then(stage -> assertThat(stage.devicesAllocatedTo("b")).containsExactly("n/d1"))
         .then(stage -> assertThat(stage.devicesAllocatedTo("c")).containsExactly("n/d2"))

@@ -367,6 +367,17 @@ class BackfillScenarioTest {
   }
 
   @Test
+  void theNextReviewOfATurnSeesThatItsPodsLabelNamesAnotherQueue() {
+    withQueues(nodes(4, 1)).with(KaiQueue.of("a", "").withLimit("cpu", 4000))
+        .running(job("x", 1).on("n0")).arrives(in("a", job("large", 4))).after(DUE)
+        .arrives(in("a", job("small", 1))).after(SETTLE).then(bound("small", 0))
+        .when("the job moves",
+            stage -> stage.changePod("large", pod -> pod.editMetadata().addToLabels("kai.scheduler/queue", "missing").endMetadata()))
+        .when("a node changes", stage -> stage.changeNode("n1", node -> node.editMetadata().addToLabels("any", "label").endMetadata()))
+        .after(SETTLE).then(runs("small")).run();
+  }
+
+  @Test
   void aQueueKeepsNoRoomForAJobThatHasMovedToAMissingQueue() {
     withQueues(nodes(4, 1)).with(KaiQueue.of("a", "").withLimit("cpu", 4000), KaiPodGroup.of("default", "g", "a"))
         .running(job("x", 1).on("n0")).arrives(job("large", 4).annotation("pod-group-name", "g")).after(DUE)

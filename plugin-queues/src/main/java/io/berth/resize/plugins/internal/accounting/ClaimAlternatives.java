@@ -9,6 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
+import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -90,7 +91,10 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   }
 
   private Stream<String> boundingQueuesOf(QueuePod pod) {
-    return queues.boundsOf(queues.accounting().membership(pod)).stream().map(QueueInfo::name);
+    Membership member = queues.accounting().membership(pod);
+    List<Bound> bounds = Stream.of(Bound.values()).filter(bound -> bound.appliesTo(member.preemptible())).toList();
+    return queues.boundsOf(member).stream()
+        .filter(queue -> bounds.stream().anyMatch(bound -> queue.bound(bound, QueueResource.GPU) != null)).map(QueueInfo::name);
   }
 
   private Stream<ResourceClaim> claimsWithAlternativesOf(PodInfo pod) {

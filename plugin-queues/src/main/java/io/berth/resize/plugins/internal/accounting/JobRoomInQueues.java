@@ -7,6 +7,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.HoldSamples;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
@@ -107,7 +108,8 @@ public final class JobRoomInQueues {
       } else if (vacancy != null) {
         add(demand, vacancy.membership, vacancy.room());
       } else if (accounting.rules().reads(member.pod().pod()) && !hasQuotaOfReplica(member)) {
-        QueuePod pod = QueuePod.of(member.pod());
+        PodInfo latest = member.standIn() ? null : RoomTracker.latest(handle, member.pod()); // its label may name another queue by now
+        QueuePod pod = QueuePod.of(latest == null ? member.pod() : latest.withNodeName(member.pod().nodeName()));
         add(demand, accounting.membership(pod), accounting.demand(pod, member.node()).plus(toCome));
         toCome = QueueAmounts.ZERO;
       }

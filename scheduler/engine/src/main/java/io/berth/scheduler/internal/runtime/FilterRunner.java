@@ -211,15 +211,13 @@ final class FilterRunner {
       CycleState state,
       PodInfo pod,
       NodeInfo node) {
-    List<PodInfo> later = room.laterNominees(pod, node);
-    if (nominated.isEmpty() && holds.isEmpty() && later.isEmpty()) {
+    if (nominated.isEmpty() && holds.isEmpty() && room.laterNominees(pod, node).isEmpty()) {
       return Status.SUCCESS;
     }
     CycleState stateBeside = state.copy();
-    later.stream().filter(other -> holds.stream().noneMatch(hold -> RoomFilter.winnerOf(hold).uid().equals(other.uid())))
-        .forEach(other -> room.held().nomineeOrder().countDevicesOf(other, stateBeside, pod, node));
     NodeInfo.Edit edit = node.edit();
     List<PodInfo> winners = Stream.concat(nominated.stream(), holds.stream().map(RoomFilter::winnerOf)).toList();
+    room.countDevicesOfLaterNominees(winners, stateBeside, pod, node);
     room.goneAtLastStart(winners, pod, node).forEach(edit::remove); // plugins still count their devices, which the pod must not get
     for (PodInfo other : winners) {
       edit.add(other);

@@ -65,6 +65,7 @@ public final class PluginByPlugin {
       CycleState state, PodInfo pod, NodeInfo node, Map<String, PreFilterDecision> preFilter) {
     Map<String, Status> verdicts = new LinkedHashMap<>();
     List<PodInfo> nominated = nominated(pod, node);
+    boolean isAlone = nominated.isEmpty() && room.laterNominees(pod, node).isEmpty();
     for (FilterPlugin plugin : plugins.filter) {
       PreFilterDecision decision = preFilter.get(plugin.name());
       if (decision instanceof PreFilterDecision.Skip) {
@@ -72,7 +73,7 @@ public final class PluginByPlugin {
       } else if (decision instanceof PreFilterDecision.Reject reject) {
         verdicts.put(plugin.name(), reject.status());
       } else {
-        Status status = nominated.isEmpty() ? Status.SUCCESS : beside(nominated, plugin, state, pod, node);
+        Status status = isAlone ? Status.SUCCESS : beside(nominated, plugin, state, pod, node);
         verdicts.put(plugin.name(), status.isSuccess() ? ask(plugin, state, pod, node) : status);
       }
     }
@@ -115,7 +116,8 @@ public final class PluginByPlugin {
       if (!holds.isEmpty()) {
         return holds.stream().map(entry -> "room is held for " + entry.view().job()).toList();
       }
-      return List.of("the pod would fit without the nominated pods " + nominated(pod, node).stream().map(PodInfo::key).toList());
+      Stream<PodInfo> counted = Stream.concat(nominated(pod, node).stream(), room.laterNominees(pod, node).stream());
+      return List.of("the pod would fit without the nominated pods " + counted.map(PodInfo::key).distinct().toList());
     }
     try {
       return List.copyOf(plugin.explainRejection(state, pod, node));
@@ -133,6 +135,7 @@ public final class PluginByPlugin {
   private Status beside(List<PodInfo> nominated, FilterPlugin plugin, CycleState state, PodInfo pod, NodeInfo node) {
     NodeInfo.Edit edit = node.edit();
     CycleState copy = state.copy();
+    room.countDevicesOfLaterNominees(nominated, copy, pod, node);
     room.goneAtLastStart(nominated, pod, node).forEach(edit::remove);
     for (PodInfo other : nominated) {
       edit.add(other);

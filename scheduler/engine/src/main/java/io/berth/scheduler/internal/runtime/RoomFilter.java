@@ -92,6 +92,15 @@ public final class RoomFilter {
     return held.isEmpty() || isSearching() ? List.of() : held.nomineeOrder().ignoredBy(pod, node.name());
   }
 
+  /** Adds the devices of the {@link #laterNominees} to the state, unless they are among the winners that count in full. */
+  void countDevicesOfLaterNominees(List<PodInfo> winners, CycleState state, PodInfo pod, NodeInfo node) {
+    for (PodInfo later : laterNominees(pod, node)) {
+      if (!isIgnored(later.uid()) && winners.stream().noneMatch(winner -> winner.uid().equals(later.uid()))) {
+        held.nomineeOrder().countDevicesOf(later, state, pod, node);
+      }
+    }
+  }
+
   /** Returns the pods of the node that the pod's cycle need not count together with these winners. */
   List<PodInfo> goneAtLastStart(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
     return isSearching() ? List.of() : held.nomineeOrder().goneAtLastStart(winners, pod, node);
