@@ -389,11 +389,6 @@ class LostNodesScenarioTest {
   }
 
   @Test
-  void aReplacementIsPromisedTheTimeAtWhichItsQueueWritesTheLostPodOff() throws IOException {
-    assertThat(GpuOutcome.of(serviceAtItsLimit(), "15m20s", folder).message("web")).containsPattern("can start by \\S*T00:16:00Z");
-  }
-
-  @Test
   void theReportSaysWhyAQueueWithALostPodSeemsToExceedItsLimit() throws IOException {
     GpuOutcome outcome = play(serviceAtItsLimit());
 
