@@ -381,10 +381,15 @@ public final class QueueCapacity
     if (hold != null) {
       return PreFilterDecision.reject(status(pod, hold));
     }
-    if (checks.gpus && isInItsCycle(pod) && queues.pending().mayMeetBoundInCycle(pod)) {
+    if (checks.gpus && isInItsCycle(pod) && mayMeetBoundInFilter(pending)) {
       limits.preemption().held(pod);
     }
     return otherwise;
+  }
+
+  /** It does not read the pod's job, which changes with each member of a gang that is placed. */
+  private boolean mayMeetBoundInFilter(QueuePod pod) {
+    return accounting.demandDependsOnNode(pod) && !queues.boundsOf(accounting.membership(pod)).isEmpty();
   }
 
   /** A pod that is resized stays on its node, in any pool. */
