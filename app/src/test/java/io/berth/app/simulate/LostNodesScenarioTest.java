@@ -389,6 +389,22 @@ class LostNodesScenarioTest {
   }
 
   @Test
+  void aReplacementIsPromisedTheTimeAtWhichItsQueueWritesTheLostPodOff() throws IOException {
+    assertThat(GpuOutcome.of(serviceAtItsLimit(), "15m20s", folder).message("web")).containsPattern("can start by \\S*T00:16:00Z");
+  }
+
+  /** The old pod is deleted after 15 minutes, and is charged until minute 25. Its {@code replicaHold} would end in minute 22. */
+  @Test
+  void aLostReplicaWithALongGracePeriodCountsOnceUntilItIsWrittenOff() throws IOException {
+    GpuStory story = nodes(false, 3).queue("serving", 16)
+        .at("0s", deployment("web", "serving", 8).priority("inference").preferring("n0").spec("terminationGracePeriodSeconds: 300"))
+        .step("10m", "lose: n0").at("23m", deployment("api", "serving", 8).priority("inference"));
+
+    assertThat(GpuOutcome.of(story, "30m", folder).starts("api")).containsExactly(23);
+    assertThat(GpuOutcome.withRestart(Duration.ofMinutes(17), story, "30m", folder).starts("api")).containsExactly(23);
+  }
+
+  @Test
   void theReportSaysWhyAQueueWithALostPodSeemsToExceedItsLimit() throws IOException {
     GpuOutcome outcome = play(serviceAtItsLimit());
 

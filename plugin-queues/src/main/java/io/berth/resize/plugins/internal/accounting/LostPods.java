@@ -152,7 +152,8 @@ public final class LostPods {
     return notes;
   }
 
-  private static Instant chargedUntil(PodInfo pod) {
+  /** Returns when a terminating pod is written off if its node is unreachable. */
+  public static Instant chargedUntil(PodInfo pod) {
     ObjectMeta meta = pod.pod().getMetadata();
     long graceSeconds = Math.min(requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L), Integer.MAX_VALUE);
     return LeavingPods.endOfGrace(pod).orElse(Instant.EPOCH).plusSeconds(graceSeconds);

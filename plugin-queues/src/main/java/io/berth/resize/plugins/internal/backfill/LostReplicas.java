@@ -100,7 +100,7 @@ final class LostReplicas {
     room = new ReplicaRoom(handle, queues, lostMembers);
     alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
-    deadlines = new ReplicaDeadlines(handle, vacancies, period);
+    deadlines = new ReplicaDeadlines(handle, queues, period);
     sizes = new ReplicaSizes(handle, queues, pods);
     needed = new NeededPlaces(handle, queues, pods, sizes, this::retry);
     heirs = new ReplicaHeirs(handle, vacancies, sizes, needed);

@@ -100,6 +100,11 @@ public final class OptionalQueues {
     }
   }
 
+  /** Returns whether the queues write this terminating pod off, because its node is unreachable. */
+  boolean isLost(PodInfo pod) {
+    return queues != null && queues.lost().isOnUnreachableNode(pod);
+  }
+
   /** Returns how the pod's queues stand to their quotas once its job runs. */
   QuotaStanding standingOf(PodInfo pod) {
     return limits == null ? QuotaStanding.WITHOUT_QUEUE : limits.gangs().standingOf(pod);

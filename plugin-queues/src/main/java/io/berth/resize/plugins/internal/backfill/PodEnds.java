@@ -11,6 +11,7 @@ import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
+import io.berth.resize.plugins.internal.accounting.LostPods;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -62,9 +63,7 @@ final class PodEnds {
   /** Returns when a pod is gone at the latest if it runs now or starts now, {@link #UNKNOWN}, or {@code null} if it does not end. */
   @Nullable Instant of(PodInfo pod) {
     Instant now = handle.timers().now();
-    Instant end = pod.terminating()
-        ? LeavingPods.endOfGrace(pod).orElse(UNKNOWN)
-        : deadlineOf(pod, now);
+    Instant end = pod.terminating() ? endOfTerminating(pod) : deadlineOf(pod, now);
     if (stuck.contains(pod.uid()) && end.isAfter(now.plus(patience))) {
       return null;
     }
@@ -76,6 +75,11 @@ final class PodEnds {
       return UNKNOWN; // it starts when its victims are gone
     }
     return end.plus(OVERDUE).isAfter(now) ? end : null;
+  }
+
+  /** A pod on a lost node frees nothing but its charge. */
+  private Instant endOfTerminating(PodInfo pod) {
+    return OptionalQueues.of(handle).isLost(pod) ? LostPods.chargedUntil(pod) : LeavingPods.endOfGrace(pod).orElse(UNKNOWN);
   }
 
   /** Returns whether the pod has won room on the node that it names, and is not placed yet. */

@@ -3,6 +3,8 @@ package io.berth.resize.plugins.internal.backfill;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.state.StoredState;
+import io.berth.resize.plugins.internal.accounting.LostPods;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import java.time.Duration;
@@ -27,11 +29,13 @@ final class ReplicaDeadlines {
 
   private final Handle handle;
   private final Vacancies vacancies;
+  private final LostPods lost;
   private final Duration period;
 
-  ReplicaDeadlines(Handle handle, Vacancies vacancies, Duration period) {
+  ReplicaDeadlines(Handle handle, SchedulerQueues queues, Duration period) {
     this.handle = handle;
-    this.vacancies = vacancies;
+    this.vacancies = queues.vacancies();
+    this.lost = queues.lost();
     this.period = period;
   }
 
@@ -47,7 +51,12 @@ final class ReplicaDeadlines {
     if (!endsOfHeld(places).equals(before)) {
       StoredState.of(handle).changed();
     }
-    return places.stream().filter(each -> !now.isBefore(endOf(each))).toList();
+    return places.stream().filter(each -> !now.isBefore(endOf(each)) && !awaitsWriteOff(each, now)).toList();
+  }
+
+  /** Without its place, a pod on a lost node would count against the quota beside its replacement. */
+  private boolean awaitsWriteOff(Vacancy place, Instant now) {
+    return !vacancies.isGone(place) && lost.isOnUnreachableNode(place.pod) && now.isBefore(LostPods.chargedUntil(place.pod));
   }
 
   private List<Instant> endsOfHeld(List<Vacancy> places) {
