@@ -36,6 +36,7 @@ class World:
     claims: bool
     nodes: list
     rough: random.Random  # None in a smooth world
+    shortest_stop: int    # in seconds
     services: dict = field(default_factory=dict)
     gpus: dict = field(default_factory=dict)    # of a pod, by workload
     drains: list = field(default_factory=list)  # (seconds, node)
@@ -91,7 +92,7 @@ def add_nodes(world):
 def roughen(world, service):
     """A priority class of its own lets a ResourceQuota count the service alone."""
     rng = world.rough
-    service.stops = ','.join(f'{rng.choice([1, rng.randint(1, service.grace), service.grace])}s' for _ in range(5))
+    service.stops = ','.join(f'{max(world.shortest_stop, rng.choice([1, rng.randint(1, service.grace), service.grace]))}s' for _ in range(5))
     service.rolls_back, service.capped = rng.random() < .5, rng.random() < .4
     if service.capped:
         scope = {'matchExpressions': [{'scopeName': 'PriorityClass', 'operator': 'In', 'values': [service.name]}]}
@@ -146,10 +147,10 @@ def add_changes(world, rng):
             world.steps.append((at, {'apply': manifest(world, service)}))
 
 
-def make(seed, rough):
+def make(seed, rough, shortest_stop):
     """Every third world has claims. A change here gives all seeds a new meaning."""
     rng = random.Random(f'services {seed}')
-    world = World(seed % 3 == 0, [f'n{i}' for i in range(rng.randint(3, 4))], random.Random(f'rough {seed}') if rough else None)
+    world = World(seed % 3 == 0, [f'n{i}' for i in range(rng.randint(3, 4))], random.Random(f'rough {seed}') if rough else None, shortest_stop)
     add_nodes(world)
     for add in (add_services, add_training, add_changes):
         add(world, rng)
