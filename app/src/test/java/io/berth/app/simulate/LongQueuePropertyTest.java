@@ -64,15 +64,14 @@ class LongQueuePropertyTest {
   }
 
   static IntStream seeds() {
-    Integer only = Integer.getInteger("berth.seed");
     int first = Integer.getInteger("longQueue.seed", 1);
-    return only != null ? IntStream.of(only) : IntStream.range(first, first + Integer.getInteger("longQueue.runs", Sweep.share(4)));
+    return ListedSeeds.askedOr(IntStream.range(first, first + Integer.getInteger("longQueue.runs", Sweep.share(4))));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noJobStartsLaterInALongQueue(int seed) throws IOException {
-    ListedSeeds.read().check(getClass(), seed, () -> compareQueues(seed)).ifPresent(System.out::println);
+    ListedSeeds.play(getClass(), seed, () -> compareQueues(seed));
   }
 
   private void compareQueues(int seed) throws IOException {

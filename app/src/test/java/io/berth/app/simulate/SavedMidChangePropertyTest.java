@@ -3,6 +3,7 @@ package io.berth.app.simulate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.opsche.plan.Goal;
+import io.berth.testkit.internal.ListedSeeds;
 import io.berth.whatif.PlanRequest;
 import io.berth.whatif.WhatIf;
 import io.berth.whatif.result.Answer;
@@ -13,6 +14,7 @@ import io.berth.whatif.result.NodesNeeded;
 import io.berth.whatif.result.PlanResult;
 import io.berth.whatif.result.ZoneLoss;
 import io.fabric8.kubernetes.api.model.Node;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Saves a {@link LivingCluster}, asks each question of the saved state, and carries each yes out in the cluster that runs on. No app may
@@ -58,10 +62,22 @@ class SavedMidChangePropertyTest {
     askAndCarryOut(210, Question.HEADROOM); // pending pods of different sizes that wait for the same room
     askAndCarryOut(1173, Question.DRAIN); // a gang whose Job is in its backoff
     askAndCarryOut(1119, Question.DRAIN); // a gang that overtakes other waiting pods
-    IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS).forEach(seed -> askAndCarryOut(seed, QUESTIONS));
 
     assertThat(failures).as("among the yeses %s", counts).isEmpty();
     assertThat(counts).containsKeys("drain", "zone", "headroom", "nodes", "fewest-nodes", "empty-nodes");
+  }
+
+  static IntStream seeds() {
+    return ListedSeeds.askedOr(IntStream.range(FIRST_SEED, FIRST_SEED + SEEDS));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void noPodOfARandomClusterStaysPendingBecauseOfAYes(int seed) throws IOException {
+    askAndCarryOut(seed, QUESTIONS);
+
+    ListedSeeds.play(getClass(), seed, () -> assertThat(failures).isEmpty());
   }
 
   private void askAndCarryOut(int seed, Question... questions) {

@@ -18,13 +18,16 @@ import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.berth.testkit.internal.ListedSeeds;
 import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,21 +46,23 @@ class GangDevicesPropertyTest {
 
   @Tag("slow")
   @Test
-  void aGangThatFitsStartsWithoutVictimsAndNoOtherDoes() {
+  void aGangThatFitsStartsWithoutVictimsAndNoOtherDoes() throws IOException {
     int fitting = 0;
     int needingVictims = 0;
-    int seed = FIRST;
-    for (; fitting < FITTING; seed++) {
+    int played = 0;
+    PrimitiveIterator.OfInt seeds = ListedSeeds.askedOr(IntStream.range(FIRST, Integer.MAX_VALUE)).iterator();
+    for (; fitting < FITTING && seeds.hasNext(); played++) {
+      int seed = seeds.nextInt();
       DeviceGang gang = DeviceGang.of(seed);
       fitting += gang.fits() ? 1 : 0;
       needingVictims += !gang.fits() && gang.with(List.of()).fits() ? 1 : 0;
       try {
-        run(seed, gang);
+        ListedSeeds.play(getClass(), seed, () -> run(seed, gang));
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed + ": " + gang, e);
       }
     }
-    System.out.printf("%d gangs: %d fit, of which %d are missed; %d need victims, of which %d find none%n", seed - FIRST, fitting,
+    System.out.printf("%d gangs: %d fit, of which %d are missed; %d need victims, of which %d find none%n", played, fitting,
         pendingOrEvicting.size(), needingVictims, withoutVictims.size());
     assertThat(pendingOrEvicting).as("gangs that fit, but wait or evict")
         .hasSizeLessThanOrEqualTo(fitting * MISSES_IN_THOUSAND / 1000);

@@ -7,6 +7,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
+import io.berth.testkit.internal.ListedSeeds;
 import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -31,8 +32,8 @@ class GangSearchPropertyTest {
 
   @TestFactory
   Stream<DynamicTest> aGangWaitsOnlyIfNoPlacementExists() {
-    return IntStream.concat(IntStream.range(FIRST, FIRST + RUNS), IntStream.of(WAITS_FOR_A_MATCH))
-        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> run(SmallCluster.of(seed))));
+    return ListedSeeds.askedOr(IntStream.concat(IntStream.range(FIRST, FIRST + RUNS), IntStream.of(WAITS_FOR_A_MATCH))).mapToObj(
+        seed -> DynamicTest.dynamicTest("seed " + seed, () -> ListedSeeds.play(getClass(), seed, () -> run(SmallCluster.of(seed)))));
   }
 
   private void run(SmallCluster cluster) throws IOException {

@@ -39,8 +39,10 @@ import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.berth.testkit.internal.ListedSeeds;
 import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -398,23 +400,29 @@ class EqualPodsScenarioTest {
   /** Jobs end, come and are deleted. They preempt, reclaim and have room held. More seeds: {@code -Dberth.sweep -DequalPods.runs=20}. */
   @Tag("slow")
   @ParameterizedTest
-  @MethodSource("sweptSetups")
-  void noJobWaitsBesideRoomThatFits(Setup setup) {
-    for (int seed = 0; seed < Integer.getInteger("equalPods.runs", 1); seed++) {
-      var random = new Random(seed);
-      Scenario scenario = mixedBacklog(setup, random);
-      for (int step = 0; step < 12; step++) {
-        String name = "late" + step;
-        scenario = scenario.after(Duration.ofSeconds(step == 8 ? 200 : random.nextInt(10))).when("seed " + seed + ", " + name, stage -> {
-          switch (random.nextInt(8)) {
-            case 0, 1 -> submit(stage, setup, name, random.nextBoolean() ? "q" : "r", shape(random, random.nextInt(2)));
-            case 2 -> podsOf(stage, jobsIn(stage, "Pending").get(0)).forEach(pod -> stage.delete(pod.getMetadata().getName()));
-            default -> endOneJob(stage, random);
-          }
-        }).after(SETTLE).then(stage -> assertNoJobFits(stage, setup));
-      }
-      scenario.run();
+  @MethodSource("seeds")
+  void noJobWaitsBesideRoomThatFits(int seed) throws IOException {
+    ListedSeeds.play(getClass(), seed, () -> sweptSetups().forEach(setup -> playBacklog(setup, seed)));
+  }
+
+  static IntStream seeds() {
+    return ListedSeeds.askedOr(IntStream.range(0, Integer.getInteger("equalPods.runs", 1)));
+  }
+
+  private void playBacklog(Setup setup, int seed) {
+    var random = new Random(seed);
+    Scenario scenario = mixedBacklog(setup, random);
+    for (int step = 0; step < 12; step++) {
+      String name = "late" + step;
+      scenario = scenario.after(Duration.ofSeconds(step == 8 ? 200 : random.nextInt(10))).when(setup + ", " + name, stage -> {
+        switch (random.nextInt(8)) {
+          case 0, 1 -> submit(stage, setup, name, random.nextBoolean() ? "q" : "r", shape(random, random.nextInt(2)));
+          case 2 -> podsOf(stage, jobsIn(stage, "Pending").get(0)).forEach(pod -> stage.delete(pod.getMetadata().getName()));
+          default -> endOneJob(stage, random);
+        }
+      }).after(SETTLE).then(stage -> assertNoJobFits(stage, setup));
     }
+    scenario.run();
   }
 
   private static void assertNoJobFits(Stage stage, Setup setup) {

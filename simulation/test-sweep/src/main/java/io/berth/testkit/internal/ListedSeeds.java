@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Compares the outcome of a seeded test with {@code conformance/expected-failures.txt}. */
 public final class ListedSeeds {
@@ -23,9 +24,15 @@ public final class ListedSeeds {
     this.lines = List.copyOf(lines);
   }
 
-  /** Reads the list, from the folder of a top-level module. */
-  public static ListedSeeds read() throws IOException {
-    return new ListedSeeds(Files.readAllLines(Path.of("..", FILE)));
+  /** Returns the seed that {@code conformance/expected-failures} asks for, or else the test's own. */
+  public static IntStream askedOr(IntStream own) {
+    Integer asked = Integer.getInteger("berth.seed");
+    return asked == null ? own : IntStream.of(asked);
+  }
+
+  /** Checks a seed against the list, from the folder of a top-level module. */
+  public static void play(Class<?> test, long seed, Assertions assertions) throws IOException {
+    new ListedSeeds(Files.readAllLines(Path.of("..", FILE))).check(test, seed, assertions).ifPresent(System.out::println);
   }
 
   /** Runs the assertions, which must fail as listed, or pass if the seed is not listed. Returns the line to print for a listed failure. */
