@@ -6,8 +6,8 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
-import io.berth.framework.internal.Leadership;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.SchedulerRole;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
@@ -50,7 +50,7 @@ final class Submissions implements PlanObserver {
   private final SnapshotReader reader;
   private final Enforcer enforcer;
   private final Trigger trigger;
-  private final Leadership leadership;
+  private final SchedulerRole leadership;
   private final RateWait rateWait;
   private final TemporaryRefusals refusals;
   private final Alarm poll;
@@ -76,7 +76,7 @@ final class Submissions implements PlanObserver {
     this.reader = reader;
     this.enforcer = enforcer;
     this.trigger = trigger;
-    leadership = Leadership.of(handle);
+    leadership = SchedulerRole.of(handle);
     rateWait = RateWait.of(handle);
     refusals = new TemporaryRefusals(handle, args, reader);
     poll = new Alarm(handle, this::review);

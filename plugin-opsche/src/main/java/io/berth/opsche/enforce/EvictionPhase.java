@@ -1,7 +1,5 @@
 package io.berth.opsche.enforce;
 
-import static java.util.Objects.requireNonNullElse;
-
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.Reservation;
@@ -23,8 +21,6 @@ import java.util.Set;
 
 /** Watches over the evictions of one plan, which the room service carries out. The phase is over when the plan's room is free. */
 final class EvictionPhase implements RoomListener {
-  private static final long DEFAULT_GRACE_SECONDS = 30;
-
   private final Handle handle;
   private final OpscheArgs args;
   private final Slots slots;
@@ -53,8 +49,7 @@ final class EvictionPhase implements RoomListener {
 
   /** Without a configured time-out, a victim has its grace period and a margin, counted from its own eviction. */
   private void allowTimeFor(PodInfo victim) {
-    long grace = requireNonNullElse(victim.pod().getSpec().getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS);
-    Duration needed = elapsed().plus(LeavingPods.OVERRUN).plusSeconds(Math.min(Math.max(0, grace), Integer.MAX_VALUE));
+    Duration needed = elapsed().plus(LeavingPods.OVERRUN).plusSeconds(LeavingPods.graceSecondsOrDefault(victim));
     if (args.evictionTimeout().isZero() && needed.compareTo(limit) > 0) {
       limit = needed;
     }

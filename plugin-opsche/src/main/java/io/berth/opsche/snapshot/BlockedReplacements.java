@@ -25,7 +25,7 @@ final class BlockedReplacements {
    * Returns the reason for each such pod by UID. One trial asks about all replacements. A quota that is used up refuses them only while the
    * old pods run, so each refusal is checked again without the pod. If that helps, it is taken to help the workload's other pods too.
    */
-  static Map<String, Pin> among(Stream<PodInfo> running, Owners owners, Handle handle) {
+  static Map<String, Pin> among(Stream<PodInfo> running, ReplacingControllers owners, Handle handle) {
     CustomLimits limits = CustomLimits.of(handle);
     if (!limits.hasGates()) {
       return Map.of();

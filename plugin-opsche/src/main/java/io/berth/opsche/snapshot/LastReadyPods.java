@@ -20,12 +20,12 @@ import java.util.stream.Collectors;
  * costs most is pinned instead.
  */
 final class LastReadyPods {
-  private final Owners owners;
+  private final ReplacingControllers owners;
   private final Map<String, Integer> budgets;
   private final List<PodInfo> waiting;
 
   /** Takes the evictions that each budget allows, and adds the workloads' budgets to them. */
-  LastReadyPods(Owners owners, Map<String, Integer> budgets, List<PodInfo> waiting) {
+  LastReadyPods(ReplacingControllers owners, Map<String, Integer> budgets, List<PodInfo> waiting) {
     this.owners = owners;
     this.budgets = budgets;
     this.waiting = waiting;

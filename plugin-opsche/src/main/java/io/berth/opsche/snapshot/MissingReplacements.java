@@ -78,7 +78,7 @@ final class MissingReplacements implements RoomListener {
   }
 
   /** Forgets the workloads that have recovered or are gone. Call it before each snapshot. */
-  void refresh(List<NodeInfo> nodes, Owners owners) {
+  void refresh(List<NodeInfo> nodes, ReplacingControllers owners) {
     Map<String, List<PodInfo>> now = podsOf(podsByWorkload.keySet(), nodes);
     podsByWorkload.entrySet().removeIf(before -> {
       List<PodInfo> pods = now.getOrDefault(before.getKey(), List.of());

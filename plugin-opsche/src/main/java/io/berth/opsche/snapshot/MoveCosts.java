@@ -1,7 +1,6 @@
 package io.berth.opsche.snapshot;
 
-import static java.util.Objects.requireNonNullElse;
-
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import java.util.HashMap;
@@ -50,7 +49,7 @@ final class MoveCosts {
 
   /** Returns 0 up to the usual grace period, and 1 from a long one on. */
   private static double slowness(PodInfo pod) {
-    long grace = requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L);
+    long grace = LeavingPods.graceSecondsOf(pod);
     double bounded = Math.max(USUAL_GRACE_SECONDS, Math.min(LONG_GRACE_SECONDS, (double) grace));
     return StrictMath.log(bounded / USUAL_GRACE_SECONDS) / StrictMath.log(LONG_GRACE_SECONDS / USUAL_GRACE_SECONDS);
   }

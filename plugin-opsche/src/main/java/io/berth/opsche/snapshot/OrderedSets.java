@@ -18,12 +18,12 @@ final class OrderedSets {
   /** The ordinal of a pod whose name has none, or that is in no ordered set. */
   static final int NONE = ReplicaNames.NO_ORDINAL;
 
-  private final Owners owners;
+  private final ReplacingControllers owners;
   private final PodFacts.Cache facts;
   private final Map<String, NavigableMap<Integer, Boolean>> readiness = new HashMap<>();
   private final Map<String, Integer> firstUnready = new HashMap<>();
 
-  OrderedSets(Owners owners, PodFacts.Cache facts, Stream<PodInfo> pods) {
+  OrderedSets(ReplacingControllers owners, PodFacts.Cache facts, Stream<PodInfo> pods) {
     this.facts = facts;
     this.owners = owners;
     pods.filter(pod -> position(pod) != NONE)

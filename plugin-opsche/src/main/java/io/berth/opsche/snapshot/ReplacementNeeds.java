@@ -168,7 +168,7 @@ final class ReplacementNeeds {
       objects.addHandler(new ResourceEventHandler<>() {
         @Override
         public void onAdd(T object) {
-          hasHadObjects |= !Owners.isInferred(object.getMetadata());
+          hasHadObjects |= !ReplacingControllers.isInferred(object.getMetadata());
         }
 
         @Override
@@ -186,7 +186,7 @@ final class ReplacementNeeds {
         return Optional.empty();
       }
       T found = objects.get(namespace, name);
-      if (found != null && !Owners.isInferred(found.getMetadata())) {
+      if (found != null && !ReplacingControllers.isInferred(found.getMetadata())) {
         return isUnchanged.test(found) ? Optional.empty() : pin(kind, name, CHANGED);
       }
       return hasHadObjects || (isComplete && found == null) ? pin(kind, name, MISSING) : Optional.empty();

@@ -52,7 +52,7 @@ public final class SnapshotReader {
 
   /** The kinds that a reader watches but can do without. A plugin with a reader returns them from {@code optionalKinds()}. */
   public static final Set<ResourceKind<?>> OPTIONAL_KINDS = Stream
-      .of(Owners.KINDS, ReplacementNeeds.KINDS, List.<ResourceKind<?>>of(ResourceKind.RESOURCE_SLICES)).flatMap(List::stream)
+      .of(ReplacingControllers.KINDS, ReplacementNeeds.KINDS, List.<ResourceKind<?>>of(ResourceKind.RESOURCE_SLICES)).flatMap(List::stream)
       .collect(Collectors.toUnmodifiableSet());
 
   private static final Comparator<PodInfo> OLDEST_FIRST =
@@ -67,7 +67,7 @@ public final class SnapshotReader {
   private final Lister<Namespace> namespaces;
   private final DeviceReader devices;
   private final PodFacts.Cache facts = new PodFacts.Cache();
-  private final Owners owners;
+  private final ReplacingControllers owners;
   private final ReplacementNeeds needs;
   private final PlanPremises premises;
   private final MissingReplacements missingReplacements;
@@ -106,7 +106,7 @@ public final class SnapshotReader {
     devices = new DeviceReader(handle);
     storageByProfile = Storage.byProfile(handle);
     missingReplacements = MissingReplacements.of(handle);
-    owners = new Owners(handle, facts, lifted.contains(Pin.JOB));
+    owners = new ReplacingControllers(handle, facts, lifted.contains(Pin.JOB));
     needs = new ReplacementNeeds(handle);
     premises = PlanPremises.of(handle);
     ComingRoom.of(handle); // validation needs its watches
@@ -289,7 +289,7 @@ public final class SnapshotReader {
       if (pin != null) {
         return pinned(pod, pin);
       }
-      Owners.Prediction next = owners.predict(pod);
+      ReplacingControllers.Prediction next = owners.predict(pod);
       List<Pin> pins = new ArrayList<>(volumes.refine(next.pins(), next.replacement()));
       handle.room().refusalsToMove(pod, node).forEach(refusal -> pins.add(Pin.ofRefusal(refusal.reason())));
       if (premises.replacementsPreempt()) {
@@ -324,7 +324,7 @@ public final class SnapshotReader {
         return pinned(pod, Pin.SESSION);
       }
       String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
-      int retriesLeft = Owners.retriesLeft(pod, next.owner());
+      int retriesLeft = ReplacingControllers.retriesLeft(pod, next.owner());
       if (retriesLeft < Integer.MAX_VALUE) {
         String job = String.valueOf(Pods.workload(pod));
         int atStake = Math.min(jobSizes.getOrDefault(job, 1), budget == null ? Integer.MAX_VALUE : covering.get(0).evictionsAllowed());
@@ -341,7 +341,7 @@ public final class SnapshotReader {
           volumes.refine(facts.of(pod).pins(), pod).contains(Pin.VOLUME_CLAIM));
     }
 
-    private Optional<Pin> refusalForReplacement(Owners.Prediction next, NodeInfo node) {
+    private Optional<Pin> refusalForReplacement(ReplacingControllers.Prediction next, NodeInfo node) {
       VictimRules rules = handle.room().victimRules(EvictionCause.PLAN_MOVE, StandIns.of(next.replacement(), handle));
       return rules.mayEvict(next.pod(), node) instanceof PreemptionEligibility.NotEligible not
           ? Optional.of(Pin.ofVictimRule(not.reason()))

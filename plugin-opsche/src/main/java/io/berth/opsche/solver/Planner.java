@@ -194,7 +194,7 @@ public final class Planner {
   private final class Run {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     private final Map<String, Integer> rejections = new HashMap<>();
-    private final Refusals refusals = new Refusals(validator);
+    private final VictimRuleAnswers refusals = new VictimRuleAnswers(validator);
     /** True if ended pods still had claims when the run began. No node shows their release. */
     private final boolean awaitedRelease = !UnreleasedPods.of(handle).all().isEmpty();
     private final Set<SnapshotPod> required;

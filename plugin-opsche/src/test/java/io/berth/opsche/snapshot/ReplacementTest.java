@@ -140,7 +140,7 @@ class ReplacementTest {
   }
 
   private void job(String spec, int failed, int pods) {
-    cluster.handle.objects(Owners.JOBS).add(JSON.readValue(
+    cluster.handle.objects(ReplacingControllers.JOBS).add(JSON.readValue(
         "{metadata: {namespace: 'default', name: 'j'}, spec: {" + spec + "}, status: {failed: " + failed + "}}", Job.class));
     for (int i = 0; i < pods; i++) {
       cluster.put(replica("j" + i, 1).ownerReference("batch/v1", "Job", "j").restartPolicy("Never").on("n1"));

@@ -19,12 +19,12 @@ import io.berth.framework.disruption.internal.Takeover;
 import io.berth.framework.guard.HandleGuard;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.Followers;
-import io.berth.framework.internal.Leadership;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PeriodicRetries;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RemedyOrder;
+import io.berth.framework.internal.SchedulerRole;
 import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
@@ -117,7 +117,7 @@ final class Engine {
     }
     watchedScopes = parts.stores().scopes();
     SharedWatches.of(handles.get(0)).connect(parts.stores());
-    Leadership.of(handles.get(0)).connect(this::whyNotLeading);
+    SchedulerRole.of(handles.get(0)).connect(this::whyNotLeading);
     queue = newQueue();
     PodAges ages = PodAges.of(handles.get(0));
     if (parts.room().held().turnGiver().isPresent() || ages.areInherited()) {

@@ -38,6 +38,7 @@ public final class LeavingPods {
 
   /** How far this process's clock may be ahead of the API server's, for a deletion that it has not asked for. */
   private static final Duration SKEW = Duration.ofMinutes(2);
+  private static final long DEFAULT_GRACE_SECONDS = 30;
 
   private final Supplier<Handle> handle;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
@@ -74,6 +75,16 @@ public final class LeavingPods {
     this.handle = handle;
   }
 
+  /** Returns the grace period in a pod's spec. Only a test's pod can lack one, and is then deleted at once. */
+  public static long graceSecondsOf(PodInfo pod) {
+    return Math.max(0, Math.min(requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), Integer.MAX_VALUE));
+  }
+
+  /** Returns the same for time-outs and promised starts, which allow a pod without one the API's default. */
+  public static long graceSecondsOrDefault(PodInfo pod) {
+    return pod.pod().getSpec().getTerminationGracePeriodSeconds() == null ? DEFAULT_GRACE_SECONDS : graceSecondsOf(pod);
+  }
+
   /** Returns when the grace period of a terminating pod ends. */
   public static Optional<Instant> endOfGrace(PodInfo pod) {
     return PodAges.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
@@ -91,8 +102,7 @@ public final class LeavingPods {
 
   /** Returns the same for a leaving pod, whose grace period begins now if it has not begun. */
   public static Instant dueAt(PodInfo pod, Instant now) {
-    long grace = Math.min(requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), Integer.MAX_VALUE);
-    return pod.terminating() ? overdueAt(pod) : now.plusSeconds(grace).plus(OVERRUN);
+    return pod.terminating() ? overdueAt(pod) : now.plusSeconds(graceSecondsOf(pod)).plus(OVERRUN);
   }
 
   /** Returns when a pod begins to count as staying, by this process's clock. */

@@ -29,12 +29,12 @@ public final class Dependents {
 
   private final Handle handle;
   private final SchedulerQueues queues;
-  private final Map<Owner, Set<String>> keysByOwner = new HashMap<>();
-  private final Map<String, Set<Owner>> ownersByKey = new HashMap<>();
+  private final Map<Parent, Set<String>> keysByParent = new HashMap<>();
+  private final Map<String, Set<Parent>> parentsByKey = new HashMap<>();
   private Set<String> changed = new HashSet<>();
 
   /** An owning pod or a workload, within one queue. */
-  private record Owner(String queue, List<String> name) {}
+  private record Parent(String queue, List<String> name) {}
 
   Dependents(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
@@ -57,15 +57,15 @@ public final class Dependents {
     }
     fileChanged();
     PodJob job = queues.job(pod);
-    Set<String> owned = keysOf(new Owner(job.membership().queue(), List.of(pod.uid())));
+    Set<String> owned = keysOf(new Parent(job.membership().queue(), List.of(pod.uid())));
     Set<String> workers = job.role() == PodJob.Role.LEADER ? keysOf(workloadOf(pod, job)) : Set.of();
     return owned.isEmpty() && workers.isEmpty() ? List.of() : Stream.concat(owned.stream(), workers.stream()).distinct()
         .map(this::counted).filter(other -> !queues.isAssumedGone(other)).map(queues::info)
         .filter(other -> !other.uid().equals(pod.uid()) && !other.terminating() && !handle.room().isVictim(other)).toList();
   }
 
-  private Set<String> keysOf(Owner owner) {
-    return keysByOwner.getOrDefault(owner, Set.of());
+  private Set<String> keysOf(Parent parent) {
+    return keysByParent.getOrDefault(parent, Set.of());
   }
 
   private QueuePod counted(String key) {
@@ -87,46 +87,46 @@ public final class Dependents {
     changed = later;
     ShortcutCheck check = ShortcutCheck.of(handle);
     if (check.isOn()) {
-      ownersByKey.keySet().stream().filter(key -> !queues.isAssumedGone(counted(key)))
-          .forEach(key -> check.expectSame("the owners of " + key, ownersByKey.get(key), () -> ownersOf(key)));
+      parentsByKey.keySet().stream().filter(key -> !queues.isAssumedGone(counted(key)))
+          .forEach(key -> check.expectSame("the parents of " + key, parentsByKey.get(key), () -> parentsOf(key)));
     }
   }
 
   private void file(String key) {
     unfile(key);
-    Set<Owner> owners = ownersOf(key);
-    ownersByKey.put(key, owners);
-    owners.forEach(owner -> keysByOwner.computeIfAbsent(owner, unused -> new TreeSet<>()).add(key));
+    Set<Parent> parents = parentsOf(key);
+    parentsByKey.put(key, parents);
+    parents.forEach(parent -> keysByParent.computeIfAbsent(parent, unused -> new TreeSet<>()).add(key));
   }
 
   private void unfile(String key) {
-    Set<Owner> owners = ownersByKey.remove(key);
-    if (owners != null) {
-      owners.forEach(owner -> keysByOwner.computeIfPresent(owner, (unused, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
+    Set<Parent> parents = parentsByKey.remove(key);
+    if (parents != null) {
+      parents.forEach(parent -> keysByParent.computeIfPresent(parent, (unused, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys));
     }
   }
 
   /** Returns the workload of a placed pod, and the pods that own it. */
-  private Set<Owner> ownersOf(String key) {
+  private Set<Parent> parentsOf(String key) {
     QueuePod counted = counted(key);
     if (!counted.placed()) {
       return Set.of();
     }
     PodInfo pod = queues.info(counted);
     PodJob job = queues.accounting().job(counted);
-    Stream<Owner> owningPods = Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream)
+    Stream<Parent> owningPods = Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream)
         .filter(owner -> "Pod".equals(owner.getKind()) && owner.getUid() != null).map(OwnerReference::getUid)
-        .map(uid -> new Owner(job.membership().queue(), List.of(uid)));
+        .map(uid -> new Parent(job.membership().queue(), List.of(uid)));
     return Stream.concat(owningPods, Stream.of(workloadOf(pod, job))).collect(Collectors.toUnmodifiableSet());
   }
 
-  private static Owner workloadOf(PodInfo pod, PodJob job) {
+  private static Parent workloadOf(PodInfo pod, PodJob job) {
     String queue = job.membership().queue();
     OwnerRef top = job.topOwner();
     if (top != null && WITH_SEVERAL_CONTROLLERS.contains(top.kind())) {
-      return new Owner(queue, List.of(top.kind(), top.namespace(), top.name()));
+      return new Parent(queue, List.of(top.kind(), top.namespace(), top.name()));
     }
     String group = job.membership().podGroup();
-    return new Owner(queue, List.of(pod.namespace(), group.isEmpty() ? RoomService.workloadOf(pod) : group));
+    return new Parent(queue, List.of(pod.namespace(), group.isEmpty() ? RoomService.workloadOf(pod) : group));
   }
 }

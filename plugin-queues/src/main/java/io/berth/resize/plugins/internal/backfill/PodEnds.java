@@ -32,7 +32,6 @@ final class PodEnds {
   static final Instant UNKNOWN = Instant.MAX;
   /** A pod that is still there this long after its end does not count as ending, as on a lost node. */
   static final Duration OVERDUE = Duration.ofMinutes(2);
-  private static final long DEFAULT_GRACE_SECONDS = 30;
   private static final long LONGEST_SECONDS = Integer.MAX_VALUE;
 
   private final Handle handle;
@@ -106,7 +105,7 @@ final class PodEnds {
     PodSpec spec = pod.pod().getSpec();
     Instant ofJob = deadlineOfJob(pod);
     Instant own = after(startOf(pod, now), spec.getActiveDeadlineSeconds());
-    return after(own.isBefore(ofJob) ? own : ofJob, requireNonNullElse(spec.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS));
+    return after(own.isBefore(ofJob) ? own : ofJob, LeavingPods.graceSecondsOrDefault(pod));
   }
 
   /** The kubelet sets the start time a moment after the binding. */
@@ -116,7 +115,7 @@ final class PodEnds {
   }
 
   private static Instant after(Instant start, @Nullable Long seconds) {
-    return seconds == null || seconds > LONGEST_SECONDS || start.equals(UNKNOWN) ? UNKNOWN : start.plusSeconds(Math.max(0, seconds));
+    return seconds == null || seconds >= LONGEST_SECONDS || start.equals(UNKNOWN) ? UNKNOWN : start.plusSeconds(Math.max(0, seconds));
   }
 
   /** Returns when all of these pods are gone at the latest; {@link Instant#MIN} if there are none. */

@@ -216,7 +216,7 @@ public final class ReplacedPods {
   }
 
   private static Duration longestWaitFor(PodInfo heir) {
-    long grace = Math.min(requireNonNullElse(heir.pod().getSpec().getTerminationGracePeriodSeconds(), 0L), HEIR_AWAITED.toSeconds());
+    long grace = Math.min(LeavingPods.graceSecondsOf(heir), HEIR_AWAITED.toSeconds());
     return LongRunning.isPlainServer(heir) ? REPLICA_AWAITED.plusSeconds(grace) : HEIR_AWAITED;
   }
 

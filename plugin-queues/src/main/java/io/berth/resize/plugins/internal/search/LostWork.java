@@ -1,7 +1,6 @@
 package io.berth.resize.plugins.internal.search;
 
-import static java.util.Objects.requireNonNullElse;
-
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.Loss;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.model.PodInfo;
@@ -39,8 +38,7 @@ public final class LostWork {
     }
     long ran = Math.max(1, running.runTime(pod).toSeconds());
     long lost = LongRunning.isPlainServer(pod) ? Math.min(ran, LITTLE.toSeconds()) : ran;
-    long grace = requireNonNullElse(pod.pod().getSpec().getTerminationGracePeriodSeconds(), 0L);
-    return Duration.ofSeconds(lost + Math.max(0, Math.min(grace, LONGEST_GRACE_SECONDS)));
+    return Duration.ofSeconds(lost + Math.min(LeavingPods.graceSecondsOf(pod), LONGEST_GRACE_SECONDS));
   }
 
   /** Returns whether the pod may be evicted for a loan. */

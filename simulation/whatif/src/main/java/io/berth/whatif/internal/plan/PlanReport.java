@@ -124,7 +124,7 @@ public record PlanReport(
   }
 
   private boolean isRefusedByAdmission() {
-    return byHand.reason().startsWith(Rehearsal.REFUSED);
+    return byHand.reason().startsWith(ManualRun.REFUSED);
   }
 
   private String gain() {

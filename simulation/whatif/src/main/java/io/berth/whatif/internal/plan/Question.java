@@ -79,8 +79,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
   }
 
   /** A search, the rehearsal of its plan, and sentences on what the changes under way have cost it. */
-  private record Attempt(Found found, Rehearsal.Outcome played, List<String> notes) {
-    Attempt(Found found, Rehearsal.Outcome played) {
+  private record Attempt(Found found, ManualRun.Outcome played, List<String> notes) {
+    Attempt(Found found, ManualRun.Outcome played) {
       this(found, played, List.of());
     }
 
@@ -219,7 +219,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
 
   private PlanReport complete(Attempt attempt, FrozenCluster cluster, SchedulerConfiguration ordinary, Problems problems) {
     Found found = attempt.found;
-    Rehearsal.Outcome played = attempt.played;
+    ManualRun.Outcome played = attempt.played;
     PlanSnapshot snapshot = found.snapshot;
     Plan plan = found.result.plan();
     Stream<SnapshotPod> pods = Stream.concat(snapshot.pending().stream(), plan.victims().stream().map(Step::pod));
@@ -246,24 +246,24 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
    * a person can cordon, so a plan is certain only if it comes true in that order too. The changes under way may end before,
    * between or after the steps, and must find their room in each case.
    */
-  private static Rehearsal.Outcome play(Found found, Forecast forecast, FrozenCluster cluster, SchedulerConfiguration ordinary) {
+  private static ManualRun.Outcome play(Found found, Forecast forecast, FrozenCluster cluster, SchedulerConfiguration ordinary) {
     Plan plan = found.result.plan();
     Set<String> emptied = emptied(found.goal, found.snapshot, plan);
     if (plan.isEmpty() && emptied.isEmpty()) {
-      return new Rehearsal.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of(), List.of());
+      return new ManualRun.Outcome(new ByHand(ByHand.Verdict.COMES_TRUE, "", List.of()), Map.of(), List.of());
     }
-    Function<Simulation, Rehearsal> rehearsal = simulation -> new Rehearsal(simulation, found.snapshot, plan, emptied);
-    Function<Set<String>, Rehearsal.Outcome> afterCordonOf = nodes -> cluster.simulate(ordinary, inquiry -> {
+    Function<Simulation, ManualRun> manualRun = simulation -> new ManualRun(simulation, found.snapshot, plan, emptied);
+    Function<Set<String>, ManualRun.Outcome> afterCordonOf = nodes -> cluster.simulate(ordinary, inquiry -> {
       Simulation simulation = inquiry.startForPlan(nodes, emptied);
-      return rehearsal.apply(simulation).play(found.procedure).harming(forecast.harmedBy(plan, simulation));
+      return manualRun.apply(simulation).play(found.procedure).harming(forecast.harmedBy(plan, simulation));
     });
 
-    Rehearsal.Outcome played = afterCordonOf.apply(emptied);
+    ManualRun.Outcome played = afterCordonOf.apply(emptied);
     List<ManualStep> steps = found.procedure.steps();
     if (forecast.hasArrivals() && !plan.isEmpty() && played.byHand().verdict() != ByHand.Verdict.FAILS) {
-      played = played.harming(Rehearsal.interruptions(steps, emptied).stream().map(before -> cluster.simulate(ordinary, inquiry -> {
+      played = played.harming(ManualRun.interruptions(steps, emptied).stream().map(before -> cluster.simulate(ordinary, inquiry -> {
         Simulation simulation = inquiry.startUnsettled(emptied);
-        rehearsal.apply(simulation).playInterrupted(steps, before, inquiry.underWay());
+        manualRun.apply(simulation).playInterrupted(steps, before, inquiry.underWay());
         return forecast.harmedBy(plan, simulation);
       })).filter(harmed -> !harmed.isEmpty()).findFirst().orElse(List.of()));
     }

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A scheduler's role, for plugins that programs call on their own threads. Thread-safe. */
-public final class Leadership {
+public final class SchedulerRole {
   private volatile Supplier<Optional<String>> source = Optional::empty;
 
-  private Leadership() {}
+  private SchedulerRole() {}
 
   /** Returns the instance of the handle's scheduler. Call it while plugins are created. */
-  public static Leadership of(Handle handle) {
-    return handle.shared(Leadership.class, Leadership::new);
+  public static SchedulerRole of(Handle handle) {
+    return handle.shared(SchedulerRole.class, SchedulerRole::new);
   }
 
   /** Must be called by the engine once all plugins exist. */

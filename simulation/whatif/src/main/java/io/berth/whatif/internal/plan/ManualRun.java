@@ -45,7 +45,7 @@ import java.util.stream.Stream;
  * One run of a plan's manual steps in a simulation with the controllers and the ordinary scheduler. Replicas are interchangeable, so the
  * result is judged by the number of pods with a node that each controller has.
  */
-final class Rehearsal {
+final class ManualRun {
   /** The beginning of the reason of a plan that would lose a pod, whoever carries it out. */
   static final String REFUSED = "admission refuses the replacement of pod ";
 
@@ -82,7 +82,7 @@ final class Rehearsal {
   private String endlessWait = "";
 
   /** Takes a simulation of the plan's input, in which the scheduler has done what it can without a step. */
-  Rehearsal(Simulation simulation, PlanSnapshot snapshot, Plan plan, Set<String> emptied) {
+  ManualRun(Simulation simulation, PlanSnapshot snapshot, Plan plan, Set<String> emptied) {
     this.simulation = simulation;
     this.snapshot = snapshot;
     this.plan = plan;
@@ -108,7 +108,7 @@ final class Rehearsal {
    * between two evictions finds most nodes cordoned, and may take the room of a later move. Of many such moments, only a few are tried.
    */
   static List<Integer> interruptions(List<ManualStep> steps, Set<String> emptied) {
-    // The first rehearsal covers the moment at which only the emptied nodes are cordoned.
+    // The first run covers the moment at which only the emptied nodes are cordoned.
     long covered = steps.stream().takeWhile(step -> step.action() == ManualStep.Action.CORDON && emptied.containsAll(step.nodes())).count();
     List<Integer> evictions =
         IntStream.range((int) covered + 1, steps.size()).filter(i -> steps.get(i).action() == ManualStep.Action.EVICT).boxed().toList();

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The controllers of pods, and the replacements that they would create. Owned by the scheduler's thread. */
-final class Owners {
+final class ReplacingControllers {
   static final ResourceKind<Job> JOBS = ResourceKind.of(Job.class);
   static final List<ResourceKind<?>> KINDS =
       List.of(ResourceKind.REPLICA_SETS, ResourceKind.STATEFUL_SETS, ResourceKind.REPLICATION_CONTROLLERS, JOBS);
@@ -50,7 +50,7 @@ final class Owners {
   private final Map<String, Known> predictions = new HashMap<>();
 
   /** Opens the watches. Jobs are watched only if their pods may move, since kube-scheduler's role does not include them. */
-  Owners(Handle handle, PodFacts.Cache facts, boolean movesJobs) {
+  ReplacingControllers(Handle handle, PodFacts.Cache facts, boolean movesJobs) {
     this.facts = facts;
     formula = handle.effectiveRequests();
     runtimeClasses = handle.lister(ReplacementNeeds.RUNTIME_CLASSES);

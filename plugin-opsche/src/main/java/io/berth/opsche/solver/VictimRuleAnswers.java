@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * call for each pair of pending and running pod. Each further rejection tightens them: first they protect the victims on a pending
  * pod's own node, then those on all nodes.
  */
-final class Refusals {
+final class VictimRuleAnswers {
   /** The pairs read in one round for pods that were not rejected themselves. */
   private static final int MAX_PAIRS = 200_000;
 
@@ -30,7 +30,7 @@ final class Refusals {
   private final Set<String> everywhere = new HashSet<>();
   private int rejections;
 
-  Refusals(Validator validator) {
+  VictimRuleAnswers(Validator validator) {
     this.validator = validator;
   }
 
