@@ -42,10 +42,13 @@ final class Rollout {
         unhealthyGone += gone;
       }
     }
+    if (unhealthyGone > 0) { // a write of its own, as upstream: a set ranks the nodes of its pods anew for each one
+      return result;
+    }
     int healthyMayGo = available(current) + old.stream().mapToInt(Rollout::available).sum() - least;
     for (ReplicaSet set : oldestFirst) {
-      int left = result.getOrDefault(set, wanted(set));
-      int gone = Math.min(Math.max(0, Math.min(healthyMayGo, mayGo - unhealthyGone)), left);
+      int left = wanted(set);
+      int gone = Math.min(Math.max(0, Math.min(healthyMayGo, mayGo)), left);
       if (gone > 0) {
         result.put(set, left - gone);
         healthyMayGo -= gone;
