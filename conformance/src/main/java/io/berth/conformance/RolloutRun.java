@@ -42,7 +42,7 @@ final class RolloutRun implements ControllerSuite.Run {
     input.path("nodes")
         .forEach(name -> cluster.create(new NodeBuilder().withNewMetadata().withName(name.asString()).endMetadata().build()));
     ReplicaSetController.on(time, cluster).start();
-    DeploymentController.on(time, cluster).start();
+    DeploymentController.on(time, new SlowUpdates(cluster, time)).start();
     StatefulSetController.on(time, cluster).start();
     DaemonSetController.on(time, cluster).start();
   }

@@ -22,6 +22,9 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -31,6 +34,9 @@ final class VolumesSuite implements Suite {
       ResourceKind.of(PersistentVolumeClaim.class), ResourceKind.of(PersistentVolume.class), ResourceKind.of(StorageClass.class),
       ResourceKind.of(CSINode.class), ResourceKind.of(CSIDriver.class), ResourceKind.of(CSIStorageCapacity.class),
       ResourceKind.of(VolumeAttachment.class));
+  private static final Pattern ATTEMPTS = Pattern.compile("step (\\d+)\\.(cycles.*|pods\\..*\\.attempts)");
+
+  private int withOtherAttempts;
 
   @Override
   public List<Mismatch> checkHeader(JsonNode header) {
@@ -40,7 +46,7 @@ final class VolumesSuite implements Suite {
   @Override
   public Verdict run(Case one) {
     if (one.input().has("steps")) {
-      return new TimelineSuite().run(one);
+      return runTimeline(one);
     }
     Profile.Builder profile = Profile.builder(Profile.DEFAULT_SCHEDULER_NAME);
     VolumePlugins.names().forEach(name -> profile.enable(name, DefaultProfile.factory(name, Map.of())));
@@ -69,6 +75,39 @@ final class VolumesSuite implements Suite {
           .filter(plugin -> Hints.wakes(Hints.answers(plugin, pod, event))).map(Plugin::name).toList()));
     }
     return Verdict.of(JsonDiff.between(one.expected(), actual));
+  }
+
+  /**
+   * Upstream notices by polling that a pod in PreBind was deleted. So the binding fails in some later step, and retries the waiting pods a
+   * second time. Berth cancels it at once. From that deletion on, only the attempts may differ.
+   */
+  private Verdict runTimeline(Case one) {
+    Verdict verdict = new TimelineSuite().run(one);
+    int deletion = IntStream.range(1, one.input().path("steps").size()).filter(step -> deletesPodInPreBind(one, step)).findFirst()
+        .orElse(Integer.MAX_VALUE);
+    if (verdict instanceof Verdict.Failed failed && failed.mismatches().stream().allMatch(each -> isAboutAttemptsFrom(deletion, each))) {
+      withOtherAttempts++;
+      return new Verdict.Passed();
+    }
+    return verdict;
+  }
+
+  private static boolean deletesPodInPreBind(Case one, int step) {
+    JsonNode podsBefore = one.expected().path("steps").path(step - 1).path("pods");
+    return one.input().path("steps").path(step).path("changes").valueStream()
+        .filter(change -> change.has("delete") && change.at("/of/kind").asString().equals("Pod"))
+        .anyMatch(change -> podsBefore.path("default/" + change.at("/of/name").asString()).has("binding"));
+  }
+
+  private static boolean isAboutAttemptsFrom(int step, Mismatch mismatch) {
+    Matcher place = ATTEMPTS.matcher(mismatch.where());
+    return place.matches() && Integer.parseInt(place.group(1)) >= step;
+  }
+
+  @Override
+  public List<String> remarks() {
+    return withOtherAttempts == 0 ? List.of()
+        : List.of(withOtherAttempts + " scripts reach the same decisions with other attempts, after a pod was deleted in PreBind");
   }
 
   private static <T extends HasMetadata> void put(PluginBench bench, ResourceKind<T> kind, JsonNode objects) {
