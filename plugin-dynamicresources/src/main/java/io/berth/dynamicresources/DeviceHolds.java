@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The devices that are held for nominated pods, for whoever shows them: a report, a timeline, a debugger. A hold begins with the decision
  * to preempt; it ends when the pod is about to reserve its devices, or loses its nomination. Meanwhile a device may still be allocated to
- * a victim. Nothing is held without the gate {@code DRAPreemption}, nor after a restart. Asking changes nothing. On the scheduler's own
- * thread.
+ * a victim. Nothing is held without the gate {@code DRAPreemption}. Asking changes nothing. On the scheduler's own thread.
  *
  * <p>Source: KEP-5690, Claim nomination.
  */

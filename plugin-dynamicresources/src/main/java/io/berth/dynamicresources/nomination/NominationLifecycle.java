@@ -532,12 +532,23 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
     if (hold == null) {
       return;
     }
+    if (reason != NominationLoss.BOUND && !overbookedOn(nodeName).isEmpty()) {
+      // This task may still add a hold that is prepared with the same devices.
+      handle.schedulingExecutor().execute(() -> overbookedOn(nodeName).forEach(this::renewHold));
+    }
     victimClaims.settling(nodeName).forEach(wakeUps::claimUsable);
     if (reason == NominationLoss.BOUND && !devices.release().isBound(pod)) {
       reserving.put(pod.uid(), hold);
     } else {
       wakeUps.holdEnded(hold, List.of());
     }
+  }
+
+  /** Returns the holds that lack devices, because a new scheduler has found more nominees on the node than fit there. */
+  private List<ClaimNomination> overbookedOn(String node) {
+    return handle.nominator().nominatedPodsForNode(node).stream().filter(this::isResumed)
+        .flatMap(nominee -> Stream.ofNullable(holds.find(nominee.uid(), node)))
+        .filter(hold -> !hold.claims().isEmpty() && hold.allocated() == null).toList();
   }
 
   /** Ends the pod's hold after Reserve. The claims are those that it has reserved: none, if Reserve failed. */

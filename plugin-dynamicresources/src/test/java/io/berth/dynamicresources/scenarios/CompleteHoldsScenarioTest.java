@@ -112,6 +112,16 @@ final class CompleteHoldsScenarioTest {
   }
 
   @Test
+  void theSecondOfTwoResumedNomineesGetsTheDeviceThatTheFirstGivesUp() {
+    nodeWith("d1").with(claim("d", "gpu", 1)).arrives(user("old", 0, "a").terminationGracePeriodSeconds(30))
+        .arrives(user("first", 100, "b"), DevicePreemptions.meek("rival", 50, "c"))
+        .when("the scheduler crashes", Stage::crashScheduler).arrives(user("second", 50, "d").nominatedNodeName("n"))
+        .when("the next one starts", Stage::startScheduler).after(ofSeconds(5))
+        .when("the first nominee is deleted", stage -> stage.delete("first")).after(ofSeconds(60))
+        .then(stage -> assertThat(stage.devicesAllocatedTo("d")).containsExactly("n/d1")).run();
+  }
+
+  @Test
   void noPodIsEvictedForAWinnerWhoseHoldFindsNoDevices() {
     nodeWith("d1", "d2").with(claim("both", "gpu", 2)).arrives(user("a", 0, "a"), user("b", 0, "b")).arrives(user("winner", 0, "both"))
         .when("one victim is chosen, where two are needed", stage -> requestRoom(stage, "winner", "a")).after(ofSeconds(5))
