@@ -34,9 +34,9 @@ final class VolumesSuite implements Suite {
       ResourceKind.of(PersistentVolumeClaim.class), ResourceKind.of(PersistentVolume.class), ResourceKind.of(StorageClass.class),
       ResourceKind.of(CSINode.class), ResourceKind.of(CSIDriver.class), ResourceKind.of(CSIStorageCapacity.class),
       ResourceKind.of(VolumeAttachment.class));
-  private static final Pattern ATTEMPTS = Pattern.compile("step (\\d+)\\.(cycles.*|pods\\..*\\.attempts)");
+  private static final Pattern ATTEMPTS = Pattern.compile("step (\\d+)\\.(cycles|pods\\..*\\.attempts)");
 
-  private int withOtherAttempts;
+  private int withFewerAttempts;
 
   @Override
   public List<Mismatch> checkHeader(JsonNode header) {
@@ -79,14 +79,14 @@ final class VolumesSuite implements Suite {
 
   /**
    * Upstream notices by polling that a pod in PreBind was deleted. So the binding fails in some later step, and retries the waiting pods a
-   * second time. Berth cancels it at once. From that deletion on, only the attempts may differ.
+   * second time. Berth cancels it at once. From that deletion on, Berth may make fewer attempts, and nothing else may differ.
    */
   private Verdict runTimeline(Case one) {
     Verdict verdict = new TimelineSuite().run(one);
     int deletion = IntStream.range(1, one.input().path("steps").size()).filter(step -> deletesPodInPreBind(one, step)).findFirst()
         .orElse(Integer.MAX_VALUE);
-    if (verdict instanceof Verdict.Failed failed && failed.mismatches().stream().allMatch(each -> isAboutAttemptsFrom(deletion, each))) {
-      withOtherAttempts++;
+    if (verdict instanceof Verdict.Failed failed && failed.mismatches().stream().allMatch(each -> isSavedAttemptFrom(deletion, each))) {
+      withFewerAttempts++;
       return new Verdict.Passed();
     }
     return verdict;
@@ -99,15 +99,22 @@ final class VolumesSuite implements Suite {
         .anyMatch(change -> podsBefore.path("default/" + change.at("/of/name").asString()).has("binding"));
   }
 
-  private static boolean isAboutAttemptsFrom(int step, Mismatch mismatch) {
+  private static boolean isSavedAttemptFrom(int step, Mismatch mismatch) {
     Matcher place = ATTEMPTS.matcher(mismatch.where());
-    return place.matches() && Integer.parseInt(place.group(1)) >= step;
+    if (!place.matches() || Integer.parseInt(place.group(1)) < step) {
+      return false;
+    }
+    if (place.group(2).equals("cycles")) {
+      return mismatch.actual().length() < mismatch.expected().length();
+    }
+    return !List.of(mismatch.actual(), mismatch.expected()).contains(Mismatch.ABSENT)
+        && Integer.parseInt(mismatch.actual()) < Integer.parseInt(mismatch.expected());
   }
 
   @Override
   public List<String> remarks() {
-    return withOtherAttempts == 0 ? List.of()
-        : List.of(withOtherAttempts + " scripts reach the same decisions with other attempts, after a pod was deleted in PreBind");
+    return withFewerAttempts == 0 ? List.of()
+        : List.of(withFewerAttempts + " scripts reach the same decisions with fewer attempts, after a pod was deleted in PreBind");
   }
 
   private static <T extends HasMetadata> void put(PluginBench bench, ResourceKind<T> kind, JsonNode objects) {

@@ -50,7 +50,7 @@ final class Submissions implements PlanObserver {
   private final SnapshotReader reader;
   private final Enforcer enforcer;
   private final Trigger trigger;
-  private final SchedulerRole leadership;
+  private final SchedulerRole role;
   private final RateWait rateWait;
   private final TemporaryRefusals refusals;
   private final Alarm poll;
@@ -76,7 +76,7 @@ final class Submissions implements PlanObserver {
     this.reader = reader;
     this.enforcer = enforcer;
     this.trigger = trigger;
-    leadership = SchedulerRole.of(handle);
+    role = SchedulerRole.of(handle);
     rateWait = RateWait.of(handle);
     refusals = new TemporaryRefusals(handle, args, reader);
     poll = new Alarm(handle, this::review);
@@ -98,7 +98,7 @@ final class Submissions implements PlanObserver {
   }
 
   private Optional<String> whyNotLeading() {
-    return leadership.whyNotLeading().or(() -> closed ? Optional.of(CLOSED) : Optional.empty());
+    return role.whyNotLeading().or(() -> closed ? Optional.of(CLOSED) : Optional.empty());
   }
 
   /** May be called on any thread. If no task will run, the waiting plans are answered here. */

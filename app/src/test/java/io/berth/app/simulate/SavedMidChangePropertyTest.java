@@ -75,9 +75,10 @@ class SavedMidChangePropertyTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noPodOfARandomClusterStaysPendingBecauseOfAYes(int seed) throws IOException {
-    askAndCarryOut(seed, QUESTIONS);
-
-    ListedSeeds.play(getClass(), seed, () -> assertThat(failures).isEmpty());
+    ListedSeeds.play(getClass(), seed, () -> {
+      askAndCarryOut(seed, QUESTIONS);
+      assertThat(failures).isEmpty();
+    });
   }
 
   private void askAndCarryOut(int seed, Question... questions) {

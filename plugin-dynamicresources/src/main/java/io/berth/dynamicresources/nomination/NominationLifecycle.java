@@ -533,7 +533,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       return;
     }
     if (reason != NominationLoss.BOUND && !overbookedOn(nodeName).isEmpty()) {
-      // This task may still add a hold that is prepared with the same devices.
+      // Deferred, because the current task may still add a hold that was prepared with the same devices.
       handle.schedulingExecutor().execute(() -> overbookedOn(nodeName).forEach(this::renewHold));
     }
     victimClaims.settling(nodeName).forEach(wakeUps::claimUsable);

@@ -78,7 +78,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     }
   }
 
-  /** A search, the rehearsal of its plan, and sentences on what the changes under way have cost it. */
+  /** A search, the manual run of its plan, and sentences on what the changes under way have cost it. */
   private record Attempt(Found found, ManualRun.Outcome played, List<String> notes) {
     Attempt(Found found, ManualRun.Outcome played) {
       this(found, played, List.of());
