@@ -405,6 +405,14 @@ class LostNodesScenarioTest {
   }
 
   @Test
+  void aRestartDoesNotHoldANodeAgainThatAReplicaHasGivenUp() throws IOException {
+    GpuStory story = nodes(false, 1).queue("serving", 8).at("0s", deployment("web", "serving", 8).priority("inference"))
+        .step("10m", "drain: n0");
+
+    assertThat(GpuOutcome.withRestart(Duration.ofMinutes(11), story, "15m", folder).minutes("roomHeld", "web")).containsExactly(10);
+  }
+
+  @Test
   void theReportSaysWhyAQueueWithALostPodSeemsToExceedItsLimit() throws IOException {
     GpuOutcome outcome = play(serviceAtItsLimit());
 

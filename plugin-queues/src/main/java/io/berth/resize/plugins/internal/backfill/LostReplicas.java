@@ -89,6 +89,10 @@ final class LostReplicas {
   private final NeededPlaces needed;
   private final Alarm alarm;
   private final List<StoredHeir> storedHeirs = new ArrayList<>();
+  private final Set<GivenUpNode> givenUpNodes = new HashSet<>();
+
+  /** Marks a {@link StoredVacancy} that keeps only its quota. Other pods may have got its room since. */
+  record GivenUpNode(String oldUid) {}
 
   LostReplicas(Handle handle, Duration period, LostMembers lostMembers) {
     this.handle = handle;
@@ -106,11 +110,19 @@ final class LostReplicas {
     heirs = new ReplicaHeirs(handle, vacancies, sizes, needed);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
+    StoredState.of(handle).add("givenUpNodes", GivenUpNode.class,
+        () -> vacancies.all().filter(Vacancy::holdsOnlyQuota).map(each -> new GivenUpNode(each.pod.uid())).toList(), givenUpNodes::addAll);
     StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
         () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
-        entries -> entries.forEach(entry -> add(entry.restore(handle))));
+        entries -> entries.forEach(this::restore));
     StoredState.of(handle).add("replicaHeirs", StoredHeir.class,
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
+  }
+
+  private void restore(StoredVacancy entry) {
+    Vacancy place = entry.restore(handle);
+    place.isNodeGivenUp = givenUpNodes.remove(new GivenUpNode(place.pod.uid()));
+    add(place);
   }
 
   /** Adds the replicas that have begun to terminate before this scheduler could see it, and their heirs. Call it before the first cycle. */
