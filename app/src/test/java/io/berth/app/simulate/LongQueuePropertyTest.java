@@ -71,7 +71,7 @@ class LongQueuePropertyTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noJobStartsLaterInALongQueue(int seed) throws IOException {
-    ListedSeeds.play(getClass(), seed, () -> compareQueues(seed));
+    ListedSeeds.play(getClass(), seed, System.out, () -> compareQueues(seed));
   }
 
   private void compareQueues(int seed) throws IOException {

@@ -75,7 +75,7 @@ class SavedMidChangePropertyTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void noPodOfARandomClusterStaysPendingBecauseOfAYes(int seed) throws IOException {
-    ListedSeeds.play(getClass(), seed, () -> {
+    ListedSeeds.play(getClass(), seed, System.out, () -> {
       askAndCarryOut(seed, QUESTIONS);
       assertThat(failures).isEmpty();
     });

@@ -57,7 +57,7 @@ class GangDevicesPropertyTest {
       fitting += gang.fits() ? 1 : 0;
       needingVictims += !gang.fits() && gang.with(List.of()).fits() ? 1 : 0;
       try {
-        ListedSeeds.play(getClass(), seed, () -> run(seed, gang));
+        ListedSeeds.play(getClass(), seed, System.out, () -> run(seed, gang));
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed + ": " + gang, e);
       }

@@ -32,8 +32,9 @@ class GangSearchPropertyTest {
 
   @TestFactory
   Stream<DynamicTest> aGangWaitsOnlyIfNoPlacementExists() {
-    return ListedSeeds.askedOr(IntStream.concat(IntStream.range(FIRST, FIRST + RUNS), IntStream.of(WAITS_FOR_A_MATCH))).mapToObj(
-        seed -> DynamicTest.dynamicTest("seed " + seed, () -> ListedSeeds.play(getClass(), seed, () -> run(SmallCluster.of(seed)))));
+    return ListedSeeds.askedOr(IntStream.concat(IntStream.range(FIRST, FIRST + RUNS), IntStream.of(WAITS_FOR_A_MATCH)))
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed,
+            () -> ListedSeeds.play(getClass(), seed, System.out, () -> run(SmallCluster.of(seed)))));
   }
 
   private void run(SmallCluster cluster) throws IOException {

@@ -402,7 +402,7 @@ class EqualPodsScenarioTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void noJobWaitsBesideRoomThatFits(int seed) throws IOException {
-    ListedSeeds.play(getClass(), seed, () -> sweptSetups().forEach(setup -> playBacklog(setup, seed)));
+    ListedSeeds.play(getClass(), seed, System.out, () -> sweptSetups().forEach(setup -> playBacklog(setup, seed)));
   }
 
   static IntStream seeds() {

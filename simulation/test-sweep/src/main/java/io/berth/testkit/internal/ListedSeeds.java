@@ -1,6 +1,7 @@
 package io.berth.testkit.internal;
 
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,9 +31,9 @@ public final class ListedSeeds {
     return asked == null ? own : IntStream.of(asked);
   }
 
-  /** Checks a seed against the list, from the folder of a top-level module. */
-  public static void play(Class<?> test, long seed, Assertions assertions) throws IOException {
-    new ListedSeeds(Files.readAllLines(Path.of("..", FILE))).check(test, seed, assertions).ifPresent(System.out::println);
+  /** Checks a seed against the list, from the folder of a top-level module. A listed failure is printed. */
+  public static void play(Class<?> test, long seed, PrintStream out, Assertions assertions) throws IOException {
+    new ListedSeeds(Files.readAllLines(Path.of("..", FILE))).check(test, seed, assertions).ifPresent(out::println);
   }
 
   /** Runs the assertions, which must fail as listed, or pass if the seed is not listed. Returns the line to print for a listed failure. */
