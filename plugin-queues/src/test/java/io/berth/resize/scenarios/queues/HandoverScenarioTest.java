@@ -85,6 +85,7 @@ final class HandoverScenarioTest {
         return isState && dropsWrites ? new WriteDecision.Fail("killed") : WriteDecision.PROCEED;
       }).build();
   private final Map<String, Object> fairShare = new HashMap<>(Map.of("reclaimPolicy", "leastLostWork"));
+  private final Map<String, Object> backfill = new HashMap<>(Map.of("holdAfter", "24h", "replicaHold", "2m"));
   private RecordingMetrics metrics = new RecordingMetrics();
   private final List<Scheduler> schedulers = new ArrayList<>();
   private WatchFailure.@Nullable Reason failureOfJobSets;
@@ -94,7 +95,7 @@ final class HandoverScenarioTest {
     metrics = new RecordingMetrics();
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
-        .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "24h", "replicaHold", "2m"))).build();
+        .enable(Backfill.NAME, Backfill.factory(backfill)).build();
     Scheduler scheduler = Scheduler.builder().cluster(new FailingJobSets()).profile(profile).metrics(metrics).strict()
         .storedState("default", "state").singleThreaded(time, time.executor()).build();
     schedulers.add(scheduler);
@@ -441,7 +442,26 @@ final class HandoverScenarioTest {
   @Tag("slow")
   @Test
   void eachPartOfVersionOneStaysReadable() throws IOException {
-    String json = """
+    beginWithState(stateOfVersionOne());
+
+    assertThat(metrics.value("queue_gpu_usage", "guest")).isEqualTo(0.25);
+  }
+
+  /** A part with an unknown name would be ignored, and its invalid entry too. */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
+    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers"})
+  void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
+    String opening = "\"" + part + "\": [";
+
+    beginWithState(stateOfVersionOne().replace(opening, opening + "null, "));
+
+    assertThat(metrics.value("queue_gpu_usage", "guest")).as("no usage is restored").isNaN();
+  }
+
+  private String stateOfVersionOne() {
+    return """
         {"version": 1, "parts": {
           "victimBrake": [{"workload": "w", "brakings": 1, "until": "TIME",
             "attempts": [{"opened": "TIME", "failed": true, "ended": "TIME"}]}],
@@ -454,18 +474,27 @@ final class HandoverScenarioTest {
           "evictions": [{"heir": "u", "past": {"workload": "w", "victim": "v", "evicted": "TIME", "since": "TIME",
             "reclaims": {"times": 1, "first": "TIME"}}}],
           "protections": [{"demand": 1, "losers": ["w"], "pods": ["u"], "winners": ["u"]}],
+          "allocations": [{"pool": "other", "start": "TIME", "capacity": [8, 8, 8], "used": {}}],
+          "newNodes": [{"node": "n", "until": "TIME"}], "givenUpNodes": [{"oldUid": "r"}],
+          "replicaHeirs": [{"oldUid": "r", "uid": "u", "milliCpus": 1, "bytes": 1, "gpus": 1}],
+          "lostReplicas": [{"position": "", "node": "n", "queue": "owner", "podGroup": "", "preemptible": true, "priority": 1,
+            "milliCpus": 1, "bytes": 1, "gpus": 1, "loss": {"gang": "s", "devices": {}, "firstGone": "TIME", "lastGone": "TIME",
+              "pods": [{"spec": {"nodeName": "n"}, "metadata": {"name": "r", "namespace": "n", "uid": "r",
+                "ownerReferences": [{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "s", "uid": "s", "controller": true}]}}]}}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
             "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""
         .replace("TIME", time.now().minus(ofMinutes(60)).toString());
+  }
+
+  private void beginWithState(String json) throws IOException {
     var bytes = new ByteArrayOutputStream();
     try (var out = new GZIPOutputStream(bytes)) {
       out.write(json.getBytes(StandardCharsets.UTF_8));
     }
     new ConfigMapStorage(cluster, "default", "state").write(bytes.toByteArray());
     fairShare.put("usageWindow", "10h");
+    backfill.put("newNodeHold", "10m");
     begin(-1);
-
-    assertThat(metrics.value("queue_gpu_usage", "guest")).isEqualTo(0.25);
   }
 
   @ParameterizedTest
@@ -530,9 +559,7 @@ final class HandoverScenarioTest {
   @CsvSource({"1, true", "1, false", "2, true", "2, false"})
   void aRestartKeepsTheRoomOfADeploymentsPodThatComesAfterItsSibling(int oldSize, boolean isSiblingStored) {
     begin(-1);
-    cluster.create(new ReplicaSetBuilder().withNewMetadata().withNamespace("default").withName("llm-v1")
-        .addNewOwnerReference().withApiVersion("apps/v1").withKind("Deployment").withName("llm").withUid("llm").withController(true)
-        .endOwnerReference().endMetadata().withNewSpec().withReplicas(2).endSpec().build());
+    createDeployment(2);
     List<String> old = List.of("old-0", "old-1").subList(0, 2 / oldSize);
     old.forEach(name -> add(ofDeployment(name, oldSize)));
     add(in("guest", "guest", 1));
@@ -548,6 +575,37 @@ final class HandoverScenarioTest {
     add(ofDeployment("new-1", 1));
 
     assertThat(running()).containsExactly("new-0", "new-1");
+  }
+
+  @Tag("slow")
+  @Test
+  void aStandbyDoesNotHoldANodeAgainThatAReplicaHasGivenUp() {
+    begin(-1);
+    standBy();
+    createDeployment(1);
+    add(ofDeployment("old", 2));
+    setCordoned(true);
+    cluster.delete(requireNonNull(cluster.pod("old")));
+    add(ofDeployment("new", 2));
+
+    kill();
+    setCordoned(false);
+    lead();
+    time.advance(Duration.ofSeconds(15));
+
+    assertThat(metrics.value("berth_held_gpus", "missing_members")).isZero();
+    remove("old");
+    assertThat(running()).containsExactly("new");
+  }
+
+  private void setCordoned(boolean isCordoned) {
+    cluster.update(cluster.list(ResourceKind.NODES).get(0).edit().editOrNewSpec().withUnschedulable(isCordoned).endSpec().build());
+  }
+
+  private void createDeployment(int replicas) {
+    cluster.create(new ReplicaSetBuilder().withNewMetadata().withNamespace("default").withName("llm-v1")
+        .addNewOwnerReference().withApiVersion("apps/v1").withKind("Deployment").withName("llm").withUid("llm").withController(true)
+        .endOwnerReference().endMetadata().withNewSpec().withReplicas(replicas).endSpec().build());
   }
 
   private static PodFixture ofDeployment(String name, int gpus) {

@@ -119,6 +119,7 @@ final class LostReplicas {
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
   }
 
+  /** Needs the given-up nodes first. A vacancy that this scheduler has already keeps the result of its own reviews, which is newer. */
   private void restore(StoredVacancy entry) {
     Vacancy place = entry.restore(handle);
     place.isNodeGivenUp = givenUpNodes.remove(new GivenUpNode(place.pod.uid()));
