@@ -59,7 +59,7 @@ final class DeviceTaintEviction {
   private final SharedInformers informers;
   private final ControllerLoop loop;
   private final Problems problems;
-  private final Map<DeviceTaint, Instant> addedAt = new HashMap<>();
+  private final Map<Tainted, Instant> addedAt = new HashMap<>();
   /** The evictions that were carried out, each with its workload. */
   private final Set<List<Object>> done = new HashSet<>();
   private final Set<String> looping = new HashSet<>();
@@ -114,6 +114,8 @@ final class DeviceTaintEviction {
     posted = false;
     List<Tainted> taints = Stream.concat(cluster.list(ResourceKind.DEVICE_TAINT_RULES).stream(), currentSlices())
         .flatMap(object -> taintsOf(object).stream()).toList();
+    addedAt.keySet().retainAll(Set.copyOf(taints));
+    taints.forEach(this::addedAt);
     Instant next = Instant.MAX;
     Set<List<Object>> earlier = Set.copyOf(done);
     for (ResourceClaim claim : cluster.list(ResourceKind.RESOURCE_CLAIMS)) {
@@ -156,11 +158,12 @@ final class DeviceTaintEviction {
   private Optional<Eviction> firstEviction(ResourceClaim claim, List<Tainted> taints) {
     return Optional.ofNullable(claim.getStatus()).map(ResourceClaimStatus::getAllocation).map(AllocationResult::getDevices).stream()
         .flatMap(devices -> devices.getResults().stream())
-        .flatMap(device -> taints.stream().filter(each -> each.covers(device)).flatMap(each -> eviction(device, each.taint).stream()))
+        .flatMap(device -> taints.stream().filter(each -> each.covers(device)).flatMap(each -> eviction(device, each).stream()))
         .min(Comparator.comparing(Eviction::due));
   }
 
-  private Optional<Eviction> eviction(DeviceRequestAllocationResult device, DeviceTaint taint) {
+  private Optional<Eviction> eviction(DeviceRequestAllocationResult device, Tainted tainted) {
+    DeviceTaint taint = tainted.taint;
     var read = new Taint(requireNonNullElse(taint.getKey(), ""), requireNonNullElse(taint.getValue(), ""), NodeTaint.NO_EXECUTE);
     List<DeviceToleration> tolerations = device.getTolerations().stream().filter(read::toleratedBy).toList();
     if (tolerations.stream().anyMatch(toleration -> toleration.getTolerationSeconds() == null)) {
@@ -168,14 +171,14 @@ final class DeviceTaintEviction {
     }
     long seconds = tolerations.stream().mapToLong(DeviceToleration::getTolerationSeconds).min().orElse(0);
     return seconds > Integer.MAX_VALUE ? Optional.empty()
-        : Optional.of(new Eviction(device.getPool() + "/" + device.getDevice(), addedAt(taint).plusSeconds(Math.max(0, seconds))));
+        : Optional.of(new Eviction(device.getPool() + "/" + device.getDevice(), addedAt(tainted).plusSeconds(Math.max(0, seconds))));
   }
 
-  /** A taint without a usable time counts from when it was first seen on an allocated device. */
-  private Instant addedAt(DeviceTaint taint) {
-    return addedAt.computeIfAbsent(taint, unseen -> {
+  /** A taint without a usable time counts from when it appeared on these devices. */
+  private Instant addedAt(Tainted tainted) {
+    return addedAt.computeIfAbsent(tainted, unseen -> {
       try {
-        return Collections.min(List.of(loop.now(), Instant.parse(String.valueOf(taint.getTimeAdded()))));
+        return Collections.min(List.of(loop.now(), Instant.parse(String.valueOf(tainted.taint.getTimeAdded()))));
       } catch (DateTimeParseException absent) {
         return loop.now();
       }
