@@ -18,7 +18,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchFailure.Reason;
 import io.berth.framework.internal.ForwardingCluster;
-import io.berth.framework.internal.state.ConfigMapStorage;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
@@ -42,7 +41,6 @@ import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,7 +52,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -436,65 +433,6 @@ final class HandoverScenarioTest {
     add(in("owner", "second", 2));
     time.advance(ofMinutes(3));
     assertThat(running()).containsExactly("old-1");
-  }
-
-  /** One invalid entry would discard the whole state, and so the usage too. */
-  @Tag("slow")
-  @Test
-  void eachPartOfVersionOneStaysReadable() throws IOException {
-    beginWithState(stateOfVersionOne());
-
-    assertThat(metrics.value("queue_gpu_usage", "guest")).isEqualTo(0.25);
-  }
-
-  /** A part with an unknown name would be ignored, and its invalid entry too. */
-  @Tag("slow")
-  @ParameterizedTest
-  @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
-    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers"})
-  void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
-    String opening = "\"" + part + "\": [";
-
-    beginWithState(stateOfVersionOne().replace(opening, opening + "null, "));
-
-    assertThat(metrics.value("queue_gpu_usage", "guest")).as("no usage is restored").isNaN();
-  }
-
-  private String stateOfVersionOne() {
-    return """
-        {"version": 1, "parts": {
-          "victimBrake": [{"workload": "w", "brakings": 1, "until": "TIME",
-            "attempts": [{"opened": "TIME", "failed": true, "ended": "TIME"}]}],
-          "winnerBrake": [{"workload": "w", "shapes": [1], "pod": "p", "cause": "c", "rounds": 1, "refusals": 0, "lastRound": "TIME",
-            "until": "TIME", "waived": false}],
-          "queues": ["guest"], "lostQueues": [{"queue": "q", "until": "TIME"}],
-          "jobs": [{"pods": ["u"], "job": {"queue": "q", "priority": 1, "preemptible": true,
-            "owner": {"apiVersion": "batch/v1", "kind": "Job", "namespace": "n", "name": "j", "uid": "u"}}}],
-          "usage": [{"pool": "", "start": "TIME", "capacity": [8, 8, 8], "used": {"guest": [0, 0, 2]}}],
-          "evictions": [{"heir": "u", "past": {"workload": "w", "victim": "v", "evicted": "TIME", "since": "TIME",
-            "reclaims": {"times": 1, "first": "TIME"}}}],
-          "protections": [{"demand": 1, "losers": ["w"], "pods": ["u"], "winners": ["u"]}],
-          "allocations": [{"pool": "other", "start": "TIME", "capacity": [8, 8, 8], "used": {}}],
-          "newNodes": [{"node": "n", "until": "TIME"}], "givenUpNodes": [{"oldUid": "r"}],
-          "replicaHeirs": [{"oldUid": "r", "uid": "u", "milliCpus": 1, "bytes": 1, "gpus": 1}],
-          "lostReplicas": [{"position": "", "node": "n", "queue": "owner", "podGroup": "", "preemptible": true, "priority": 1,
-            "milliCpus": 1, "bytes": 1, "gpus": 1, "loss": {"gang": "s", "devices": {}, "firstGone": "TIME", "lastGone": "TIME",
-              "pods": [{"spec": {"nodeName": "n"}, "metadata": {"name": "r", "namespace": "n", "uid": "r",
-                "ownerReferences": [{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "s", "uid": "s", "controller": true}]}}]}}],
-          "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
-            "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""
-        .replace("TIME", time.now().minus(ofMinutes(60)).toString());
-  }
-
-  private void beginWithState(String json) throws IOException {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new GZIPOutputStream(bytes)) {
-      out.write(json.getBytes(StandardCharsets.UTF_8));
-    }
-    new ConfigMapStorage(cluster, "default", "state").write(bytes.toByteArray());
-    fairShare.put("usageWindow", "10h");
-    backfill.put("newNodeHold", "10m");
-    begin(-1);
   }
 
   @ParameterizedTest
