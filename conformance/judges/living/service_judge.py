@@ -2,7 +2,7 @@
 from collections import Counter
 from dataclasses import dataclass, field
 
-from service_world import CORDONED_FOR, END, FIRST, GPUS_OF_A_NODE
+from service_world import CORDONED_FOR, CPUS_OF_A_NODE, CPUS_PER_GPU, END, FIRST, GPUS_OF_A_NODE
 
 LONGEST_WAIT = 60
 
@@ -13,9 +13,10 @@ def workload_of(pod):
 
 @dataclass
 class Growth:
-    """The deferred resizes that one change of a service meets. A kubelet gives them an old pod's CPUs, whatever a scheduler holds."""
+    """The resizes that one change of a service meets. A kubelet gives them an old pod's CPUs, whatever a scheduler holds."""
     beside: set = field(default_factory=set)  # the pods whose resize was deferred when an old pod left their node
     granted: bool = False                     # whether one of them has grown before the service was back on that node
+    vacated: list = field(default_factory=list)  # the node of each old pod that has gone, and is not replaced yet
 
 
 class Judge:
@@ -27,6 +28,8 @@ class Judge:
         self.pending = {}  # seconds waited after the predecessor had gone, by pod
         self.drained = set()  # the pods that a drain is removing
         self.growing = set()  # the pods whose resize is deferred
+        self.cpus = {}  # what the kubelet has granted, by running pod
+        self.overbooked = set()  # the nodes on which a resize has taken vacated CPUs, until enough are free again
         self.growth = {}  # by service, since its last change
         self.doubtful = []  # (Growth, time, story) of the evictions that only a granted resize excuses
         self.wanted, self.cause, self.held = {}, {}, {}  # by service; held has the most pods that ran during the present hold
@@ -83,6 +86,36 @@ class Judge:
     def growing_on(self, node):
         return {pod for pod in self.growing if self.running[pod][0] == node}
 
+    def cpus_of_new(self, workload):
+        return CPUS_PER_GPU * self.world.gpus[workload]
+
+    def target_of(self, pod):
+        return [cpus for at, resized, cpus in self.world.resizes if resized == pod and at <= self.now][-1]
+
+    def free_cpus(self, node):
+        return CPUS_OF_A_NODE - sum(self.cpus[pod] for pod, (place, _) in self.running.items() if place == node)
+
+    def has_vacated_cpus(self, node):
+        return self.free_cpus(node) >= sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items())
+
+    def resize(self, pod):
+        node = self.running[pod][0]
+        had_them = self.has_vacated_cpus(node)
+        self.cpus[pod] = self.target_of(pod)
+        if had_them and not self.has_vacated_cpus(node):
+            self.overbooked.add(node)
+
+    def share_shortages(self):
+        """One of the services that have vacated an overbooked node cannot return, and a scheduler may choose which."""
+        self.overbooked = {node for node in self.overbooked if not self.has_vacated_cpus(node)}
+        for growth in self.growth.values():
+            growth.granted |= not self.overbooked.isdisjoint(growth.vacated)
+
+    def certain_grants(self, name):
+        """The deferred resizes that the end of one of the service's pods would grant, without any eviction."""
+        return {pod for old, (node, _) in self.running.items() if workload_of(old) == name for pod in self.growing_on(node) - {old}
+                if self.target_of(pod) - self.cpus[pod] <= self.free_cpus(node) + self.cpus[old]}
+
     def stop_growing(self, pod, granted):
         self.growing.discard(pod)
         for growth in self.growth.values():
@@ -104,6 +137,7 @@ class Judge:
         story = f'{victim} is evicted for {winner}'
         if cause == 'rollout' and self.meets_growth(name):
             self.doubtful.append((self.growth[name], self.now, story))  # a scheduler may foresee the grant
+            self.growth[name].beside |= self.certain_grants(name)  # a victim's end may bring it forward
         else:
             self.count_eviction(cause, self.now, story)
 
@@ -120,19 +154,25 @@ class Judge:
         elif what == 'bound':
             self.stop_waiting(pod)
             self.running[pod] = event['node'], self.now
+            self.cpus[pod] = self.cpus_of_new(name)
             if name in self.growth:
                 self.growth[name].beside -= self.growing_on(event['node'])
+                if vacated := self.growth[name].vacated:
+                    vacated.remove(event['node'] if event['node'] in vacated else vacated[0])
         elif what in ('gone', 'ended'):
             self.stop_waiting(pod)
             self.drained.discard(pod)
             self.stop_growing(pod, granted=False)
             if pod in self.running and name in self.growth:
                 self.growth[name].beside |= self.growing_on(self.running[pod][0])
+                if self.pods_of(name) <= self.wanted[name]:
+                    self.growth[name].vacated.append(self.running[pod][0])
             self.running.pop(pod, None)
         elif what == 'resizeDeferred':
             self.growing.add(pod)
         elif what == 'resized':
             self.stop_growing(pod, granted=True)
+            self.resize(pod)
         elif what in ('preempted', 'evicted') and 'for' in event and pod in self.running:
             self.evict(pod, event['for'].split('/')[-1])
         elif what in ('roomHeld', 'roomMoved') and 'a replica of' in event['text']:
@@ -140,6 +180,7 @@ class Judge:
             self.held_nodes[name] = set(event['text'].rpartition(' on ')[2].split(', '))
         elif what == 'roomReleased' and 'a replica of' in event['text']:
             self.held.pop(name, None)
+        self.share_shortages()
 
 
 def judge(world, timeline):

@@ -6,7 +6,8 @@ from world import node_objects, request, thing
 
 FIRST, LIFE, END = 900, 4500, 5400  # the first change, the last one, and the end of a run, in seconds
 CORDONED_FOR = 600  # seconds after a drain
-GPUS_OF_A_NODE, QUEUE = 8, 'kai.scheduler/queue'
+GPUS_OF_A_NODE, CPUS_OF_A_NODE, CPUS_PER_GPU = 8, 36, 4
+QUEUE = 'kai.scheduler/queue'
 STRATEGIES = {'recreate': {'type': 'Recreate'}, 'gang': {'type': 'Recreate'},
               'in-place': {'rollingUpdate': {'maxSurge': 0, 'maxUnavailable': 1}},
               'surge': {'rollingUpdate': {'maxSurge': 1, 'maxUnavailable': 0}}}
@@ -40,12 +41,13 @@ class World:
     services: dict = field(default_factory=dict)
     gpus: dict = field(default_factory=dict)    # of a pod, by workload
     drains: list = field(default_factory=list)  # (seconds, node)
+    resizes: list = field(default_factory=list)  # (seconds, pod, CPUs)
     objects: list = field(default_factory=list)
     steps: list = field(default_factory=list)
 
 
 def template(world, name, priority, image='app', annotations=None, **more):
-    gpus, resources = world.gpus[name], {'requests': {'cpu': str(4 * world.gpus[name])}}
+    gpus, resources = world.gpus[name], {'requests': {'cpu': str(CPUS_PER_GPU * world.gpus[name])}}
     spec = {'schedulerName': 'berth', 'priorityClassName': priority, 'containers': [{'name': 'main', 'image': image, 'resources': resources}], **more}
     if world.claims:
         spec['resourceClaims'], resources['claims'] = [{'name': 'gpu', 'resourceClaimTemplateName': f'gpus-{gpus}'}], [{'name': 'gpu'}]
@@ -79,7 +81,7 @@ def queue(name, quota, limit=-1):
 
 def add_nodes(world):
     for name in world.nodes:
-        made = node_objects(name, (36000, 262144, GPUS_OF_A_NODE * world.claims))
+        made = node_objects(name, (1000 * CPUS_OF_A_NODE, 262144, GPUS_OF_A_NODE * world.claims))
         if not world.claims:
             made[0]['status']['allocatable']['nvidia.com/gpu'] = str(GPUS_OF_A_NODE)
         world.objects += made
@@ -141,7 +143,9 @@ def add_changes(world, rng):
             world.drains.append((at, node))
             world.steps += [(at, {'drain': node}), (at + CORDONED_FOR, {'uncordon': node})]
         elif what == 'resize' and service.style == 'stateful':
-            world.steps.append((at, {'resize': f'pod/{service.name}-0', 'requests': {'cpu': str(4 * service.gpus + rng.choice([0, 2, 6]))}}))
+            pod, cpus = f'{service.name}-0', CPUS_PER_GPU * service.gpus + rng.choice([0, 2, 6])
+            world.resizes.append((at, pod, cpus))
+            world.steps.append((at, {'resize': f'pod/{pod}', 'requests': {'cpu': str(cpus)}}))
         elif at - last > 900 and (what == 'roll' or what == 'scale' and service.style != 'gang'):
             service.changes.append((at, what, pods if what == 'roll' else rng.choice([n for n in range(1, service.most + 1) if n != pods])))
             world.steps.append((at, {'apply': manifest(world, service)}))

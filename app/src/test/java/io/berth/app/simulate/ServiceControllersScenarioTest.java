@@ -291,6 +291,23 @@ class ServiceControllersScenarioTest {
     assertThat(GpuOutcome.withRestart(Duration.ofMinutes(minuteOfRestart), story, "19m", folder).starts("book")).containsExactly(13);
   }
 
+  /** No new pod exists before the slowest old one has gone. So the GPUs of a quick one either stand idle, or cost an eviction. */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void gpusThatAreLentWhileRecreateWaitsMustBeReclaimed(boolean isHeld) throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("serving", 8).queue("students", 0)
+        .withConfig("replicaHold: 2m", isHeld ? "replicaHold: 2m" : "")
+        .at("0s", llm(Style.RECREATE, 2, 4, 300).podAnnotated("berth.io/simulated-stop-time: '1s,240s'"))
+        .at("1m", job("guest", "students", 4)).apply("10m", llm(Style.RECREATE, 2, 4, 300));
+
+    GpuOutcome outcome = play(story);
+
+    assertThat(outcome.minutes("arrived", "llm")).containsExactly(0, 0, 14, 14);
+    assertThat(outcome.starts("guest")).isEqualTo(isHeld ? List.of() : List.of(10));
+    assertThat(outcome.minutes("preempted", "guest")).hasSize(isHeld ? 0 : 1);
+  }
+
   /** The kubelet grants a resize while no scheduler runs, so no scheduler can keep it from held CPUs. */
   @Tag("slow")
   @Test
