@@ -40,6 +40,17 @@ final class RepeatedDeviceTaintsTest {
     assertThat(minutesOfEvictions(1, FOR_FIVE_MINUTES, taint(1, "n1", FAULT))).containsExactly(6);
   }
 
+  @Test
+  void aRuleKeepsItsTimeWhenItSelectsMoreDevices() throws IOException {
+    String steps = """
+        - {at: 10m, create: {apiVersion: resource.k8s.io/v1, kind: DeviceTaintRule, metadata: {name: r},
+           spec: {deviceSelector: {driver: gpu.example.com, pool: n1}, taint: %s}}}
+        - {at: 13m, patch: devicetaintrule/r, with: {spec: {deviceSelector: {pool: null}}}}
+        """.formatted(FAULT);
+
+    assertThat(minutesOfEvictions(2, FOR_FIVE_MINUTES, steps)).containsExactly(15, 15);
+  }
+
   private static String taint(int minute, String node, String taint) {
     return "- {at: %sm, patch: resourceslice/%s, with: {spec: {devices: [{name: g, taints: [%s]}]}}}".formatted(minute, node, taint);
   }

@@ -59,7 +59,7 @@ final class DeviceTaintEviction {
   private final SharedInformers informers;
   private final ControllerLoop loop;
   private final Problems problems;
-  private final Map<Tainted, Instant> addedAt = new HashMap<>();
+  private final Map<TaintKey, Instant> addedAt = new HashMap<>();
   /** The evictions that were carried out, each with its workload. */
   private final Set<List<Object>> done = new HashSet<>();
   private final Set<String> looping = new HashSet<>();
@@ -67,8 +67,11 @@ final class DeviceTaintEviction {
   private boolean posted;
   private Timers.@Nullable Timer timer;
 
+  /** Identifies a taint while it lasts. Its source is a rule's UID, or a device of a slice. */
+  private record TaintKey(String source, DeviceTaint taint) {}
+
   /** A taint with the devices that have it. */
-  private record Tainted(DeviceTaintSelector devices, DeviceTaint taint) {
+  private record Tainted(DeviceTaintSelector devices, TaintKey key) {
     boolean covers(DeviceRequestAllocationResult device) {
       return matches(devices.getDriver(), device.getDriver()) && matches(devices.getPool(), device.getPool())
           && matches(devices.getDevice(), device.getDevice());
@@ -114,8 +117,8 @@ final class DeviceTaintEviction {
     posted = false;
     List<Tainted> taints = Stream.concat(cluster.list(ResourceKind.DEVICE_TAINT_RULES).stream(), currentSlices())
         .flatMap(object -> taintsOf(object).stream()).toList();
-    addedAt.keySet().retainAll(Set.copyOf(taints));
-    taints.forEach(this::addedAt);
+    addedAt.keySet().retainAll(taints.stream().map(Tainted::key).collect(Collectors.toSet()));
+    taints.forEach(each -> addedAt(each.key));
     Instant next = Instant.MAX;
     Set<List<Object>> earlier = Set.copyOf(done);
     for (ResourceClaim claim : cluster.list(ResourceKind.RESOURCE_CLAIMS)) {
@@ -144,26 +147,30 @@ final class DeviceTaintEviction {
   private static List<Tainted> taintsOf(HasMetadata object) {
     List<Tainted> taints = new ArrayList<>();
     if (object instanceof DeviceTaintRule rule && rule.getSpec() != null && rule.getSpec().getDeviceSelector() != null) {
-      taints.add(new Tainted(rule.getSpec().getDeviceSelector(), requireNonNullElseGet(rule.getSpec().getTaint(), DeviceTaint::new)));
+      var key = new TaintKey(rule.getMetadata().getUid(), requireNonNullElseGet(rule.getSpec().getTaint(), DeviceTaint::new));
+      taints.add(new Tainted(rule.getSpec().getDeviceSelector(), key));
     } else if (object instanceof ResourceSlice slice) {
+      String driver = slice.getSpec().getDriver();
+      String pool = slice.getSpec().getPool().getName();
       for (Device device : slice.getSpec().getDevices()) {
-        device.getTaints().forEach(taint -> taints.add(new Tainted(new DeviceTaintSelectorBuilder().withDriver(slice.getSpec().getDriver())
-            .withPool(slice.getSpec().getPool().getName()).withDevice(device.getName()).build(), taint)));
+        device.getTaints().forEach(taint -> taints.add(new Tainted(
+            new DeviceTaintSelectorBuilder().withDriver(driver).withPool(pool).withDevice(device.getName()).build(),
+            new TaintKey(driver + "/" + pool + "/" + device.getName(), taint))));
       }
     }
-    taints.removeIf(tainted -> !NodeTaint.NO_EXECUTE.equals(tainted.taint.getEffect()));
+    taints.removeIf(tainted -> !NodeTaint.NO_EXECUTE.equals(tainted.key.taint.getEffect()));
     return taints;
   }
 
   private Optional<Eviction> firstEviction(ResourceClaim claim, List<Tainted> taints) {
     return Optional.ofNullable(claim.getStatus()).map(ResourceClaimStatus::getAllocation).map(AllocationResult::getDevices).stream()
         .flatMap(devices -> devices.getResults().stream())
-        .flatMap(device -> taints.stream().filter(each -> each.covers(device)).flatMap(each -> eviction(device, each).stream()))
+        .flatMap(device -> taints.stream().filter(each -> each.covers(device)).flatMap(each -> eviction(device, each.key).stream()))
         .min(Comparator.comparing(Eviction::due));
   }
 
-  private Optional<Eviction> eviction(DeviceRequestAllocationResult device, Tainted tainted) {
-    DeviceTaint taint = tainted.taint;
+  private Optional<Eviction> eviction(DeviceRequestAllocationResult device, TaintKey key) {
+    DeviceTaint taint = key.taint;
     var read = new Taint(requireNonNullElse(taint.getKey(), ""), requireNonNullElse(taint.getValue(), ""), NodeTaint.NO_EXECUTE);
     List<DeviceToleration> tolerations = device.getTolerations().stream().filter(read::toleratedBy).toList();
     if (tolerations.stream().anyMatch(toleration -> toleration.getTolerationSeconds() == null)) {
@@ -171,14 +178,14 @@ final class DeviceTaintEviction {
     }
     long seconds = tolerations.stream().mapToLong(DeviceToleration::getTolerationSeconds).min().orElse(0);
     return seconds > Integer.MAX_VALUE ? Optional.empty()
-        : Optional.of(new Eviction(device.getPool() + "/" + device.getDevice(), addedAt(tainted).plusSeconds(Math.max(0, seconds))));
+        : Optional.of(new Eviction(device.getPool() + "/" + device.getDevice(), addedAt(key).plusSeconds(Math.max(0, seconds))));
   }
 
-  /** A taint without a usable time counts from when it appeared on these devices. */
-  private Instant addedAt(Tainted tainted) {
-    return addedAt.computeIfAbsent(tainted, unseen -> {
+  /** A taint without a usable time counts from when it appeared. */
+  private Instant addedAt(TaintKey key) {
+    return addedAt.computeIfAbsent(key, unseen -> {
       try {
-        return Collections.min(List.of(loop.now(), Instant.parse(String.valueOf(tainted.taint.getTimeAdded()))));
+        return Collections.min(List.of(loop.now(), Instant.parse(String.valueOf(key.taint.getTimeAdded()))));
       } catch (DateTimeParseException absent) {
         return loop.now();
       }
