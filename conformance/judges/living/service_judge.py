@@ -11,12 +11,25 @@ def workload_of(pod):
     return pod.split('/')[-1].split('-')[0]
 
 
+@dataclass(eq=False)
+class Grant:
+    cpus: int  # what a resize has taken, less the CPUs of the replicas that it has excused
+
+
 @dataclass
 class Growth:
     """The resizes that one change of a service meets. A kubelet gives them an old pod's CPUs, whatever a scheduler holds."""
-    beside: set = field(default_factory=set)  # the pods whose resize was deferred when an old pod left their node
-    granted: bool = False                     # whether one of them has grown before the service was back on that node
+    beside: set = field(default_factory=set)     # the pods whose deferred resize waits for an old pod's CPUs
+    grants: list = field(default_factory=list)   # the resizes that got such CPUs before the service was back on their node
     vacated: list = field(default_factory=list)  # the node of each old pod that has gone, and is not replaced yet
+    displaced: set = field(default_factory=set)  # the replicas that the grants have excused
+
+    def excuses(self, replica, cpus):
+        grant = next((grant for grant in self.grants if grant.cpus > 0), None)
+        if grant and replica not in self.displaced:
+            grant.cpus -= cpus
+            self.displaced.add(replica)
+        return replica in self.displaced
 
 
 class Judge:
@@ -29,9 +42,9 @@ class Judge:
         self.drained = set()  # the pods that a drain is removing
         self.growing = set()  # the pods whose resize is deferred
         self.cpus = {}  # what the kubelet has granted, by running pod
-        self.overbooked = set()  # the nodes on which a resize has taken vacated CPUs, until enough are free again
+        self.overbooked = {}  # the Grant that has taken vacated CPUs, by node, until enough are free again
         self.growth = {}  # by service, since its last change
-        self.doubtful = []  # (Growth, time, story) of the evictions that only a granted resize excuses
+        self.doubtful = []  # (Growth, replica, time, story) of the evictions that only a granted resize excuses
         self.wanted, self.cause, self.held = {}, {}, {}  # by service; held has the most pods that ran during the present hold
         self.held_nodes = {}  # by service
         self.cordoned = set()
@@ -81,7 +94,7 @@ class Judge:
     def meets_growth(self, name):
         nodes = {node for pod, (node, _) in self.running.items() if workload_of(pod) == name}
         growth = self.growth[name]
-        return growth.granted or growth.beside or any(self.growing_on(node) for node in nodes)
+        return growth.grants or growth.beside or any(self.growing_on(node) for node in nodes)
 
     def growing_on(self, node):
         return {pod for pod in self.growing if self.running[pod][0] == node}
@@ -95,36 +108,44 @@ class Judge:
     def free_cpus(self, node):
         return CPUS_OF_A_NODE - sum(self.cpus[pod] for pod, (place, _) in self.running.items() if place == node)
 
-    def has_vacated_cpus(self, node):
-        return self.free_cpus(node) >= sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items())
+    def shortage(self, node):
+        """The CPUs that the node lacks for the replicas that have left it."""
+        return sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items()) - self.free_cpus(node)
 
     def resize(self, pod):
         node = self.running[pod][0]
-        had_them = self.has_vacated_cpus(node)
+        grant, before = Grant(self.target_of(pod) - self.cpus[pod]), self.shortage(node)
         self.cpus[pod] = self.target_of(pod)
-        if had_them and not self.has_vacated_cpus(node):
-            self.overbooked.add(node)
+        if before <= 0 < self.shortage(node):
+            grant.cpus = self.shortage(node)
+            self.overbooked[node] = grant
+        for growth in self.growth.values():
+            if pod in growth.beside:
+                growth.grants.append(grant)
 
     def share_shortages(self):
-        """One of the services that have vacated an overbooked node cannot return, and a scheduler may choose which."""
-        self.overbooked = {node for node in self.overbooked if not self.has_vacated_cpus(node)}
+        """A scheduler may choose which of the replicas that have left an overbooked node do not return."""
+        self.overbooked = {node: grant for node, grant in self.overbooked.items() if self.shortage(node) > 0}
         for growth in self.growth.values():
-            growth.granted |= not self.overbooked.isdisjoint(growth.vacated)
+            growth.grants += [grant for node, grant in self.overbooked.items() if node in growth.vacated and grant not in growth.grants]
 
     def certain_grants(self, name):
-        """The deferred resizes that the end of one of the service's pods would grant, without any eviction."""
-        return {pod for old, (node, _) in self.running.items() if workload_of(old) == name for pod in self.growing_on(node) - {old}
-                if self.target_of(pod) - self.cpus[pod] <= self.free_cpus(node) + self.cpus[old]}
+        """The deferred resizes that the end of the service's terminating pod would grant, without any eviction."""
+        return {pod for node in self.held_nodes.get(name, ()) for pod in self.growing_on(node)
+                if self.target_of(pod) - self.cpus[pod] <= self.free_cpus(node) + self.cpus_of_new(name)}
 
-    def stop_growing(self, pod, granted):
+    def stop_growing(self, pod):
         self.growing.discard(pod)
         for growth in self.growth.values():
-            growth.granted |= granted and pod in growth.beside
             growth.beside.discard(pod)
+
+    def is_displaced(self, pod, growth):
+        name = workload_of(pod)
+        return growth.excuses(name if self.world.services[name].style == 'gang' else pod, self.cpus_of_new(name))
 
     def stop_waiting(self, pod):
         waited = self.pending.pop(pod, 0)
-        if waited > LONGEST_WAIT and self.growth[workload_of(pod)].granted:
+        if waited > LONGEST_WAIT and self.is_displaced(pod, self.growth[workload_of(pod)]):
             self.figures['late replicas after growth'] += 1
         elif waited > LONGEST_WAIT:
             self.figures['late replicas'] += 1
@@ -136,7 +157,7 @@ class Judge:
         self.figures['lost GPU-hours'] += self.world.gpus[workload_of(victim)] * (self.now - self.running[victim][1]) / 3600
         story = f'{victim} is evicted for {winner}'
         if cause == 'rollout' and self.meets_growth(name):
-            self.doubtful.append((self.growth[name], self.now, story))  # a scheduler may foresee the grant
+            self.doubtful.append((self.growth[name], winner, self.now, story))  # a scheduler may foresee the grant
             self.growth[name].beside |= self.certain_grants(name)  # a victim's end may bring it forward
         else:
             self.count_eviction(cause, self.now, story)
@@ -162,7 +183,7 @@ class Judge:
         elif what in ('gone', 'ended'):
             self.stop_waiting(pod)
             self.drained.discard(pod)
-            self.stop_growing(pod, granted=False)
+            self.stop_growing(pod)
             if pod in self.running and name in self.growth:
                 self.growth[name].beside |= self.growing_on(self.running[pod][0])
                 if self.pods_of(name) <= self.wanted[name]:
@@ -171,8 +192,8 @@ class Judge:
         elif what == 'resizeDeferred':
             self.growing.add(pod)
         elif what == 'resized':
-            self.stop_growing(pod, granted=True)
             self.resize(pod)
+            self.stop_growing(pod)
         elif what in ('preempted', 'evicted') and 'for' in event and pod in self.running:
             self.evict(pod, event['for'].split('/')[-1])
         elif what in ('roomHeld', 'roomMoved') and 'a replica of' in event['text']:
@@ -195,6 +216,6 @@ def judge(world, timeline):
     run.advance(END)
     for pod in list(run.pending):
         run.stop_waiting(pod)
-    for growth, at, story in run.doubtful:
-        run.count_eviction('rollout and growth' if growth.granted else 'rollout', at, story)
+    for growth, replica, at, story in run.doubtful:
+        run.count_eviction('rollout and growth' if run.is_displaced(replica, growth) else 'rollout', at, story)
     return run.figures, sorted(run.broken)

@@ -325,6 +325,19 @@ class ServiceControllersScenarioTest {
   }
 
   @Tag("slow")
+  @Test
+  void theKubeletGivesAnOldPodsCpusToADeferredResizeWhileNoSchedulerRuns() throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("serving", 2)
+        .at("1m", llm(Style.NO_SURGE, 1, 1, 119).cpus(48), notebook("book", "serving", 1).cpus(16))
+        .step("5m", "resize: pod/book-0, requests: {cpu: 32}").apply("10m", llm(Style.NO_SURGE, 1, 1, 119).cpus(48).spec(NEW_VERSION));
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofMillis(718_500), story, "60m", folder);
+
+    assertThat(outcome.minutes("resized", "book")).as("before the scheduler is back in minute 12").containsExactly(11);
+    assertThat(outcome.starts("llm")).containsExactly(1);
+  }
+
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {300, 680})
   void aReclaimHoldsTheDevicesOfItsVictimAndNotThoseOfATerminatingReplica(int secondOfRestart) throws IOException {
