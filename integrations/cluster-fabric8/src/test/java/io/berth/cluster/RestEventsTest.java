@@ -96,9 +96,9 @@ final class RestEventsTest {
     server.answer(EVENTS, request -> PlayedApiServer.response(201, "{}"));
 
     cluster.event(POD, null, EventNote.normal("Scheduled", "Binding", "one", "berth"));
-    cluster.event(POD, null, EventNote.normal("Scheduled", "Binding", "two", "berth"));
-
     assertThat(body()).contains("\"one\"");
+
+    cluster.event(POD, null, EventNote.normal("Scheduled", "Binding", "two", "berth"));
     assertThat(body()).contains("\"two\"");
   }
 
