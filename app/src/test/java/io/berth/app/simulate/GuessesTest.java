@@ -37,7 +37,8 @@ class GuessesTest {
     Ran text = cluster.run(words[0], options);
     List<String> lines = text.out().lines().toList();
     assertThat(String.join("\n", lines.subList(lines.indexOf("Guessed or left out"), lines.size())))
-        .contains("Deployment default/ledger", "describe its pods with --workload-rules").endsWith("and may be wrong.");
+        .contains("Deployment default/ledger", "describe its pods with --workload-rules, or check the spelling")
+        .endsWith("and may be wrong.");
     Ran json =
         cluster.run(words[0], Stream.concat(Stream.of(options), Stream.of("-o", "json", "--fail-on=guesses")).toArray(String[]::new));
     assertThat(JsonMapper.shared().readTree(json.out()).get("guesses").valueStream().map(guess -> "- " + guess.asString()))

@@ -94,7 +94,7 @@ final class IgnoredObject {
     if (why == null && !isLive && (isWorkload(kind) || (hasReplicas && !REPLICATES_DATA.matcher(kind).matches()))) {
       why = "kind " + type + " is not known, and the object is left out although it "
           + (holdsPodTemplate ? "holds a pod template; describe its pods" : "has replicas; if they are pods, describe them")
-          + " with --workload-rules";
+          + " with --workload-rules, or check the spelling of the kind";
     } else if (why == null && !isLive && hasMinimumReplicas) {
       why = "kind " + type + " is not simulated, so its minimum does not apply; give its workload that many replicas";
     } else if (why == null && !isLive && asksForResources && !Kinds.isBuiltIn(apiVersion)) {
