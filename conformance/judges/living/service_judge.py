@@ -41,6 +41,7 @@ class Judge:
         self.pending = {}  # seconds waited after the predecessor had gone, by pod
         self.drained = set()  # the pods that a drain is removing
         self.growing = set()  # the pods whose resize is deferred
+        self.lacks = {}  # the CPUs that a deferred resize needs from old pods, by pod
         self.cpus = {}  # what the kubelet has granted, by running pod
         self.overbooked = {}  # the Grant that has taken vacated CPUs, by node, until enough are free again
         self.growth = {}  # by service, since its last change
@@ -112,9 +113,16 @@ class Judge:
         """The CPUs that the node lacks for the replicas that have left it."""
         return sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items()) - self.free_cpus(node)
 
+    def meet(self, name, deferred):
+        """Call it while the old pod still has its CPUs."""
+        self.growth[name].beside |= deferred
+        for pod in deferred:
+            spare = max(0, -self.shortage(self.running[pod][0]))
+            self.lacks[pod] = self.target_of(pod) - self.cpus[pod] - spare
+
     def resize(self, pod):
         node = self.running[pod][0]
-        grant, before = Grant(self.target_of(pod) - self.cpus[pod]), self.shortage(node)
+        grant, before = Grant(self.lacks.get(pod, 0)), self.shortage(node)
         self.cpus[pod] = self.target_of(pod)
         if before <= 0 < self.shortage(node):
             grant.cpus = self.shortage(node)
@@ -158,7 +166,7 @@ class Judge:
         story = f'{victim} is evicted for {winner}'
         if cause == 'rollout' and self.meets_growth(name):
             self.doubtful.append((self.growth[name], winner, self.now, story))  # a scheduler may foresee the grant
-            self.growth[name].beside |= self.certain_grants(name)  # a victim's end may bring it forward
+            self.meet(name, self.certain_grants(name))  # a victim's end may bring it forward
         else:
             self.count_eviction(cause, self.now, story)
 
@@ -185,7 +193,7 @@ class Judge:
             self.drained.discard(pod)
             self.stop_growing(pod)
             if pod in self.running and name in self.growth:
-                self.growth[name].beside |= self.growing_on(self.running[pod][0])
+                self.meet(name, self.growing_on(self.running[pod][0]))
                 if self.pods_of(name) <= self.wanted[name]:
                     self.growth[name].vacated.append(self.running[pod][0])
             self.running.pop(pod, None)
