@@ -5,7 +5,8 @@ from pathlib import Path
 
 HOME = Path(__file__).resolve().parent.parent
 LIST = HOME / 'expected-failures.txt'
-NEUTRAL = {'seed', 'count', 'keep', 'reuse', 'show', 'shrink', 'tolerate'}  # options that change neither a world nor its verdict
+# Options with which the list still applies. --show and --shrink are not among them, so they print the story of a listed seed too.
+NEUTRAL = {'seed', 'count', 'keep', 'reuse', 'tolerate'}
 
 
 def rows():
