@@ -124,9 +124,9 @@ class Judge:
         node = self.running[pod][0]
         grant, before = Grant(self.lacks.get(pod, 0)), self.shortage(node)
         self.cpus[pod] = self.target_of(pod)
-        if before <= 0 < self.shortage(node):
-            grant.cpus = self.shortage(node)
-            self.overbooked[node] = grant
+        if (taken := self.shortage(node) - max(0, before)) > 0:
+            grant = self.overbooked.setdefault(node, Grant(0))
+            grant.cpus += taken
         for growth in self.growth.values():
             if pod in growth.beside:
                 growth.grants.append(grant)
@@ -147,13 +147,21 @@ class Judge:
         for growth in self.growth.values():
             growth.beside.discard(pod)
 
-    def is_displaced(self, pod, growth):
+    def displace(self, pod, growth):
+        """Charges the replica to a resize, and returns whether one has taken enough CPUs for that."""
         name = workload_of(pod)
         return growth.excuses(name if self.world.services[name].style == 'gang' else pod, self.cpus_of_new(name))
 
+    def replace(self, pod, node, growth):
+        growth.beside -= self.growing_on(node)
+        if node in growth.vacated:
+            growth.vacated.remove(node)
+        elif growth.vacated and growth.vacated.pop(0) in self.overbooked:
+            self.displace(pod, growth)  # also without an eviction, so that the resize excuses no later replica
+
     def stop_waiting(self, pod):
         waited = self.pending.pop(pod, 0)
-        if waited > LONGEST_WAIT and self.is_displaced(pod, self.growth[workload_of(pod)]):
+        if waited > LONGEST_WAIT and self.displace(pod, self.growth[workload_of(pod)]):
             self.figures['late replicas after growth'] += 1
         elif waited > LONGEST_WAIT:
             self.figures['late replicas'] += 1
@@ -185,9 +193,7 @@ class Judge:
             self.running[pod] = event['node'], self.now
             self.cpus[pod] = self.cpus_of_new(name)
             if name in self.growth:
-                self.growth[name].beside -= self.growing_on(event['node'])
-                if vacated := self.growth[name].vacated:
-                    vacated.remove(event['node'] if event['node'] in vacated else vacated[0])
+                self.replace(pod, event['node'], self.growth[name])
         elif what in ('gone', 'ended'):
             self.stop_waiting(pod)
             self.drained.discard(pod)
@@ -225,5 +231,5 @@ def judge(world, timeline):
     for pod in list(run.pending):
         run.stop_waiting(pod)
     for growth, replica, at, story in run.doubtful:
-        run.count_eviction('rollout and growth' if run.is_displaced(replica, growth) else 'rollout', at, story)
+        run.count_eviction('rollout and growth' if run.displace(replica, growth) else 'rollout', at, story)
     return run.figures, sorted(run.broken)
