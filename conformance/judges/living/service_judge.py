@@ -1,35 +1,10 @@
 """Judges the timeline of a world of services by who waited, who was evicted, and which GPUs stood idle."""
 from collections import Counter
-from dataclasses import dataclass, field
 
-from service_world import CORDONED_FOR, CPUS_OF_A_NODE, CPUS_PER_GPU, END, FIRST, GPUS_OF_A_NODE
+from service_resizes import Resizes
+from service_world import CORDONED_FOR, END, FIRST, GPUS_OF_A_NODE, workload_of
 
 LONGEST_WAIT = 60
-
-
-def workload_of(pod):
-    return pod.split('/')[-1].split('-')[0]
-
-
-@dataclass(eq=False)
-class Grant:
-    cpus: int  # what a resize has taken, less the CPUs of the replicas that it has excused
-
-
-@dataclass
-class Growth:
-    """The resizes that one change of a service meets. A kubelet gives them an old pod's CPUs, whatever a scheduler holds."""
-    beside: set = field(default_factory=set)     # the pods whose deferred resize waits for an old pod's CPUs
-    grants: list = field(default_factory=list)   # the resizes that got such CPUs before the service was back on their node
-    vacated: list = field(default_factory=list)  # the node of each old pod that has gone, and is not replaced yet
-    displaced: set = field(default_factory=set)  # the replicas that the grants have excused
-
-    def excuses(self, replica, cpus):
-        grant = next((grant for grant in self.grants if grant.cpus > 0), None)
-        if grant and replica not in self.displaced:
-            grant.cpus -= cpus
-            self.displaced.add(replica)
-        return replica in self.displaced
 
 
 class Judge:
@@ -40,11 +15,7 @@ class Judge:
         self.running = {}  # (node, since) by pod, until it has gone
         self.pending = {}  # seconds waited after the predecessor had gone, by pod
         self.drained = set()  # the pods that a drain is removing
-        self.growing = set()  # the pods whose resize is deferred
-        self.lacks = {}  # the CPUs that a deferred resize needs from old pods, by pod
-        self.cpus = {}  # what the kubelet has granted, by running pod
-        self.overbooked = {}  # the Grant that has taken vacated CPUs, by node, until enough are free again
-        self.growth = {}  # by service, since its last change
+        self.resizes = Resizes(world, self.running)
         self.doubtful = []  # (Growth, replica, time, story) of the evictions that only a granted resize excuses
         self.wanted, self.cause, self.held = {}, {}, {}  # by service; held has the most pods that ran during the present hold
         self.held_nodes = {}  # by service
@@ -82,7 +53,7 @@ class Judge:
         elif what == 'roll':
             what = 'surge' if service.style == 'surge' else 'rollout' if self.pods_of(service.name) >= pods else 'scale'
         self.wanted[service.name], self.cause[service.name] = pods, what
-        self.growth[service.name] = Growth()
+        self.resizes.change(service.name)
         self.figures['rollouts'] += what == 'rollout'
 
     def drain(self, drained):
@@ -92,76 +63,9 @@ class Judge:
                 self.cause[workload_of(pod)] = 'drain'
                 self.drained.add(pod)
 
-    def meets_growth(self, name):
-        nodes = {node for pod, (node, _) in self.running.items() if workload_of(pod) == name}
-        growth = self.growth[name]
-        return growth.grants or growth.beside or any(self.growing_on(node) for node in nodes)
-
-    def growing_on(self, node):
-        return {pod for pod in self.growing if self.running[pod][0] == node}
-
-    def cpus_of_new(self, workload):
-        return CPUS_PER_GPU * self.world.gpus[workload]
-
-    def target_of(self, pod):
-        return [cpus for at, resized, cpus in self.world.resizes if resized == pod and at <= self.now][-1]
-
-    def free_cpus(self, node):
-        return CPUS_OF_A_NODE - sum(self.cpus[pod] for pod, (place, _) in self.running.items() if place == node)
-
-    def shortage(self, node):
-        """The CPUs that the node lacks for the replicas that have left it."""
-        return sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items()) - self.free_cpus(node)
-
-    def meet(self, name, deferred):
-        """Call it while the old pod still has its CPUs."""
-        self.growth[name].beside |= deferred
-        for pod in deferred:
-            spare = max(0, -self.shortage(self.running[pod][0]))
-            self.lacks[pod] = self.target_of(pod) - self.cpus[pod] - spare
-
-    def resize(self, pod):
-        node = self.running[pod][0]
-        grant, before = Grant(self.lacks.get(pod, 0)), self.shortage(node)
-        self.cpus[pod] = self.target_of(pod)
-        if (taken := self.shortage(node) - max(0, before)) > 0:
-            grant = self.overbooked.setdefault(node, Grant(0))
-            grant.cpus += taken
-        for growth in self.growth.values():
-            if pod in growth.beside:
-                growth.grants.append(grant)
-
-    def share_shortages(self):
-        """A scheduler may choose which of the replicas that have left an overbooked node do not return."""
-        self.overbooked = {node: grant for node, grant in self.overbooked.items() if self.shortage(node) > 0}
-        for growth in self.growth.values():
-            growth.grants += [grant for node, grant in self.overbooked.items() if node in growth.vacated and grant not in growth.grants]
-
-    def certain_grants(self, name):
-        """The deferred resizes that the end of the service's terminating pod would grant, without any eviction."""
-        return {pod for node in self.held_nodes.get(name, ()) for pod in self.growing_on(node)
-                if self.target_of(pod) - self.cpus[pod] <= self.free_cpus(node) + self.cpus_of_new(name)}
-
-    def stop_growing(self, pod):
-        self.growing.discard(pod)
-        for growth in self.growth.values():
-            growth.beside.discard(pod)
-
-    def displace(self, pod, growth):
-        """Charges the replica to a resize, and returns whether one has taken enough CPUs for that."""
-        name = workload_of(pod)
-        return growth.excuses(name if self.world.services[name].style == 'gang' else pod, self.cpus_of_new(name))
-
-    def replace(self, pod, node, growth):
-        growth.beside -= self.growing_on(node)
-        if node in growth.vacated:
-            growth.vacated.remove(node)
-        elif growth.vacated and growth.vacated.pop(0) in self.overbooked:
-            self.displace(pod, growth)  # also without an eviction, so that the resize excuses no later replica
-
     def stop_waiting(self, pod):
         waited = self.pending.pop(pod, 0)
-        if waited > LONGEST_WAIT and self.displace(pod, self.growth[workload_of(pod)]):
+        if waited > LONGEST_WAIT and self.resizes.displace(pod, self.resizes.growth[workload_of(pod)]):
             self.figures['late replicas after growth'] += 1
         elif waited > LONGEST_WAIT:
             self.figures['late replicas'] += 1
@@ -172,9 +76,9 @@ class Judge:
         cause = 'resize' if winner in self.running else self.cause.get(name, 'training')
         self.figures['lost GPU-hours'] += self.world.gpus[workload_of(victim)] * (self.now - self.running[victim][1]) / 3600
         story = f'{victim} is evicted for {winner}'
-        if cause == 'rollout' and self.meets_growth(name):
-            self.doubtful.append((self.growth[name], winner, self.now, story))  # a scheduler may foresee the grant
-            self.meet(name, self.certain_grants(name))  # a victim's end may bring it forward
+        if cause == 'rollout' and self.resizes.meets_growth(name):
+            self.doubtful.append((self.resizes.growth[name], winner, self.now, story))  # a scheduler may foresee the grant
+            self.resizes.meet(name, self.resizes.certain_grants(name, self.held_nodes.get(name, ())))  # a victim's end may bring it forward
         else:
             self.count_eviction(cause, self.now, story)
 
@@ -191,23 +95,18 @@ class Judge:
         elif what == 'bound':
             self.stop_waiting(pod)
             self.running[pod] = event['node'], self.now
-            self.cpus[pod] = self.cpus_of_new(name)
-            if name in self.growth:
-                self.replace(pod, event['node'], self.growth[name])
+            self.resizes.bind(pod, event['node'])
         elif what in ('gone', 'ended'):
             self.stop_waiting(pod)
             self.drained.discard(pod)
-            self.stop_growing(pod)
-            if pod in self.running and name in self.growth:
-                self.meet(name, self.growing_on(self.running[pod][0]))
-                if self.pods_of(name) <= self.wanted[name]:
-                    self.growth[name].vacated.append(self.running[pod][0])
+            self.resizes.stop_growing(pod)
+            if pod in self.running and name in self.wanted:
+                self.resizes.leave(pod, is_replaced=self.pods_of(name) <= self.wanted[name])
             self.running.pop(pod, None)
         elif what == 'resizeDeferred':
-            self.growing.add(pod)
+            self.resizes.defer(pod)
         elif what == 'resized':
-            self.resize(pod)
-            self.stop_growing(pod)
+            self.resizes.resize(pod)
         elif what in ('preempted', 'evicted') and 'for' in event and pod in self.running:
             self.evict(pod, event['for'].split('/')[-1])
         elif what in ('roomHeld', 'roomMoved') and 'a replica of' in event['text']:
@@ -215,13 +114,14 @@ class Judge:
             self.held_nodes[name] = set(event['text'].rpartition(' on ')[2].split(', '))
         elif what == 'roomReleased' and 'a replica of' in event['text']:
             self.held.pop(name, None)
-        self.share_shortages()
+        self.resizes.share_shortages()
 
 
 def judge(world, timeline):
     """Returns the figures of a run, and the time, kind and story of each broken promise."""
     run = Judge(world)
     moments = [(at, run.change, service, what, pods) for service in world.services.values() for at, what, pods in service.changes]
+    moments += [(at, run.resizes.ask, pod, cpus) for at, pod, cpus in world.resizes]
     moments += [(at, run.drain, node) for at, node in world.drains] + [(event['seconds'], run.see, event) for event in timeline]
     moments += [(at + CORDONED_FOR, run.cordoned.remove, node) for at, node in world.drains]
     for at, act, *args in sorted(moments, key=lambda moment: moment[0]):
@@ -231,5 +131,5 @@ def judge(world, timeline):
     for pod in list(run.pending):
         run.stop_waiting(pod)
     for growth, replica, at, story in run.doubtful:
-        run.count_eviction('rollout and growth' if run.displace(replica, growth) else 'rollout', at, story)
+        run.count_eviction('rollout and growth' if run.resizes.displace(replica, growth) else 'rollout', at, story)
     return run.figures, sorted(run.broken)

@@ -46,6 +46,10 @@ class World:
     steps: list = field(default_factory=list)
 
 
+def workload_of(pod):
+    return pod.split('/')[-1].split('-')[0]
+
+
 def template(world, name, priority, image='app', annotations=None, **more):
     gpus, resources = world.gpus[name], {'requests': {'cpu': str(CPUS_PER_GPU * world.gpus[name])}}
     spec = {'schedulerName': 'berth', 'priorityClassName': priority, 'containers': [{'name': 'main', 'image': image, 'resources': resources}], **more}
