@@ -78,7 +78,7 @@ class Judge:
         story = f'{victim} is evicted for {winner}'
         if cause == 'rollout' and self.resizes.meets_growth(name):
             self.doubtful.append((self.resizes.growth[name], winner, self.now, story))  # a scheduler may foresee the grant
-            self.resizes.meet(name, self.resizes.certain_grants(name, self.held_nodes.get(name, ())))  # a victim's end may bring it forward
+            self.resizes.meet(name, self.held_nodes.get(name, ()))  # a victim's end may bring it forward
         else:
             self.count_eviction(cause, self.now, story)
 
@@ -101,7 +101,7 @@ class Judge:
             self.drained.discard(pod)
             self.resizes.stop_growing(pod)
             if pod in self.running and name in self.wanted:
-                self.resizes.leave(pod, is_replaced=self.pods_of(name) <= self.wanted[name])
+                self.resizes.leave(pod, needs_replacement=self.pods_of(name) <= self.wanted[name])
             self.running.pop(pod, None)
         elif what == 'resizeDeferred':
             self.resizes.defer(pod)
@@ -121,7 +121,7 @@ def judge(world, timeline):
     """Returns the figures of a run, and the time, kind and story of each broken promise."""
     run = Judge(world)
     moments = [(at, run.change, service, what, pods) for service in world.services.values() for at, what, pods in service.changes]
-    moments += [(at, run.resizes.ask, pod, cpus) for at, pod, cpus in world.resizes]
+    moments += [(at, run.resizes.request, pod, cpus) for at, pod, cpus in world.resizes]  # before the events of the same second
     moments += [(at, run.drain, node) for at, node in world.drains] + [(event['seconds'], run.see, event) for event in timeline]
     moments += [(at + CORDONED_FOR, run.cordoned.remove, node) for at, node in world.drains]
     for at, act, *args in sorted(moments, key=lambda moment: moment[0]):

@@ -17,7 +17,7 @@ class Growth:
     vacated: list = field(default_factory=list)  # the node of each old pod that has gone, and is not replaced yet
     displaced: set = field(default_factory=set)  # the replicas that the grants have excused
 
-    def excuses(self, replica, cpus):
+    def charge(self, replica, cpus):
         grant = next((grant for grant in self.grants if grant.cpus > 0), None)
         if grant and replica not in self.displaced:
             grant.cpus -= cpus
@@ -26,6 +26,8 @@ class Growth:
 
 
 class Resizes:
+    """Each granted resize has an account of the CPUs that it took from old pods. It excuses replicas until that is spent. See README.md."""
+
     def __init__(self, world, running):
         self.world = world
         self.running = running  # (node, since) by pod; the judge keeps it up to date
@@ -39,7 +41,7 @@ class Resizes:
     def change(self, name):
         self.growth[name] = Growth()
 
-    def ask(self, pod, cpus):
+    def request(self, pod, cpus):
         self.targets[pod] = cpus
 
     def defer(self, pod):
@@ -51,11 +53,11 @@ class Resizes:
         if name in self.growth:
             self.replace(pod, node, self.growth[name])
 
-    def leave(self, replica, is_replaced):
-        """Call it while the replica still counts as running."""
+    def leave(self, replica, needs_replacement):
+        """Notes the end of a replica, which must still count as running."""
         name, node = workload_of(replica), self.running[replica][0]
-        self.meet(name, self.growing_on(node))
-        if is_replaced:
+        self.meet(name, [node])
+        if needs_replacement:
             self.growth[name].vacated.append(node)
 
     def meets_growth(self, name):
@@ -76,8 +78,9 @@ class Resizes:
         """The CPUs that the node lacks for the replicas that have left it."""
         return sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items()) - self.free_cpus(node)
 
-    def meet(self, name, deferred):
-        """Call it while the old pod still has its CPUs."""
+    def meet(self, name, nodes):
+        """Notes the resizes that will get an old pod's CPUs on these nodes. That pod must still have them."""
+        deferred = self.certain_grants(name, nodes)
         self.growth[name].beside |= deferred
         for pod in deferred:
             spare = max(0, -self.shortage(self.running[pod][0]))
@@ -101,9 +104,9 @@ class Resizes:
         for growth in self.growth.values():
             growth.grants += [grant for node, grant in self.overbooked.items() if node in growth.vacated and grant not in growth.grants]
 
-    def certain_grants(self, name, held_nodes):
+    def certain_grants(self, name, nodes):
         """The deferred resizes that the end of the service's terminating pod would grant, without any eviction."""
-        return {pod for node in held_nodes for pod in self.growing_on(node)
+        return {pod for node in nodes for pod in self.growing_on(node)
                 if self.targets[pod] - self.cpus[pod] <= self.free_cpus(node) + self.cpus_of_new(name)}
 
     def stop_growing(self, pod):
@@ -114,7 +117,7 @@ class Resizes:
     def displace(self, pod, growth):
         """Charges the replica to a resize, and returns whether one has taken enough CPUs for that."""
         name = workload_of(pod)
-        return growth.excuses(name if self.world.services[name].style == 'gang' else pod, self.cpus_of_new(name))
+        return growth.charge(name if self.world.services[name].style == 'gang' else pod, self.cpus_of_new(name))
 
     def replace(self, pod, node, growth):
         growth.beside -= self.growing_on(node)
