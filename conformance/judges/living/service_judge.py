@@ -78,7 +78,7 @@ class Judge:
         story = f'{victim} is evicted for {winner}'
         if cause == 'rollout' and self.resizes.meets_growth(name):
             self.doubtful.append((self.resizes.growth[name], winner, self.now, story))  # a scheduler may foresee the grant
-            self.resizes.meet(name, self.held_nodes.get(name, ()))  # a victim's end may bring it forward
+            self.resizes.foresee(name, self.held_nodes.get(name, ()))  # a victim's end may bring it forward
         else:
             self.count_eviction(cause, self.now, story)
 

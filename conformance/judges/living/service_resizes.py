@@ -12,6 +12,7 @@ class Grant:
 @dataclass
 class Growth:
     """The resizes that one change of a service meets. A kubelet gives them an old pod's CPUs, whatever a scheduler holds."""
+    old_pods: set                                # the replicas that ran at the change
     beside: set = field(default_factory=set)     # the pods whose deferred resize waits for an old pod's CPUs
     grants: list = field(default_factory=list)   # the resizes that got such CPUs before the service was back on their node
     vacated: list = field(default_factory=list)  # the node of each old pod that has gone, and is not replaced yet
@@ -39,7 +40,7 @@ class Resizes:
         self.growth = {}  # by service, since its last change
 
     def change(self, name):
-        self.growth[name] = Growth()
+        self.growth[name] = Growth({pod for pod in self.running if workload_of(pod) == name})
 
     def request(self, pod, cpus):
         self.targets[pod] = cpus
@@ -57,6 +58,7 @@ class Resizes:
         """Notes the end of a replica, which must still count as running."""
         name, node = workload_of(replica), self.running[replica][0]
         self.meet(name, [node])
+        self.growth[name].old_pods.discard(replica)  # a StatefulSet uses the name again
         if needs_replacement:
             self.growth[name].vacated.append(node)
 
@@ -77,6 +79,11 @@ class Resizes:
     def shortage(self, node):
         """The CPUs that the node lacks for the replicas that have left it."""
         return sum(growth.vacated.count(node) * self.cpus_of_new(name) for name, growth in self.growth.items()) - self.free_cpus(node)
+
+    def foresee(self, name, held_nodes):
+        """Notes the resizes that wait for the old pods which still run on these nodes."""
+        nodes = {node for pod, (node, _) in self.running.items() if pod in self.growth[name].old_pods}
+        self.meet(name, nodes.intersection(held_nodes))
 
     def meet(self, name, nodes):
         """Notes the resizes that will get an old pod's CPUs on these nodes. That pod must still have them."""
