@@ -23,6 +23,7 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
+      - run: rm -rf ~/.m2/repository/io/berth # the cache may hold what another job has installed
       - uses: actions/setup-node@v7
         with:
           node-version: 24
@@ -30,10 +31,8 @@ jobs:
         with:
           go-version-file: conformance/upstream/go.mod
           cache-dependency-path: conformance/upstream/go.sum
-      - if: matrix.stage == 'chart' # promtool comes from the package lists, which only root can update
-        run: sudo apt-get update
-      - if: matrix.stage == 'chart'
-        uses: azure/setup-helm@v4
+      - run: sudo apt-get update # promtool comes from the package lists, which only root can update
+      - uses: azure/setup-helm@v4
         with:
           version: v4.2.0
       - run: .ci/run ${{ matrix.stage }}
