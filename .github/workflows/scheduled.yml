@@ -11,8 +11,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers, quotas, kueue, e2e,
-          kubelet, image]
+        job: [tests, sweeps, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers, quotas,
+          kueue, e2e, kubelet, image]
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
@@ -24,6 +24,7 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.job == 'tests' && 25 || 17 }}
           cache: maven
+      - run: rm -rf ~/.m2/repository/io/berth # the cache may hold what another job has installed
       - uses: actions/setup-go@v7
         with:
           go-version-file: conformance/upstream/go.mod
