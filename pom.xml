@@ -293,8 +293,6 @@
               <org.slf4j.simpleLogger.log.io.berth>off</org.slf4j.simpleLogger.log.io.berth>
               <slf4j.internal.verbosity>ERROR</slf4j.internal.verbosity>
               <berth.internal.checkShortcuts>${berth.checkShortcuts}</berth.internal.checkShortcuts>
-              <!-- Surefire passes on only the properties of the command line by itself. .ci/run sets this one in MAVEN_OPTS. -->
-              <berth.sweep>${berth.sweep}</berth.sweep>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [tests, fabric8, histories, judges, page, chart, compatibility, lint, upstream, packaging]
+        stage: [tests, histories, judges, page, chart, compatibility, lint, upstream, packaging]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:

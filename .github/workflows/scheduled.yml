@@ -11,8 +11,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, sweeps, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers, quotas,
-          kueue, e2e, kubelet, image]
+        job: [tests, sweeps, seeds, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers,
+          quotas, kueue, e2e, kubelet, image]
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
