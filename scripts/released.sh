@@ -3,7 +3,7 @@
 
 # The commits whose API, options and files every later version supports, oldest first. .ci/run compares with the first and the last,
 # and .ci/scheduled with each.
-releases=(94424ff 4f5c3e76 2f600adb 063c5767 5b53e21c c8fd34e5 c81f8c14 c902fce8 f013b414)
+releases=(94424ff 4f5c3e76 2f600adb 063c5767 5b53e21c c8fd34e5 c81f8c14 c902fce8 f013b414 443dba0b)
 first_release=${releases[0]}
 latest_release=${releases[${#releases[@]} - 1]}
 
