@@ -68,7 +68,7 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <jackson2.version>2.21.4</jackson2.version>
+    <jackson2.version>2.21.10</jackson2.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>6.1.3</junit.version>
@@ -101,6 +101,12 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <!-- Vert.x brings it. The BOM leaves it out, because that would lower the newer Jackson 2 of a user's program. -->
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <!-- Only to compile what runs on fabric8 7, which brings it. -->

@@ -16,20 +16,21 @@
   <properties>
     <antlr.version>4.13.2</antlr.version>
     <cel.version>0.14.0</cel.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <fabric8.version>8.0.0</fabric8.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <jackson.version>3.2.3</jackson.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <jackson.version>3.2.4</jackson.version>
+    <micrometer.version>1.17.4</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <fastcsv.version>4.1.1</fastcsv.version>
     <ortools.version>9.15.6755</ortools.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.7.0</prometheus.version>
     <protobuf.version>4.35.1</protobuf.version>
     <semver4j.version>6.0.0</semver4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <vertx.version>5.2.0</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
   </properties>
   <dependencyManagement>
     <dependencies>
@@ -90,6 +91,12 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <!-- commons-compress brings a version with a security advisory. -->
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.cel</groupId>
