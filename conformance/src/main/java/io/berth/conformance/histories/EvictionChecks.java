@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -567,7 +568,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
   private static boolean wouldDrawAway(PodInfo winner, Question question) {
     PodInfo pod = PodInfo.of(question.pod(), EffectiveRequests.perContainer());
     List<AffinityTerm> terms = winner.requiredAffinityTerms();
-    return terms.stream().allMatch(term -> selects(term, winner) && selects(term, pod))
+    return terms.stream().allMatch(term -> selects(term, winner, question) && selects(term, pod, question))
         && terms.stream().anyMatch(term -> !sharesDomain(term.topologyKey(), winner, question));
   }
 
@@ -577,16 +578,19 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         .filter(rule -> winner.namespace().equals(pod.namespace()) && rule.mergedSelector().matches(pod.labels()))
         .map(SpreadConstraint::topologyKey)
         .filter(key -> PodRules.hardSpread(winner.pod()).anyMatch(hard -> hard.getTopologyKey().equals(key)));
-    return Stream.of(spread, repellingKeys(winner, pod), repellingKeys(pod, winner)).flatMap(keys -> keys)
+    return Stream.of(spread, repellingKeys(winner, pod, question), repellingKeys(pod, winner, question)).flatMap(keys -> keys)
         .anyMatch(key -> sharesDomain(key, winner, question));
   }
 
-  private static Stream<String> repellingKeys(PodInfo owner, PodInfo other) {
-    return owner.requiredAntiAffinityTerms().stream().filter(term -> selects(term, other)).map(AffinityTerm::topologyKey);
+  private static Stream<String> repellingKeys(PodInfo owner, PodInfo other, Question question) {
+    return owner.requiredAntiAffinityTerms().stream().filter(term -> selects(term, other, question)).map(AffinityTerm::topologyKey);
   }
 
-  private static boolean selects(AffinityTerm term, PodInfo pod) {
-    return term.matches(pod, Map.of("kubernetes.io/metadata.name", pod.namespace()));
+  private static boolean selects(AffinityTerm term, PodInfo pod, Question question) {
+    Map<String, String> labels = new HashMap<>(Map.of("kubernetes.io/metadata.name", pod.namespace()));
+    question.seen().all(ResourceKind.NAMESPACES).stream().map(namespace -> namespace.getMetadata())
+        .filter(namespace -> namespace.getName().equals(pod.namespace())).forEach(namespace -> labels.putAll(namespace.getLabels()));
+    return term.matches(pod, labels);
   }
 
   private static boolean sharesDomain(String key, PodInfo winner, Question question) {

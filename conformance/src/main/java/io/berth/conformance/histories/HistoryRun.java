@@ -17,6 +17,7 @@ import io.berth.scenario.WorldSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.KubeletOptions;
+import io.berth.simulator.internal.BusyLoopCheck;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -81,6 +82,7 @@ final class HistoryRun {
     self.set(world);
     world.observe(ScriptedFailure.NO_OTHER);
     world.observe(new StateKeeper());
+    world.observe(new BusyLoops(new BusyLoopCheck(world.time(), world.cluster())));
     world.observe(new WorldObserver() {
       @Override
       public void schedulerStarted(World here, Scheduler scheduler) {

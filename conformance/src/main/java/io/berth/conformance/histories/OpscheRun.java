@@ -97,7 +97,7 @@ final class OpscheRun implements ThemeRun, WorldObserver {
       PlanChecks own = handle.shared(PlanChecks.class, () -> {
         // EvictionChecks is left out: it would object to every node while the plan holds room.
         var fit = new NaiveFit(others.stream().filter(theme -> !(theme instanceof EvictionChecks)).toList());
-        checks = new PlanChecks(requireNonNull(world), args, fit, EvictionChecks.among(others), this::count);
+        checks = new PlanChecks(requireNonNull(world), args, fit, EvictionChecks.among(others), ThemeRun.lateness(others), this::count);
         world.observe(checks);
         return checks;
       });

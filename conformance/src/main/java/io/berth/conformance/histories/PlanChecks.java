@@ -41,6 +41,7 @@ final class PlanChecks implements WorldObserver {
   private final OpscheArgs args;
   private final NaiveFit fit;
   private final EvictionChecks evictions;
+  private final Duration lateness;
   private final Consumer<String> count;
   /** The UIDs of the pods whose last cycle no run has restricted. The plugin keeps them from preempting while room is coming free. */
   private final Set<String> mayAwaitRoom = new HashSet<>();
@@ -53,11 +54,12 @@ final class PlanChecks implements WorldObserver {
   private boolean refused;
   private List<Step> justReleased = List.of();
 
-  PlanChecks(World world, OpscheArgs args, NaiveFit fit, EvictionChecks evictions, Consumer<String> count) {
+  PlanChecks(World world, OpscheArgs args, NaiveFit fit, EvictionChecks evictions, Duration lateness, Consumer<String> count) {
     this.world = world;
     this.args = args;
     this.fit = fit;
     this.evictions = evictions;
+    this.lateness = lateness;
     this.count = count;
     this.since = world.time().now();
   }
@@ -275,7 +277,7 @@ final class PlanChecks implements WorldObserver {
       case REALISING -> args.planTimeout();
       default -> Duration.ZERO;
     };
-    check(state == PlanState.IDLE || timeInState().compareTo(limit) <= 0, "bounded time", "the deadline has passed");
+    check(state == PlanState.IDLE || timeInState().compareTo(limit.plus(lateness)) <= 0, "bounded time", "the deadline has passed");
   }
 
   private void check(boolean holds, String rule, String violation) {

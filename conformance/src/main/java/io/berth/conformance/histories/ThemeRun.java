@@ -8,6 +8,8 @@ import io.berth.scenario.World;
 import io.berth.scheduler.SchedulerOptions;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -74,6 +76,16 @@ public interface ThemeRun {
   /** Returns profiles to run beside the usual one. The function starts a profile of a given name with the plugins of all themes. */
   default List<Profile.Builder> moreProfiles(Function<String, Profile.Builder> profiles) {
     return List.of();
+  }
+
+  /** Returns how long after a deadline the scheduler may act, by the world's clock. */
+  default Duration lateness() {
+    return Duration.ZERO;
+  }
+
+  /** Returns the greatest lateness that any of the themes allows. */
+  static Duration lateness(List<ThemeRun> themes) {
+    return themes.stream().map(ThemeRun::lateness).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
   }
 
   /** Returns whether the theme needs controllers that replace evicted pods. */

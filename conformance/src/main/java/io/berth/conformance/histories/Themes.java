@@ -21,6 +21,7 @@ final class Themes {
     ALL.put(FailoverTheme.NAME, FailoverTheme::new);
     ALL.put(FitTheme.NAME, FitTheme::new);
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);
+    ALL.put(MovingClockTheme.NAME, MovingClockTheme::new);
     ALL.put(NewNodesTheme.NAME, NewNodesTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PackingTheme.NAME, PackingTheme::new);
@@ -41,13 +42,15 @@ final class Themes {
   /**
    * The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices, and
    * leaves out {@code failover}, under which few plans would end, {@code constraints}, under which few pods are plain,
-   * {@code new-nodes}, under which the cluster grows, and {@code waits}, which turns on an alpha gate.
+   * {@code new-nodes}, under which the cluster grows, {@code waits}, which turns on an alpha gate, and {@code moving-clock}, under which
+   * no task runs exactly at a deadline.
    */
   static List<Theme> named(String names) {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      List<String> leftOut = List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME, NewNodesTheme.NAME, WaitsTheme.NAME);
+      List<String> leftOut =
+          List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME, NewNodesTheme.NAME, WaitsTheme.NAME, MovingClockTheme.NAME);
       ALL.keySet().stream().filter(name -> !leftOut.contains(name)).forEach(chosen::add);
     }
     if (chosen.contains(NewNodesTheme.NAME)) {

@@ -62,9 +62,9 @@ final class ModuleBoundariesTest {
       "scheduler", Set.of("fit-check"),
       "api-defaults", Set.of("simulator", "fit-check", "whatif"),
       "manifests", Set.of("config", "whatif", "app"),
-      "simulator", Set.of("whatif"),
+      "simulator", Set.of("whatif", "conformance"),
       "plugin-opsche", Set.of("whatif"),
-      "scenario-runner", Set.of("testkit-scenario"),
+      "scenario-runner", Set.of("testkit-scenario", "conformance"),
       "cluster-fabric8", Set.of("app"),
       "whatif", Set.of("testkit-scenario", "app", "conformance", "benchmarks"));
 

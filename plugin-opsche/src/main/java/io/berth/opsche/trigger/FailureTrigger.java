@@ -69,9 +69,9 @@ final class FailureTrigger implements Trigger {
 
   @Override
   public CompletionStage<PostFilterResult> podFailed(PodInfo pod, Cancellation cancellation) {
+    retryAfterFirstWait(pod); // first, or a wait that ends during the following steps would get no alarm
     if (launcher.mustWait(pod)) {
       refusals.explainFirstWait(pod, launcher);
-      retryAfterFirstWait(pod);
       return Trigger.super.podFailed(pod, cancellation);
     }
     if (!launcher.isReady()) {
@@ -88,7 +88,6 @@ final class FailureTrigger implements Trigger {
     Set<String> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream))
         .map(SnapshotPod::uid).collect(Collectors.toCollection(HashSet::new));
     if (!pending.remove(pod.uid())) {
-      retryAfterFirstWait(pod);
       return Trigger.super.podFailed(pod, cancellation);
     }
     if (!launcher.isUnsolved(snapshot)) {

@@ -13,10 +13,14 @@ import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Mode;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Plan;
+import io.berth.scenario.World;
+import io.berth.scenario.internal.SchedulerClock;
+import io.berth.simulator.internal.MovingClock;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -294,6 +298,24 @@ class ComingRoomScenarioTest {
     assertThat(world.plugin.isPlanDue()).isTrue();
     assertThat(world.messageOf("new")).contains("plan: the pod first waits until ", " (minPendingTime).");
     assertThat(world.after(12).evicted()).hasSize(1);
+  }
+
+  /** Each read advances the clock by a microsecond, so the wait ends between any two of the failed cycle's reads in turn. */
+  @Tag("slow")
+  @Test
+  void aPodWhoseWaitEndsDuringItsFirstCycleGetsItsPlan() {
+    for (int lead = 1; lead <= 60; lead++) {
+      var run = new ComingRoomScenarioTest();
+      run.world.args.mode(Mode.SCHEDULING_FAILURE).minPendingTime(Duration.ofMinutes(1));
+      World played = run.cluster(pod("fixed").cpu("5"), 30).world;
+      played.crashScheduler();
+      run.world.create(waiting("new"));
+      played.advance(Duration.ofMinutes(1).minus(lead, ChronoUnit.MICROS));
+      played.observe(new SchedulerClock(new MovingClock(played.time())));
+      played.startScheduler();
+
+      assertThat(run.world.after(12).evicted()).as("a start %d microseconds before the end", lead).hasSize(1);
+    }
   }
 
   @Test

@@ -31,7 +31,7 @@ final class SchedulerProcess implements Executor, Timers {
 
   SchedulerProcess(World world, WorldSettings settings, RandomGenerator chance) {
     this.world = world;
-    this.time = world.time();
+    this.time = world.schedulerClock();
     this.known = new KnownCluster(world.time(), world.borrowed());
     this.executor = world.time().executor();
     List<Profile> profiles = world.profiles().stream().map(each -> each.toBuilder().enable(Witness.NAME, this::witness).build()).toList();

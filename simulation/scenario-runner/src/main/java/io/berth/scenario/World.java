@@ -3,6 +3,7 @@ package io.berth.scenario;
 import io.berth.framework.Handle;
 import io.berth.framework.PodNominator;
 import io.berth.framework.Profile;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.internal.ShortcutCheck;
@@ -10,6 +11,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.noderesources.NodeResourcesFit;
 import io.berth.scenario.internal.ManifestCluster;
+import io.berth.scenario.internal.SchedulerClock;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
@@ -142,6 +144,10 @@ public final class World implements AutoCloseable {
   /** The clock. */
   public VirtualTime time() {
     return time;
+  }
+
+  Timers schedulerClock() {
+    return observers.stream().filter(SchedulerClock.class::isInstance).findFirst().map(own -> ((SchedulerClock) own).timers()).orElse(time);
   }
 
   /** The cluster. */

@@ -97,9 +97,12 @@ public final class AwayNodes {
     changed.add(slot);
   }
 
-  /** Judges the nodes that have changed or whose time is up, each by itself. Returns whether one has returned. */
-  boolean judge() {
-    Instant now = handle.timers().now();
+  /**
+   * Judges the nodes that have changed or whose time is up, each by itself. Returns whether one has returned.
+   *
+   * @param now the caller's reading of the clock. By a later one, a node that is lost at once would seem to have time left
+   */
+  boolean judge(Instant now) {
     away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || !isWaiting(absence.slot))
         .forEach(absence -> changed.add(absence.slot));
     boolean hasReturned = false;
@@ -107,7 +110,7 @@ public final class AwayNodes {
       Status status = isWaiting(slot)
           ? statusOf(handle, slot.current.withNodeName(slot.placement.node()), reservation.leavingFrom(slot)) : Status.SUCCESS;
       if (isAway(handle, status)) {
-        noteAbsence(slot, status, handle.planning().currentSnapshot());
+        noteAbsence(slot, status, handle.planning().currentSnapshot(), now);
       } else {
         hasReturned |= away.remove(slot) != null;
       }
@@ -125,8 +128,7 @@ public final class AwayNodes {
     return changed.contains(slot) || away.containsKey(slot);
   }
 
-  void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot) {
-    Instant now = handle.timers().now();
+  void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
     boolean isLost = !reservation.hasEvicted() || snapshot.node(slot.placement.node()) == null;
     away.put(slot, new Absence(slot, isLost ? now : known == null ? now.plus(TIME_TO_RETURN) : known.lostAt, status.message()));

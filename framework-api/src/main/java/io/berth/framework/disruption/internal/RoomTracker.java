@@ -624,7 +624,7 @@ public final class RoomTracker implements RoomService {
 
   /** Brings {@link Reservation#isReplaceable} up to date with the nodes. It may run trials. */
   public void judgeNodes(Reservation reservation) {
-    if (reservation instanceof OpenReservation own && own.awayNodes.judge()) {
+    if (reservation instanceof OpenReservation own && own.awayNodes.judge(handle().timers().now())) {
       own.reviewLater();
     }
   }
@@ -636,7 +636,7 @@ public final class RoomTracker implements RoomService {
         || handle().planning().isInTrial()) {
       return false;
     }
-    slot.reservation.awayNodes.noteAbsence(slot, status, handle().snapshot());
+    slot.reservation.awayNodes.noteAbsence(slot, status, handle().snapshot(), handle().timers().now());
     slot.reservation.reviewLater();
     return slot.reservation.awayNodes.mayReturn();
   }

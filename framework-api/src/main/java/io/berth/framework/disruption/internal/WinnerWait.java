@@ -76,7 +76,7 @@ final class WinnerWait {
 
   /** While a node is away, no other time limit runs. */
   private boolean awaitsNode(Instant now) {
-    if (reservation.awayNodes.judge()) {
+    if (reservation.awayNodes.judge(now)) {
       freeAt = null;
       handle.activator().activate(reservation.waitingWinners());
     }

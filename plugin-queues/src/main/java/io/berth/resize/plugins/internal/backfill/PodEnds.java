@@ -61,7 +61,11 @@ final class PodEnds {
 
   /** Returns when a pod is gone at the latest if it runs now or starts now, {@link #UNKNOWN}, or {@code null} if it does not end. */
   @Nullable Instant of(PodInfo pod) {
-    Instant now = handle.timers().now();
+    return of(pod, handle.timers().now());
+  }
+
+  /** The end of a pod that has yet to start moves with the clock, so ends that are compared need the same {@code now}. */
+  @Nullable Instant of(PodInfo pod, Instant now) {
     Instant end = pod.terminating() ? endOfTerminating(pod) : deadlineOf(pod, now);
     if (stuck.contains(pod.uid()) && end.isAfter(now.plus(patience))) {
       return null;
@@ -119,8 +123,8 @@ final class PodEnds {
   }
 
   /** Returns when all of these pods are gone at the latest; {@link Instant#MIN} if there are none. */
-  Instant ofAll(Collection<PodInfo> pods) {
-    return pods.stream().map(pod -> requireNonNullElse(of(pod), UNKNOWN)).max(Comparator.naturalOrder()).orElse(Instant.MIN);
+  Instant ofAll(Collection<PodInfo> pods, Instant now) {
+    return pods.stream().map(pod -> requireNonNullElse(of(pod, now), UNKNOWN)).max(Comparator.naturalOrder()).orElse(Instant.MIN);
   }
 
   /** Counts these pods as endless, until a known end is near. */

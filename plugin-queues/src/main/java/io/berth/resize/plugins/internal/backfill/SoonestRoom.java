@@ -61,6 +61,7 @@ final class SoonestRoom {
   private final OptionalQueues queues;
   private final WaitingJob job;
   private final Snapshot snapshot;
+  private final Instant now;
 
   private final List<PodInfo> departed;
   /** The UIDs of the members of the job's gang. */
@@ -88,6 +89,7 @@ final class SoonestRoom {
     this.queues = queues;
     this.job = job;
     this.snapshot = handle.planning().currentSnapshot();
+    this.now = handle.timers().now();
     PodGroupState gang = handle.podGroups().of(job.head());
     own = gang == null ? Set.of()
         : Stream.concat(gang.placed().stream(), gang.pending().stream()).map(PodInfo::uid).collect(Collectors.toSet());
@@ -128,7 +130,7 @@ final class SoonestRoom {
   /** Returns pods that are not expected to end, and without which the job would find room. They are none if that is not its obstacle. */
   List<PodInfo> endlessPodsInTheWay() {
     List<PodInfo> endless =
-        snapshot.nodes().stream().flatMap(this::otherPodsOn).filter(pod -> ends.of(pod) == null && !EmptyCluster.of(handle).stays(pod))
+        snapshot.nodes().stream().flatMap(this::otherPodsOn).filter(pod -> ends.of(pod, now) == null && !EmptyCluster.of(handle).stays(pod))
             .toList();
     if (endless.isEmpty() || !placeWithout(order).isEmpty()) {
       return List.of();
@@ -163,10 +165,10 @@ final class SoonestRoom {
 
   /** Returns the pods that are certain to be gone when these are. */
   List<PodInfo> goneWith(List<PodInfo> vacating) {
-    Instant free = ends.ofAll(vacating);
+    Instant free = ends.ofAll(vacating, now);
     return vacating.isEmpty() || free.equals(PodEnds.UNKNOWN)
         ? vacating
-        : order.stream().takeWhile(pod -> !requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isAfter(free)).toList();
+        : order.stream().takeWhile(pod -> !requireNonNullElse(ends.of(pod, now), PodEnds.UNKNOWN).isAfter(free)).toList();
   }
 
   private List<PodInfo> sortEndingPods() {
@@ -175,7 +177,7 @@ final class SoonestRoom {
     for (NodeInfo node : snapshot.nodes()) {
       double lack = lackOn(node);
       for (PodInfo pod : otherPodsOn(node).toList()) {
-        Instant end = ends.of(pod);
+        Instant end = ends.of(pod, now);
         if (end != null) {
           endings.add(new Ending(pod, end, lack, node.pods().size()));
         }
@@ -205,8 +207,8 @@ final class SoonestRoom {
    * that are awaited anyway delay neither, and the room that uses more of their nodes wins a tie.
    */
   boolean isSooner(Room room, Room other) {
-    Comparator<List<PodInfo>> byPods = Comparator.<List<PodInfo>, Instant>comparing(ends::ofAll).thenComparingDouble(this::lackOf)
-        .thenComparingInt(List::size);
+    Comparator<List<PodInfo>> byPods = Comparator.<List<PodInfo>, Instant>comparing(pods -> ends.ofAll(pods, now))
+        .thenComparingDouble(this::lackOf).thenComparingInt(List::size);
     return Comparator.comparing((Room it) -> beyondBounds(it.vacating), byPods).thenComparingInt(it -> -nodesOf(it.vacating.stream()
         .filter(pod -> awaitedAnyway.containsKey(pod.uid())).toList()).size()).compare(room, other) < 0;
   }
@@ -228,7 +230,7 @@ final class SoonestRoom {
   private List<PodInfo> neededOnNodes(List<PodInfo> placed, List<PodInfo> gone) {
     Map<String, List<PodInfo>> members = placed.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
     List<PodInfo> near = gone.stream().filter(pod -> members.containsKey(pod.nodeName())).toList();
-    if (!ends.ofAll(near).equals(PodEnds.UNKNOWN)) {
+    if (!ends.ofAll(near, now).equals(PodEnds.UNKNOWN)) {
       return near;
     }
     List<PodInfo> needed = new ArrayList<>();

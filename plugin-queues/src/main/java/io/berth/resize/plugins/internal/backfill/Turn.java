@@ -409,7 +409,7 @@ final class Turn {
   private void put(WaitingJob job, Choice next) {
     List<PodInfo> pods = next.awaited();
     state = pods.isEmpty() ? State.FREE : State.DRAINING;
-    Instant start = ends.ofAll(pods);
+    Instant start = ends.ofAll(pods, handle.timers().now());
     List<RoomRequest.Placement> placements = Stream.concat(
         next.nodes.placed().stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)),
         next.later.entrySet().stream().map(room -> parts.laterPods.standIn(job.head(), room.getKey(), room.getValue()))).toList();
@@ -515,13 +515,13 @@ final class Turn {
         : expiry;
   }
 
-  /** Returns the next time at which a review is due without any event. */
-  Instant nextCheck() {
+  /** Returns the next time at which a review is due without any event. That may have come while the last review was running. */
+  Instant nextCheck(Instant reviewedAt) {
     Stream<Instant> overdue = awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod)))
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     Instant expiry = expiry();
     Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
-    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(handle.timers().now()::isBefore)
+    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(reviewedAt::isBefore)
         .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
   }
 

@@ -369,8 +369,8 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!chooseJobs(renewAll())) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
-    reviewAfterPause(waiting.nextChange());
-    turns.forEach(turn -> reviewAfterPause(turn.nextCheck()));
+    reviewAfterPause(waiting.nextChange(reviewedAt));
+    turns.forEach(turn -> reviewAfterPause(turn.nextCheck(reviewedAt)));
   }
 
   /**

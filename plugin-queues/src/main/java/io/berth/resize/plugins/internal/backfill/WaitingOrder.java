@@ -288,10 +288,9 @@ final class WaitingOrder {
     return owner != null && owner.getUid() != null && WITH_EQUAL_PODS.contains(owner.getKind()) ? owner.getUid() : pod.uid();
   }
 
-  /** Returns the next time at which a job may come before those that are due now, or {@link Instant#MAX}. */
-  Instant nextChange() {
-    Instant now = handle.timers().now();
-    Stream<Instant> due = lanes.values().stream().map(lane -> lane.first().created.plus(holdAfter)).filter(now::isBefore);
+  /** Returns the next time at which a job may come before those that were due when the last review began, or {@link Instant#MAX}. */
+  Instant nextChange(Instant reviewedAt) {
+    Stream<Instant> due = lanes.values().stream().map(lane -> lane.first().created.plus(holdAfter)).filter(reviewedAt::isBefore);
     return Stream.concat(due, pauses.values().stream().map(pause -> pause.end)).min(Comparator.naturalOrder()).orElse(Instant.MAX);
   }
 }

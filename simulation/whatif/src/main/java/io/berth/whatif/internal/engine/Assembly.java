@@ -101,7 +101,8 @@ public final class Assembly implements AutoCloseable {
     scheduler().start();
   }
 
-  private void execute(Runnable task) {
+  /** Runs a task of the scheduler. */
+  void execute(Runnable task) {
     if (closed) {
       closingTasks.add(task);
     } else {

@@ -20,6 +20,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.NodeRanking;
 import io.berth.scheduler.PendingPod.Place;
+import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulerInvariants;
 import io.berth.scheduler.SchedulerOptions;
 import io.berth.simulator.InMemoryCluster;
@@ -50,6 +51,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -156,8 +158,9 @@ public final class World implements AutoCloseable {
       assembly.join(new FewerRetries());
       options.podMaxInUnschedulablePodsDuration(FewerRetries.WITHOUT_EVENT);
     }
-    Runnable buildScheduler = () -> assembly.buildScheduler(configuration.profiles(),
-        scheduler -> scheduler.featureGates(configuration.gates()).options(options.build()).random(ties(seed)));
+    Consumer<SchedulerBuilder> settings = MovingTime.settingsFor(assembly)
+        .andThen(scheduler -> scheduler.featureGates(configuration.gates()).options(options.build()).random(ties(seed)));
+    Runnable buildScheduler = () -> assembly.buildScheduler(configuration.profiles(), settings);
     if (Restarts.areRequested()) {
       assembly.join(new Restarts(assembly, buildScheduler));
     }
