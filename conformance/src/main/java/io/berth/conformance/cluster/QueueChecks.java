@@ -28,8 +28,9 @@ public final class QueueChecks {
     var checks = new Checks(System.out);
     var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
     Path examples = berth.script().resolveSibling("examples/config");
-    Path config = Files.writeString(berth.folder().resolve("queues.yaml"),
-        Files.readString(examples.resolve("queues.yaml")).replace("writeQueueStatus: false", "writeQueueStatus: true"));
+    YamlFile withStatus = YamlFile.read(examples.resolve("queues.yaml"));
+    withStatus.argsOf("QueueCapacity").put("writeQueueStatus", true);
+    Path config = withStatus.writeTo(berth.folder().resolve("queues.yaml"));
     try (var world = new World(Path.of(args[0]), List.of(args).subList(4, args.length));
         var definitions = new WebhookInstallation(world.client(), berth)) {
       definitions.apply();

@@ -91,13 +91,13 @@ public final class UpgradeChecks {
 
   /** Installs or upgrades the release. Only the times differ from the chart's example. */
   private void configure(String source, String usageWindow) throws IOException, InterruptedException {
-    String values = Files.readString(Path.of(source, "examples/gpu-cluster.yaml"))
-        .replace("defaultReclaimMinRuntime: 2m", "usageWindow: " + usageWindow)
-        .replace("stalenessGracePeriod: 5m", "stalenessGracePeriod: 30m")
-        .replaceFirst(" +- name: Backfill\n +args:\n( +\\w+Hold: .*\n)+", "")
-        .replace("pluginConfig:\n", "pluginConfig:\n        - {name: Backfill, args: {holdAfter: 1s, lostMemberHold: 30m}}\n")
-        .replace("\nconfig:\n", "\nwebhook: {enabled: false}\nconfig:\n  leaderElection: " + ControlledCluster.PATIENT_ELECTION + "\n");
-    release.helm("upgrade", source, "--install", "--values", Files.writeString(berth.folder().resolve("values.yaml"), values).toString());
+    YamlFile values = YamlFile.read(Path.of(source, "examples/gpu-cluster.yaml"));
+    values.argsOf("FairShare").put("usageWindow", usageWindow).remove("defaultReclaimMinRuntime");
+    values.argsOf("StaleGangEviction").put("stalenessGracePeriod", "30m");
+    values.argsOf("Backfill").put("holdAfter", "1s").put("lostMemberHold", "30m");
+    values.root().withObjectProperty("webhook").put("enabled", false);
+    values.root().withObjectProperty("config").set("leaderElection", YamlFile.parse(ControlledCluster.PATIENT_ELECTION));
+    release.helm("upgrade", source, "--install", "--values", values.writeTo(berth.folder().resolve("values.yaml")).toString());
   }
 
   private ChartPod leader() throws InterruptedException {
