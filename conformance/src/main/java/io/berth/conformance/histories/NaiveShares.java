@@ -10,14 +10,13 @@ import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -89,20 +88,16 @@ final class NaiveShares {
   }
 
   /** Returns the requests of all queues for each choice among the doubtful pods, beginning with all of them. */
-  private Set<Map<String, Long>> possibleRequests(List<Pod> counted, List<Pod> doubtful) {
+  private Iterable<Map<String, Long>> possibleRequests(List<Pod> counted, List<Pod> doubtful) {
     Map<String, Long> most = new HashMap<>();
     queues.keySet().forEach(queue -> RESOURCES.forEach(resource -> most.put(queue + resource, sum(counted, queue, resource))));
-    Set<Map<String, Long>> all = new LinkedHashSet<>(List.of(most));
+    List<Map<String, Long>> ofDoubtful = new ArrayList<>();
     for (Pod pod : doubtful) {
       Map<String, Long> own = new HashMap<>();
       path(pod).forEach(queue -> RESOURCES.forEach(resource -> own.put(queue + resource, takes(pod, resource))));
-      for (Map<String, Long> with : List.copyOf(all)) {
-        Map<String, Long> without = new HashMap<>(with);
-        own.forEach((key, amount) -> without.merge(key, -amount, Long::sum));
-        all.add(without);
-      }
+      ofDoubtful.add(own);
     }
-    return all;
+    return () -> new PossibleRequests(most, ofDoubtful);
   }
 
   /** Returns a share of the scheduler in the units of this class. */
