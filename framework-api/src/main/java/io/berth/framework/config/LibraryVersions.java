@@ -62,7 +62,7 @@ public final class LibraryVersions {
   /** Checks the libraries of the HTTP client and server as {@link #check} does. A simulation does not need them. */
   public static void checkHttp() {
     var versions = new LibraryVersions(LibraryVersions.class.getClassLoader());
-    versions.require(NETTY, "4.2.18"); // the version that Vert.x is built with; 4.2.7 lacks fields that it reads
+    versions.require(NETTY, "4.2.18"); // it has all that Vert.x uses; 4.2.7 lacks fields that it reads
     versions.message().ifPresent(LibraryVersions::refuse);
   }
 
