@@ -154,7 +154,7 @@ public final class JobRoomInQueues {
     QueueUsage sum = pod == null ? QueueUsage.ZERO : sumAgainst(pod, queue);
     if (pod != null && check.isOn()) {
       check.expectSame("the room that holds keep from pod " + pod.key() + " in queue " + queue, sum, () -> against(pod, queue)
-          .map(hold -> demandLessGone(hold).getOrDefault(queue, QueueUsage.ZERO)).reduce(QueueUsage.ZERO, QueueUsage::plus));
+          .map(hold -> keptBy(hold, queue)).reduce(QueueUsage.ZERO, QueueUsage::plus));
     }
     QueueUsage inherited = vacancies.passedOnTo(counted, queue);
     return inherited.equals(QueueUsage.ZERO) ? sum : sum.minus(inherited);
@@ -221,6 +221,11 @@ public final class JobRoomInQueues {
   /** Returns the hold that keeps room for this pod, other than one that awaits starting nodes. */
   public Optional<JobRoom> holdFor(PodInfo pod) {
     return byMemberUid.getOrDefault(pod.uid(), Set.of()).stream().filter(hold -> hold.awaitsNodesUntil() == null).findFirst();
+  }
+
+  /** Returns the room that one hold keeps in a queue. */
+  public QueueUsage keptBy(JobRoom hold, String queue) {
+    return demandLessGone(hold).getOrDefault(queue, QueueUsage.ZERO);
   }
 
   private Map<Alike, QueueUsage> keptBy(JobRoom hold) {

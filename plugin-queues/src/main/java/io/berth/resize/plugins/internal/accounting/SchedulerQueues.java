@@ -194,6 +194,10 @@ public final class SchedulerQueues implements QueueListener {
     return unusedReservations;
   }
 
+  public JobStandings standings() {
+    return new JobStandings(this);
+  }
+
   public LostPods lost() {
     return lost;
   }

@@ -112,7 +112,7 @@ public final class OptionalQueues {
 
   /** Returns how the queues of a gang stand to their quotas once its lost members are back. */
   QuotaStanding standingOf(JobRoom lost) {
-    return limits == null ? QuotaStanding.WITHOUT_QUEUE : limits.gangs().standingOf(lost);
+    return queues == null ? QuotaStanding.WITHOUT_QUEUE : queues.standings().of(lost);
   }
 
   /** Returns whether the pod's job stays within its quota, and a job that room is held for does not. */

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
@@ -12,7 +11,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.resource.Resources;
-import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -20,7 +18,6 @@ import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
-import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
@@ -115,10 +112,11 @@ public final class Gangs {
     var key = new PodOnNode(pod.uid(), pod.nodeName());
     Standing known = standings.get(key);
     if (known == null || known.core != core) {
-      known = new Standing(core, standingWith(pod, unchargedPartOf(pod, group)));
+      known = new Standing(core, queues.standings().of(pod, unchargedPartOf(pod, group)));
       standings.put(key, known);
     } else if (shortcuts.isOn()) {
-      shortcuts.expectSame("the standing of pod " + pod.key(), known.standing, () -> standingWith(pod, unchargedPartOf(pod, group)));
+      shortcuts.expectSame("the standing of pod " + pod.key(), known.standing,
+          () -> queues.standings().of(pod, unchargedPartOf(pod, group)));
     }
     return known.standing;
   }
@@ -130,7 +128,7 @@ public final class Gangs {
     for (PodInfo pod : jobs) {
       String queue = queues.job(pod).membership().queue();
       QueueAmounts sum = started.getOrDefault(queue, QueueAmounts.ZERO).plus(unchargedPartOf(pod, handle.podGroups().of(pod)));
-      QuotaStanding standing = standingWith(pod, sum);
+      QuotaStanding standing = queues.standings().of(pod, sum);
       result.put(pod.uid(), standing);
       if (standing.isWithinOwnQuota()) {
         started.put(queue, sum);
@@ -139,27 +137,11 @@ public final class Gangs {
     return result;
   }
 
-  /** Returns the standing with the pods that a hold keeps room for. */
-  public QuotaStanding standingOf(JobRoom hold) {
-    PodInfo first = hold.arriving().get(0).pod();
-    return standingWith(first, queues.jobRoom().demandOf(hold, queues.job(first).membership().queue()));
-  }
-
   /** Returns the demand of the pod and the rest of its gang's core, without the members that are placed or have won their room. */
   private QueueAmounts unchargedPartOf(PodInfo pod, @Nullable PodGroupState group) {
     Stream<PodInfo> siblings = Stream.ofNullable(group).flatMap(gang -> gang.neededWith(pod).stream());
     return queues.demandOf(Stream.concat(Stream.of(pod), siblings.filter(other -> !other.uid().equals(pod.uid())))
         .filter(member -> Stream.ofNullable(queues.counted(member)).noneMatch(queues.planned()::isReserved)).toList());
-  }
-
-  private QuotaStanding standingWith(PodInfo pod, QueueAmounts uncharged) {
-    String leaf = queues.job(pod).membership().queue();
-    NodePools pools = NodePools.of(queues.accounting());
-    String pool = pools.ofQueue(leaf);
-    QueuePod counted = queues.counted(pod);
-    QueueAmounts job = uncharged.isZero() && counted != null ? queues.accounting().demand(counted, pod.nodeName()) : uncharged;
-    return QuotaStanding.of(pools.quotasIn(pool).path(leaf),
-        queue -> ShareAmounts.of(pools.partIn(pool, queue, queues.planned()::of).allocated().plus(uncharged)), ShareAmounts.of(job));
   }
 
   /** Returns why the pod, or else its gang, has no room in its queues; or {@code null}. */

@@ -15,6 +15,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.NodeGpus;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -101,7 +102,7 @@ final class JobNeeds {
       RequiredNodeAffinity affinity,
       TolerationSet tolerations, List<String> claimTemplates, String node) {}
 
-  JobNeeds(Inventory inventory, WaitingJob job, Trials trials) {
+  JobNeeds(Inventory inventory, WaitingJob job, List<PricedUnit> units, Trials trials) {
     this.inventory = inventory;
     this.job = job;
     List<PodInfo> arriving = job.isResize() ? List.of() : job.pods();
@@ -117,7 +118,7 @@ final class JobNeeds {
     scarce = hasGpus ? QueueResource.GPU : QueueResource.CPU;
     if (!job.isResize()) {
       findChanges(trials);
-      countExcesses(trials.leaving(), trials.view());
+      countExcesses(trials.leaving(), units, trials.view());
     }
   }
 
@@ -141,7 +142,7 @@ final class JobNeeds {
     byNode.computeIfAbsent(room.pod().nodeName(), unused -> new ArrayList<>(1)).add(room);
   }
 
-  private void countExcesses(List<PodInfo> gone, TrialView view) {
+  private void countExcesses(List<PodInfo> gone, List<PricedUnit> units, TrialView view) {
     SchedulerQueues queues = inventory.queues;
     List<PodInfo> uncharged =
         job.core().stream().filter(pod -> Stream.ofNullable(queues.counted(pod)).anyMatch(it -> !queues.planned().isReserved(it))).toList();
@@ -153,7 +154,7 @@ final class JobNeeds {
       QueueAmounts released =
           gone.stream().filter(isBelow).filter(this::isCharged).map(inventory::chargeOf).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
       QueueUsage used = queues.accounting().tree().usage(queue.name()).plus(queues.planned().reservedBefore(first, queue.name(), view))
-          .plus(queues.jobRoom().keptFrom(first, queue.name())).minus(QueueUsage.placed(released, true));
+          .plus(surelyKept(uncharged, queue.name(), units)).minus(QueueUsage.placed(released, true));
       BigDecimal gpuLimit = queue.bound(Bound.LIMIT, QueueResource.GPU);
       if (gpuLimit != null) {
         gpusLeftByQueue.put(queue.name(), gpuLimit.subtract(used.allocated().plus(demand).get(QueueResource.GPU)));
@@ -162,6 +163,23 @@ final class JobNeeds {
         excesses.add(new Excess(queue.name(), breach.resource(), breach.used().add(breach.added()).subtract(breach.max())));
       }
     }
+  }
+
+  /**
+   * Returns the room that holds keep from the job in a queue, whichever units leave. The hold of a borrower opens to a job whose victims
+   * bring it within its quota. If the table counted that room, it would call such a job hopeless.
+   */
+  private QueueUsage surelyKept(List<PodInfo> uncharged, String queue, List<PricedUnit> units) {
+    SchedulerQueues queues = inventory.queues;
+    PodInfo first = uncharged.get(0);
+    QueueUsage kept = queues.jobRoom().keptFrom(requireNonNull(queues.counted(first)), queue);
+    if (kept.equals(QueueUsage.ZERO) || queue.equals(inventory.pathOf(first).get(0))) { // within one queue, no job is an owner
+      return kept;
+    }
+    QuotaStanding atBest = queues.standings().afterEvictions(first, queues.demandOf(uncharged), level -> units.stream()
+        .map(unit -> unit.chargeByLevel().getOrDefault(level, QueueAmounts.ZERO)).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    return queues.jobRoom().against(first, queue).filter(hold -> atBest.isOwnerAgainst(queues.standings().of(hold)))
+        .map(hold -> queues.jobRoom().keptBy(hold, queue)).reduce(kept, QueueUsage::minus);
   }
 
   /** A pod on a deleted node frees no room on a node, but it does under a limit. */

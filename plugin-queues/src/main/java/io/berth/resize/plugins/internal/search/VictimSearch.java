@@ -87,7 +87,7 @@ public final class VictimSearch {
     this.steps = steps;
     steps.spend(trials.leaving().size()); // the needs count the room and the charge of each
     steps.read(inventory.handle.room().reservations().size());
-    offer = new Offer(inventory, units, rule, new JobNeeds(inventory, job, trials), steps);
+    offer = new Offer(inventory, units, rule, new JobNeeds(inventory, job, units, trials), steps);
     kinds = Surcharges.withinLimits(offer.needs.kindsOf(job.core()), offer, steps);
     domains = findDomains();
   }
