@@ -204,10 +204,11 @@ final class GpuCatalog {
     return share(pod.gpus(), pod.node()).subtract(rounding).doubleValue() * (double) pod.gpus().devices();
   }
 
+  /** A resource with the name of a GPU takes none of a node's GPUs if its class provides it with the device of another driver. */
   private BigDecimal leastPerUnit(ResourceName name, String node) {
     Ask ask = classByResource.get(name);
     BigDecimal byName = supply.names().perUnit(name);
-    if (ask == null || (name.isExtended() && !estimates.selectsGpus(ask)) || (!node.isEmpty() && supply.offers(node, name))) {
+    if (ask == null || (name.isExtended() && !estimates.selectsAnyDevice(ask)) || (!node.isEmpty() && supply.offers(node, name))) {
       return byName;
     }
     return node.isEmpty() && supply.offers(node, name) ? byName.min(estimates.smallestDevice(ask)) : estimates.smallestDevice(ask);

@@ -48,7 +48,8 @@ final class GpuEstimates {
     final Map<String, BigDecimal> smallestByNode = new HashMap<>();
     final TreeMap<BigDecimal, Integer> nodesBySmallest = new TreeMap<>();
 
-    boolean selectsOtherDevices;
+    /** The keys of the pools with a matching device that is no GPU. */
+    final Set<String> otherPools = new HashSet<>();
 
     /** The cost while no GPU matches. */
     BigDecimal guess = BigDecimal.ZERO;
@@ -63,7 +64,7 @@ final class GpuEstimates {
     }
 
     List<Object> summary() {
-      return List.of(least().stripTrailingZeros(), varies(), nodesByCost.isEmpty());
+      return List.of(least().stripTrailingZeros(), varies(), nodesByCost.isEmpty(), otherPools.isEmpty());
     }
   }
 
@@ -127,7 +128,7 @@ final class GpuEstimates {
   /** Returns the least that any one matching device costs. It is 0 if the ask may get a device that is no GPU. */
   BigDecimal smallestDevice(Ask ask) {
     Estimate estimate = of(ask);
-    return estimate.nodesBySmallest.isEmpty() || estimate.selectsOtherDevices ? BigDecimal.ZERO : estimate.nodesBySmallest.firstKey();
+    return estimate.nodesBySmallest.isEmpty() || !estimate.otherPools.isEmpty() ? BigDecimal.ZERO : estimate.nodesBySmallest.firstKey();
   }
 
   boolean dependsOnNode(Ask ask) {
@@ -140,6 +141,10 @@ final class GpuEstimates {
 
   boolean selectsGpus(Ask ask) {
     return !of(ask).byNode.isEmpty();
+  }
+
+  boolean selectsAnyDevice(Ask ask) {
+    return selectsGpus(ask) || !of(ask).otherPools.isEmpty();
   }
 
   /** Returns whether the ask is for GPUs, and no device matches it. */
@@ -155,6 +160,7 @@ final class GpuEstimates {
       Estimate estimate = each.getValue();
       List<Object> before = estimate.summary();
       changes.forEach(change -> change.nodes().forEach(node -> estimateOn(node, each.getKey(), estimate)));
+      changes.forEach(change -> matchOtherPool(change.key(), estimate));
       guess(each.getKey(), estimate);
       changed |= estimate.users > 0 && !before.equals(estimate.summary());
     }
@@ -170,19 +176,25 @@ final class GpuEstimates {
     List<String> ofClass = evaluator == null ? null : selectorsByClass.get(ask.deviceClass());
     estimate.selectors = ofClass == null ? null : Stream.concat(ofClass.stream(), ask.selectors().stream()).toList();
     supply.nodesWithDevices().forEach(node -> estimateOn(node, ask, estimate));
+    supply.otherPools().forEach(key -> matchOtherPool(key, estimate));
     guess(ask, estimate);
   }
 
   private void guess(Ask ask, Estimate estimate) {
-    estimate.selectsOtherDevices = selectsOtherDevice(estimate.selectors);
-    boolean gpus = estimate.byNode.isEmpty() && supply.names().suggestsGpus(ask.deviceClass()) && !estimate.selectsOtherDevices;
+    boolean gpus = estimate.byNode.isEmpty() && supply.names().suggestsGpus(ask.deviceClass()) && estimate.otherPools.isEmpty();
     estimate.guess = gpus ? BigDecimal.ONE : BigDecimal.ZERO;
   }
 
-  /** One device of each driver is tried, so that a slice costs no pass over all devices. */
-  private boolean selectsOtherDevice(@Nullable List<String> selectors) {
-    return selectors != null && supply.samplesOfOtherDrivers().entrySet().stream()
-        .anyMatch(sample -> selects(selectors, sample.getKey(), sample.getValue()));
+  private void matchOtherPool(String key, Estimate estimate) {
+    List<String> selectors = estimate.selectors;
+    boolean hasMatch = selectors != null && supply.slicesOfOtherPool(key).stream().anyMatch(
+        slice -> Stream.ofNullable(slice.getDevices()).flatMap(List::stream)
+            .anyMatch(device -> selects(selectors, slice.getDriver(), device)));
+    if (hasMatch) {
+      estimate.otherPools.add(key);
+    } else {
+      estimate.otherPools.remove(key);
+    }
   }
 
   private void estimateOn(String node, Ask ask, Estimate estimate) {

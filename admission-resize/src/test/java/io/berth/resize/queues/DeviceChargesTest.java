@@ -8,6 +8,7 @@ import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
@@ -80,6 +81,18 @@ class DeviceChargesTest {
 
     accounting.remove(shareableGpu("large", "80Gi"));
     assertThat(costOn("", "c")).isEqualByComparingTo("0.5");
+  }
+
+  @Test
+  void aClaimMayTakeNoGpuWhileAnyDeviceOfAnotherDriverMatchesIt() {
+    accounting.selectDevicesWith((selector, driver, device) -> !device.getName().equals("unsuitable"));
+    ResourceSlice cards = slice("n2", "unsuitable", "suitable").edit().editSpec().withDriver("nic.example.com").endSpec().build();
+    put(deviceClass("gpu").edit().editSpec().addNewSelector().withNewCel("suitable").endSelector().endSpec().build());
+    put(slice("n1", "gpu-0"), claim("c", "gpu", 1), cards);
+    assertThat(accounting.gpuUses(pending("p", "c"))).extracting(GpuUse::amount).containsExactly(0.0);
+
+    accounting.remove(cards);
+    assertThat(accounting.gpuUses(pending("p", "c"))).extracting(GpuUse::amount).containsExactly(1.0);
   }
 
   @Test

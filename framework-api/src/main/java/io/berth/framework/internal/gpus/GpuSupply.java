@@ -2,7 +2,6 @@ package io.berth.framework.internal.gpus;
 
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
-import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -28,10 +27,9 @@ public final class GpuSupply {
   private final Map<String, List<GpuPool>> poolsByNode = new HashMap<>();
   /** The number of nodes that offer each extended resource, and of slices of each driver. */
   private final Map<String, Integer> publishers = new TreeMap<>();
-  private final Map<String, Device> samples = new HashMap<>();
   private GpuNames names = GpuNames.USUAL;
 
-  /** The replacement of a pool of GPUs. A pool that is new has no old version, one that is gone no new version. */
+  /** The replacement of a pool. A pool that is new has no old version, one that is gone no new version, and one without GPUs neither. */
   public record PoolChange(String key, @Nullable GpuPool before, @Nullable GpuPool after) {
     /** Returns the nodes whose GPUs may have changed. */
     public List<String> nodes() {
@@ -44,7 +42,7 @@ public final class GpuSupply {
     return names;
   }
 
-  /** Sets the names that count, and returns the pools that this adds or removes. */
+  /** Sets the names that count, and returns the pools that this may have changed. */
   public List<PoolChange> setNames(GpuNames value) {
     boolean same = names.equals(value);
     names = value;
@@ -64,7 +62,7 @@ public final class GpuSupply {
     return !before.equals(after);
   }
 
-  /** Records a slice, or its deletion, and returns the pools of GPUs that have changed. */
+  /** Records a slice, or its deletion, and returns the pools that have changed. */
   public List<PoolChange> setSlice(String name, @Nullable ResourceSliceSpec spec) {
     var changed = new TreeSet<String>();
     String oldKey = poolOfSlice.remove(name);
@@ -81,7 +79,6 @@ public final class GpuSupply {
       slicesByPool.computeIfAbsent(key, unused -> new TreeMap<>()).put(name, spec);
       countPublisher(spec.getDriver(), 1);
       changed.add(key);
-      Stream.ofNullable(spec.getDevices()).flatMap(List::stream).limit(1).forEach(device -> samples.putIfAbsent(spec.getDriver(), device));
     }
     return readAgain(changed);
   }
@@ -104,9 +101,7 @@ public final class GpuSupply {
       if (after != null) {
         after.gpusByNode().keySet().forEach(node -> poolsByNode.computeIfAbsent(node, unused -> new ArrayList<>(1)).add(after));
       }
-      if (before != null || after != null) {
-        changes.add(new PoolChange(key, before, after));
-      }
+      changes.add(new PoolChange(key, before, after));
     }
     return changes;
   }
@@ -131,11 +126,14 @@ public final class GpuSupply {
     return Stream.concat(allocatable.keySet().stream(), poolsByNode.keySet().stream()).distinct().sorted().toList();
   }
 
-  /** Returns the first device that was seen of each driver that does not count. */
-  public Map<String, Device> samplesOfOtherDrivers() {
-    Map<String, Device> others = new HashMap<>(samples);
-    others.keySet().removeIf(driver -> names.isDriver(driver) || !publishers.containsKey(driver));
-    return others;
+  /** Returns the keys of the pools whose drivers do not count, in no order. */
+  public List<String> otherPools() {
+    return slicesByPool.keySet().stream().filter(key -> !pools.containsKey(key)).toList();
+  }
+
+  /** Returns the slices of one of the {@link #otherPools}. Any other key has none. */
+  public Collection<ResourceSliceSpec> slicesOfOtherPool(String key) {
+    return pools.containsKey(key) ? List.of() : Collections.unmodifiableCollection(slicesByPool.getOrDefault(key, Map.of()).values());
   }
 
   /** Returns whether a device plugin offers the resource on a node, or for the empty name on any node. */
