@@ -55,14 +55,7 @@ final class NaiveShares {
     Predicate<Pod> isDead = pod -> reader.savesWork && hasLostItsNode(seen, pod);
     List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).or(isDead).negate()).toList();
     Map<String, Long> totals = RESOURCES.stream().collect(Collectors.toMap(resource -> resource, resource -> total(seen, resource)));
-    for (Map<String, Long> requests : possibleRequests(counted, counted.stream().filter(isDoubtful).toList())) {
-      requested.putAll(requests);
-      shares.clear();
-      RESOURCES.forEach(resource -> divide("", resource, requireNonNull(totals.get(resource))));
-      if (ofScheduler.stream().allMatch(share -> all(resource -> share(share.name(), resource) == amountOf(share, resource)))) {
-        break;
-      }
-    }
+    divideFor(closestRequests(possibleRequests(counted, counted.stream().filter(isDoubtful).toList()), totals, ofScheduler), totals);
     for (String resource : RESOURCES) {
       for (String queue : queues.keySet()) {
         allocated.put(queue + resource, sum(running.stream().filter(isDead.negate()).toList(), queue, resource));
@@ -70,6 +63,31 @@ final class NaiveShares {
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
       }
     }
+  }
+
+  /** Returns the first requests that explain the scheduler's shares, or else those that come closest, for the message of the failure. */
+  private Map<String, Long> closestRequests(Iterable<Map<String, Long>> possible, Map<String, Long> totals,
+      Collection<QueueShare> ofScheduler) {
+    Map<String, Long> closest = Map.of();
+    long fewest = Long.MAX_VALUE;
+    for (Map<String, Long> requests : possible) {
+      divideFor(requests, totals);
+      long differences = ofScheduler.stream()
+          .flatMap(share -> RESOURCES.stream().filter(resource -> share(share.name(), resource) != amountOf(share, resource))).count();
+      if (differences == 0) {
+        return requests;
+      } else if (differences < fewest) {
+        fewest = differences;
+        closest = requests;
+      }
+    }
+    return closest;
+  }
+
+  private void divideFor(Map<String, Long> requests, Map<String, Long> totals) {
+    requested.putAll(requests);
+    shares.clear();
+    RESOURCES.forEach(resource -> divide("", resource, requireNonNull(totals.get(resource))));
   }
 
   private static boolean hasLostItsNode(Seen seen, Pod pod) {

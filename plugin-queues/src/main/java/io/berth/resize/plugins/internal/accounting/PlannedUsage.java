@@ -336,8 +336,10 @@ public final class PlannedUsage {
 
   private @Nullable Correction correction(QueuePod pod) {
     PodInfo latest = handle.pod(pod.key());
-    boolean leaves = latest != null && (isLeaving(latest) || isLost.test(latest));
-    boolean isEnding = latest != null && (latest.terminating() || isLost.test(latest));
+    boolean isBeingBound = latest != null && pod.placed() && latest.nodeName().isEmpty(); // only the accounting knows its node
+    boolean hasLostNode = latest != null && isLost.test(isBeingBound ? latest.withNodeName(pod.node()) : latest);
+    boolean leaves = latest != null && (isLeaving(latest) || hasLostNode);
+    boolean isEnding = latest != null && (latest.terminating() || hasLostNode);
     boolean withdrawn = latest != null && (isEnding ? leaves : !pod.placed() && !latest.schedulingGates().isEmpty());
     String reservedNode = pod.placed() || withdrawn || !isReserved(pod) ? null : requireNonNull(winners.get(pod.key())).node();
     if (reservedNode == null && !withdrawn && !leaves) {
