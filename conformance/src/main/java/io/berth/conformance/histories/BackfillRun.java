@@ -366,16 +366,21 @@ final class BackfillRun implements ThemeRun, WorldObserver {
         .anyMatch(pod -> hold.awaited().stream().anyMatch(awaited -> awaited.uid().equals(pod.getMetadata().getUid())));
     if (awaits || now().isBefore(unreviewedUntil)) {
       freeSince.remove(hold.job());
-    } else if (freeSince.computeIfAbsent(hold.job(), job -> now()).plus(awaitsAwayNode(hold) ? RETURN_OF_NODE : START).isBefore(now())) {
+      return;
+    }
+    Duration free = Duration.between(freeSince.computeIfAbsent(hold.job(), job -> now()), now());
+    if (free.compareTo(RETURN_OF_NODE) > 0 || (free.compareTo(START) > 0 && !awaitsAwayNode(here, hold))) {
       here.violated("turn missed",
           "the pods that " + hold.job() + " has waited for are gone, but it does not start on " + hold.placements());
     }
   }
 
-  private boolean awaitsAwayNode(JobHold hold) {
-    return !isOfNewNodes(hold) && membersOf(hold).stream().anyMatch(member -> Stream.ofNullable(known().node(member.nodeName()))
-        .map(reader::read)
-        .anyMatch(node -> node.cordoned() || NaiveWorld.objectionOfLabelsOrTaints(reader.read(member.pod()), node) != null));
+  /** No object shows whether a node that has lost its resources, devices or storage will have them again, as after a driver's restart. */
+  private boolean awaitsAwayNode(World here, JobHold hold) {
+    // The objections of these two themes are about victims and queues, and not about the node.
+    var fit = new NaiveFit(others.stream().filter(theme -> !(theme instanceof PreemptionRun || theme instanceof QueuesRun)).toList());
+    return !isOfNewNodes(hold)
+        && membersOf(hold).stream().anyMatch(member -> fit.rejectsWhenEmpty(here, known(), member.pod(), member.nodeName()));
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Devices in one run of a history: the plugin, its controllers, what must hold. */
@@ -198,10 +199,19 @@ final class DraRun implements ThemeRun {
     return situation.answer();
   }
 
+  /** The winners of one node need their devices together. One free device is no room for two of them, although each would fit alone. */
   @Override
   public @Nullable String lack(Question question) {
-    var alone = new Question(question.seen(), question.pod(), question.node(), List.of(), question.gone(), false);
-    return usesDevices(question.pod()) ? situation(alone).answer() : null;
+    if (!usesDevices(question.pod())) {
+      return null;
+    }
+    Function<Pod, Situation> alone =
+        pod -> situation(new Question(question.seen(), pod, question.node(), List.of(), question.gone(), false));
+    Situation own = alone.apply(question.pod());
+    question.beside().stream().filter(other -> other.nodeName().equals(question.node().getMetadata().getName()))
+        .filter(other -> !mayLoseHold(Objects.requireNonNull(world), other)).map(other -> alone.apply(other.pod()))
+        .filter(other -> other.objection() == null).forEach(other -> other.wanting().forEach(own.allocation()::want));
+    return own.answer();
   }
 
   private static boolean usesDevices(Pod pod) {

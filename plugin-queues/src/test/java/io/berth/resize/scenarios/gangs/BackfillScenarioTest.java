@@ -45,6 +45,7 @@ import io.berth.testkit.PodFixture;
 import io.berth.testkit.RecordingMetrics;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClassBuilder;
@@ -60,6 +61,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BackfillScenarioTest {
@@ -273,6 +275,21 @@ class BackfillScenarioTest {
         .then(waits("large", "on node n0"))
         .when("n0 is cordoned", stage -> stage.changeNode("n0", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
         .after(Duration.ofSeconds(55)).then(waits("large", "on node n0")).after(SETTLE).then(waits("large", "on node n1")).run();
+  }
+
+  /** A node that offers less for a moment, as while a device plugin restarts, looks just like one that has shrunk for good. */
+  @ParameterizedTest
+  @CsvSource({"true, n0", "false, n1"})
+  void theHoldWaitsAMinuteForANodeThatHasShrunk(boolean returns, String heldNode) {
+    cluster(nodes(3, 3)).running(job("a", 1).on("n0"), job("b", 2).on("n1")).arrives(job("large", 3)).after(DUE)
+        .when("n0 offers one CPU", stage -> offerCpus(stage, "n0", 1))
+        .after(Duration.ofSeconds(55)).then(waits("large", "on node n0"))
+        .when("n0 reports again", stage -> offerCpus(stage, "n0", returns ? 3 : 1))
+        .after(SETTLE).then(waits("large", "on node " + heldNode)).run();
+  }
+
+  private static void offerCpus(Stage stage, String name, int cpus) {
+    stage.changeNode(name, node -> node.editStatus().addToAllocatable("cpu", new Quantity("" + cpus)).endStatus());
   }
 
   @Test
