@@ -129,7 +129,7 @@ final class PlanMachine implements Enforcer {
     if (slots == null) {
       return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !looksAhead() ? BLOCKED : NONE;
     }
-    if (slots.isUnrestricted() || Pods.isProtected(pod)) {
+    if (slots.isUnrestricted() || Pods.isProtected(pod) || TrialView.current(handle).assumes(Assumption.NO_PLANS)) {
       return NONE;
     }
     Step step = slots.assign(pod);

@@ -35,7 +35,8 @@ public final class AwayNodes {
   /** A member is tried without its siblings, so an affinity to one of them says nothing about the node. */
   private static final Set<RejectionKind> NOT_ABOUT_THE_NODE =
       Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN, RejectionKind.POD_AFFINITY);
-  private static final TrialView ONLY_NODES = TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK);
+  private static final TrialView ONLY_NODES =
+      TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.NO_PLANS, Assumption.ONLY_A_CHECK);
 
   private final RoomTracker room;
   private final OpenReservation reservation;

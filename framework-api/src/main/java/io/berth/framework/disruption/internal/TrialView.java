@@ -47,6 +47,8 @@ public record TrialView(Set<Assumption> assumptions, List<PodInfo> gone, List<Po
     NO_TURNS,
     /** The trial is about a later time, so a plugin that blocks all pods for a moment lets them pass. */
     NO_PAUSES,
+    /** The trial is about what nodes can take at all, so an active plan keeps no pod from them. */
+    NO_PLANS,
     /** No room is held, and all devices are free. */
     EMPTY_CLUSTER,
     /** Held room is closed even to the pods that may use it as a last resort. */

@@ -306,6 +306,14 @@ class LeastLostWorkScenarioTest {
         .then(stage -> assertThat(stage.pod("misfit")).isPendingBecause("0/1 nodes are available")).run();
   }
 
+  @Tag("slow")
+  @Test
+  void aPodThatIsTooLargeEarnsNoShareWhileItsClaimIsMissing() {
+    saving(12).with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 0)).running(many("a", 12, "n0"))
+        .arrives(job("c", "misfit", 80).claims("missing")).arrives(job("a", "more", 12)).arrives(many("b", 12)).after(SETTLE)
+        .then(placed("b", 6)).run();
+  }
+
   /** The pod cannot start without its group, so a share for it would only stay with the queue that came first. */
   @Tag("slow")
   @Test

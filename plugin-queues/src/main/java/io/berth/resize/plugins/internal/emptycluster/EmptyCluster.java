@@ -63,7 +63,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EmptyCluster {
   private static final Duration KEPT_FOR = Duration.ofMinutes(5);
-  private static final TrialView EMPTY = TrialView.REAL.assuming(Assumption.EMPTY_CLUSTER, Assumption.NO_BOUNDS, Assumption.NO_PAUSES);
+  private static final TrialView EMPTY =
+      TrialView.REAL.assuming(Assumption.EMPTY_CLUSTER, Assumption.NO_BOUNDS, Assumption.NO_PAUSES, Assumption.NO_PLANS);
 
   private final Handle handle;
   private final ShortcutCheck check;
@@ -282,7 +283,17 @@ public final class EmptyCluster {
   private Verdict judge(MemberKind kind, List<String> topology) {
     List<PodInfo> members =
         kind.members().stream().map(pod -> needsOf(pod).equals(kind.needs()) ? pod : kind.reduce(pod, handle.effectiveRequests())).toList();
-    return inTrial(trial -> trial.judge(members, topology));
+    Verdict verdict = inTrial(trial -> trial.judge(members, topology));
+    if (verdict instanceof Verdict.InDoubt && NodeNeeds.hasClaims(members.get(0))) {
+      List<PodInfo> plain = members.stream().map(this::withoutClaims).toList();
+      return inTrial(trial -> trial.judge(plain, topology)) instanceof Verdict.Hopeless hopeless ? hopeless : verdict;
+    }
+    return verdict;
+  }
+
+  /** While a claim is missing, no filter runs. A pod that is too large even without its claims is hopeless all the same. */
+  private PodInfo withoutClaims(PodInfo pod) {
+    return PodInfo.of(pod.pod().edit().editSpec().withResourceClaims(List.of()).endSpec().build(), handle.effectiveRequests());
   }
 
   /** A doubt is no answer, so it contradicts none. It may come from a volume that an ended pod has yet to release, for example. */
