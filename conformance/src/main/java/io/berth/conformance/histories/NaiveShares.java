@@ -33,8 +33,12 @@ final class NaiveShares {
   private final Map<String, Long> shares = new HashMap<>();
   private final Map<String, Long> requested = new HashMap<>();
   private final Map<String, Long> allocated = new HashMap<>();
-  /** With {@code leastLostWork}, the pods of unreachable and deleted nodes count against bounds, but not in shares. */
-  private final Map<String, Long> dead = new HashMap<>();
+  /** With {@code leastLostWork}, the pods of deleted nodes count only against bounds. */
+  private final Map<String, Long> ofDeletedNodes = new HashMap<>();
+  /** With that policy, the pods of unreachable nodes make no borrower. They may still run, so they do count when their queue asks. */
+  private final Map<String, Long> unreachable = new HashMap<>();
+  /** The shares if those pods request what they have. */
+  private final Map<String, Long> sharesOfAskers;
 
   /**
    * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If it passes, but that also
@@ -55,14 +59,23 @@ final class NaiveShares {
     Predicate<Pod> isDead = pod -> reader.savesWork && hasLostItsNode(seen, pod);
     List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).or(isDead).negate()).toList();
     Map<String, Long> totals = RESOURCES.stream().collect(Collectors.toMap(resource -> resource, resource -> total(seen, resource)));
-    divideFor(closestRequests(possibleRequests(counted, counted.stream().filter(isDoubtful).toList()), totals, ofScheduler), totals);
+    Predicate<Pod> isUnreachable = isDead.and(pod -> nodesOf(seen, pod).findAny().isPresent());
+    Predicate<Pod> isOnDeletedNode = isDead.and(isUnreachable.negate());
     for (String resource : RESOURCES) {
       for (String queue : queues.keySet()) {
-        allocated.put(queue + resource, sum(running.stream().filter(isDead.negate()).toList(), queue, resource));
-        dead.put(queue + resource, sum(running.stream().filter(isDead).toList(), queue, resource));
+        allocated.put(queue + resource, sum(running.stream().filter(isOnDeletedNode.negate()).toList(), queue, resource));
+        ofDeletedNodes.put(queue + resource, sum(running.stream().filter(isOnDeletedNode).toList(), queue, resource));
+        unreachable.put(queue + resource, sum(running.stream().filter(isUnreachable).toList(), queue, resource));
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
       }
     }
+    Map<String, Long> requests =
+        closestRequests(possibleRequests(counted, counted.stream().filter(isDoubtful).toList()), totals, ofScheduler);
+    Map<String, Long> withUnreachable = new HashMap<>(requests);
+    unreachable.forEach((key, amount) -> withUnreachable.merge(key, amount, Long::sum));
+    divideFor(withUnreachable, totals);
+    sharesOfAskers = Map.copyOf(shares);
+    divideFor(requests, totals);
   }
 
   /** Returns the first requests that explain the scheduler's shares, or else those that come closest, for the message of the failure. */
@@ -91,9 +104,14 @@ final class NaiveShares {
   }
 
   private static boolean hasLostItsNode(Seen seen, Pod pod) {
-    String name = nodeOf(seen, pod);
-    return name != null && seen.all(ResourceKind.NODES).stream().filter(node -> node.getMetadata().getName().equals(name))
+    return nodeOf(seen, pod) != null && nodesOf(seen, pod)
         .allMatch(node -> node.getSpec().getTaints().stream().anyMatch(taint -> taint.getKey().equals(QuotasTheme.UNREACHABLE)));
+  }
+
+  /** Returns the pod's node, if that exists. */
+  private static Stream<Node> nodesOf(Seen seen, Pod pod) {
+    String name = nodeOf(seen, pod);
+    return seen.all(ResourceKind.NODES).stream().filter(node -> node.getMetadata().getName().equals(name));
   }
 
   private static boolean hasDevicesOrVolumes(Seen seen, Pod pod) {
@@ -213,8 +231,9 @@ final class NaiveShares {
     List<String> path = path(asker);
     return !path.isEmpty() && queues.keySet().stream().noneMatch(name -> path.get(0).equals(spec(name).parentQueue())) && all(resource -> {
       long demand = takes(asker, resource);
-      return used(path.get(0), resource, List.of()) + demand <= share(path.get(0), resource) && (!tree.isProtected(asker)
-          || path.stream().allMatch(queue -> allocated.getOrDefault(queue + resource + "!", 0L) + demand <= quota(queue, resource)));
+      return used(path.get(0), resource, List.of()) + demand <= sharesOfAskers.getOrDefault(path.get(0) + resource, 0L)
+          && (!tree.isProtected(asker)
+              || path.stream().allMatch(queue -> allocated.getOrDefault(queue + resource + "!", 0L) + demand <= quota(queue, resource)));
     });
   }
 
@@ -222,7 +241,8 @@ final class NaiveShares {
   boolean borrowsFrom(Pod asker, Pod victim) {
     List<String> givers = path(victim).stream().filter(queue -> !path(asker).contains(queue)).toList();
     boolean borrows = givers.isEmpty() ? tree.isOrphan(victim) || reader.isPlaceholder(victim)
-        : givers.stream().noneMatch(queue -> all(r -> used(queue, r, List.of()) <= quota(queue, r)));
+        : givers.stream()
+            .noneMatch(queue -> all(r -> used(queue, r, List.of()) - unreachable.getOrDefault(queue + r, 0L) <= quota(queue, r)));
     return borrows && !tree.isProtected(victim) && !PodStates.isSystemCritical(victim) && isSurelyOwed(asker, victim);
   }
 
@@ -242,7 +262,7 @@ final class NaiveShares {
   boolean isWithinLimits(Pod asker, List<Pod> taken) {
     return path(asker).stream()
         .allMatch(queue -> all(r -> takes(asker, r) == 0
-            || used(queue, r, taken) + dead.getOrDefault(queue + r, 0L) + takes(asker, r) <= limit(queue, r)));
+            || used(queue, r, taken) + ofDeletedNodes.getOrDefault(queue + r, 0L) + takes(asker, r) <= limit(queue, r)));
   }
 
   boolean isWithinQuota(Pod asker) {
