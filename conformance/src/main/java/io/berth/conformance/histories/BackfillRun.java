@@ -377,8 +377,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
 
   /** No object shows whether a node that has lost its resources, devices or storage will have them again, as after a driver's restart. */
   private boolean awaitsAwayNode(World here, JobHold hold) {
-    // The objections of these two themes are about victims and queues, and not about the node.
-    var fit = new NaiveFit(others.stream().filter(theme -> !(theme instanceof PreemptionRun || theme instanceof QueuesRun)).toList());
+    NaiveFit fit = new NaiveFit(others).onlyOfNodes();
     return !isOfNewNodes(hold)
         && membersOf(hold).stream().anyMatch(member -> fit.rejectsWhenEmpty(here, known(), member.pod(), member.nodeName()));
   }

@@ -84,22 +84,24 @@ final class NaiveFit {
 
   /**
    * With the theme {@code waits}, a winner may start before the other winners of its node, if all of them fit once the leaving pods have
-   * gone. {@link WaitsTheme} checks that no waiter starts late for it. After a change, a fault or the start of a higher priority, the room
-   * may not suffice for all equals. One of them starts then, as upstream; see
+   * gone. {@link WaitsTheme} checks that no waiter starts late for it. A change, a fault or the start of a higher priority may take a part
+   * of the room that equal winners once had together. One of them starts then, as upstream; see
    * {@code NomineeOrderScenarioTest.oneOfTwoEqualNomineesStartsIfAHigherPriorityLeavesRoomForOne}.
    */
   private boolean leavesNomineesTheirRoom(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
-    if (themes.stream().noneMatch(WaitsTheme.Run.class::isInstance)) {
+    WaitsTheme.Run waits = themes.stream().filter(WaitsTheme.Run.class::isInstance).map(WaitsTheme.Run.class::cast).findFirst()
+        .orElse(null);
+    if (waits == null) {
       return false;
     }
     EvictionChecks evictions = EvictionChecks.among(themes);
     Set<String> leaving = new HashSet<>(asks.gone);
-    withNominees.podsOn(node.name()).stream().filter(other -> other.bean().isMarkedForDeletion() || evictions.wasVictim(other.bean()))
-        .forEach(other -> leaving.add(other.uid()));
+    leaving.addAll(leavingAmong(withNominees.podsOn(node.name())));
     List<Promise> own = evictions.held().stream().filter(promise -> promise.room.winners().stream()
         .anyMatch(winner -> winner.uid().equals(pod.uid()) && winner.nodeName().equals(node.name()))).toList();
     if (own.stream().anyMatch(promise -> promise.has(Excuse.CHANGE) || promise.has(Excuse.FAULT) || promise.has(Excuse.RESTART))) {
-      nominees.stream().filter(other -> other.priority() == pod.priority()).forEach(other -> leaving.add(other.uid()));
+      nominees.stream().filter(other -> other.priority() == pod.priority() && waits.hadRoomTogether(pod.uid(), other))
+          .forEach(other -> leaving.add(other.uid()));
     }
     evictions.held().stream().filter(promise -> promise.has(Excuse.OUTRANKED)).flatMap(promise -> promise.waiting().stream())
         .filter(other -> other.priority() == pod.priority() && !other.uid().equals(pod.uid())).forEach(other -> leaving.add(other.uid()));
@@ -110,6 +112,29 @@ final class NaiveFit {
     var ofRoom = new NaiveFit(themes.stream().filter(theme -> !(theme instanceof PreemptionRun)).toList());
     return !own.isEmpty() && hasWaiter && without(withNominees, leaving).objection(pod, node) == null
         && ofRoom.objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
+  }
+
+  private List<String> leavingAmong(List<NaivePod> placed) {
+    EvictionChecks evictions = EvictionChecks.among(themes);
+    return placed.stream().filter(pod -> pod.bean().isMarkedForDeletion() || evictions.wasVictim(pod.bean())).map(NaivePod::uid).toList();
+  }
+
+  /** Returns whether a winner's node has the resources for it and for these other winners, once the leaving pods have gone. */
+  boolean hasResourcesBeside(KnownCluster known, PodInfo winner, List<PodInfo> others) {
+    Node node = known.node(winner.nodeName());
+    if (node == null) {
+      return false;
+    }
+    Function<PodInfo, NaivePod> asking = pod -> asking(Seen.by(known), read(pod.pod()), node);
+    NaiveWorld seen = see(known);
+    return without(seen, Set.copyOf(leavingAmong(seen.podsOn(winner.nodeName()))))
+        .with(winner.nodeName(), others.stream().map(asking).toList()).lacks(asking.apply(winner), read(node)) == null;
+  }
+
+  /** Returns an evaluation without the rules for victims, for queues and for the order of winners. */
+  NaiveFit onlyOfNodes() {
+    return new NaiveFit(themes.stream()
+        .filter(theme -> !(theme instanceof PreemptionRun || theme instanceof QueuesRun || theme instanceof WaitsTheme.Run)).toList());
   }
 
   private static boolean hasEvictedNobody(RoomRequest request) {

@@ -2,7 +2,6 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
@@ -20,13 +19,12 @@ import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,8 +41,8 @@ final class PlanChecks implements WorldObserver {
   private final EvictionChecks evictions;
   private final Duration lateness;
   private final Consumer<String> count;
-  /** The UIDs of the pods whose last cycle no run has restricted. The plugin keeps them from preempting while room is coming free. */
-  private final Set<String> mayAwaitRoom = new HashSet<>();
+  /** By the UID of a pod whose last cycle no run has restricted, the room for which the plugin may have kept it from preempting. */
+  private final Map<String, AwaitedRoom> mayAwaitRoom = new HashMap<>();
   private @Nullable KnownCluster own;
   private @Nullable NaivePlan plan;
   private PlanState state = PlanState.IDLE;
@@ -183,23 +181,9 @@ final class PlanChecks implements WorldObserver {
 
   @Override
   public void unfit(World here, PodInfo pod, KnownCluster known) {
-    if (args.mode() == Mode.SCHEDULING_FAILURE && plan == null && !isBlocked() && mayRoomComeFree(known)) {
-      mayAwaitRoom.add(pod.uid());
-    } else {
-      mayAwaitRoom.remove(pod.uid());
-    }
-  }
-
-  private boolean mayRoomComeFree(KnownCluster known) {
-    return !evictions.held().isEmpty() || known.pods().stream().anyMatch(pod -> pod.getMetadata().getDeletionTimestamp() != null)
-        || hasUnreleasedClaim(known);
-  }
-
-  private static boolean hasUnreleasedClaim(KnownCluster known) {
-    Set<String> alive =
-        known.pods().stream().filter(pod -> !PodStates.isEnded(pod)).map(pod -> pod.getMetadata().getUid()).collect(Collectors.toSet());
-    return known.all(ResourceKind.RESOURCE_CLAIMS).stream().filter(claim -> claim.getStatus() != null)
-        .flatMap(claim -> claim.getStatus().getReservedFor().stream()).anyMatch(user -> !alive.contains(user.getUid()));
+    AwaitedRoom room = args.mode() == Mode.SCHEDULING_FAILURE && plan == null && !isBlocked()
+        ? AwaitedRoom.of(here, known, pod.pod(), fit, evictions) : null;
+    mayAwaitRoom.compute(pod.uid(), (uid, earlier) -> room);
   }
 
   @Override
@@ -245,10 +229,18 @@ final class PlanChecks implements WorldObserver {
     justReleased = List.of();
   }
 
+  /** A pod that is never woken causes no further event. */
+  @Override
+  public void atRest(World here) {
+    afterEvent(here);
+  }
+
   private void checkNothingHeld(World here) {
     for (PendingPod pod : PendingPods.after(here)) {
       boolean isRejected = pod.place() == PendingPod.Place.UNSCHEDULABLE && pod.rejectedBy().contains(Opsche.NAME);
-      if (Opsche.NAME.equals(pod.gatedBy()) || (isRejected && !mayAwaitRoom.contains(pod.pod().uid()))) {
+      AwaitedRoom room = mayAwaitRoom.get(pod.pod().uid());
+      if (Opsche.NAME.equals(pod.gatedBy())
+          || (isRejected && (room == null || room.isOverdue(Objects.requireNonNull(own), here.time().now())))) {
         check(false, "I6", "pod " + pod.key() + " is held back");
       }
     }

@@ -1,8 +1,11 @@
 package io.berth.conformance.histories;
 
+import io.berth.dynamicresources.DynamicResources;
 import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
+import io.berth.plugins.volumes.VolumePlugins;
+import io.berth.preemption.DefaultPreemption;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.KnownCluster;
@@ -171,7 +174,8 @@ final class UnrelatedRetries implements WorldObserver {
       matters.add(Matter.POD_GONE);
     }
     List<String> refusing = new ArrayList<>(was.rejectedBy());
-    refusing.addAll(searchRefusedBy.getOrDefault(was.pod().uid(), List.of()));
+    searchRefusedBy.getOrDefault(was.pod().uid(), List.of()).stream().filter(plugin -> canRefuseSearch(plugin, was.pod().pod(), known))
+        .forEach(refusing::add);
     for (String plugin : refusing) {
       if (themes.stream().anyMatch(theme -> theme.mayWake(plugin, was.pod(), told))) {
         return;
@@ -190,6 +194,24 @@ final class UnrelatedRetries implements WorldObserver {
     world.violated(
         "unrelated retry",
         "pod " + was.key() + " was rejected by " + was.rejectedBy() + " and is tried again because of " + matters + ": " + describe(told));
+  }
+
+  /**
+   * Returns whether the objects give the plugin a reason to refuse the search of the pod's job. The scheduler's own record is no excuse
+   * without one. The filters of free room and of a node's labels and taints come first, so they show in the pod's cycle.
+   */
+  private boolean canRefuseSearch(String plugin, Pod pod, KnownCluster known) {
+    Stream<Pod> job = Stream.concat(Stream.of(pod), known.pods().stream().filter(other -> ThemeRun.areSiblings(themes, pod, other)));
+    return job.map(NaivePod::of).anyMatch(member -> switch (plugin) {
+      case "NodePorts" -> !member.ports().isEmpty();
+      case "PodTopologySpread" -> PodRules.hardSpread(member.bean()).findAny().isPresent();
+      case "InterPodAffinity" ->
+          !member.affinity().isEmpty() || !member.antiAffinity().isEmpty() || new NaiveFit(themes).see(known).isKeptAway(member);
+      case DynamicResources.NAME -> !member.bean().getSpec().getResourceClaims().isEmpty() || member.wants().containsKey(NodeSpec.GPU);
+      case DefaultPreemption.NAME -> known.pods().stream().anyMatch(PreemptionTheme.Exempt::isOn);
+      case QueueCapacity.NAME -> themes.stream().anyMatch(theme -> theme instanceof QueuesRun queues && queues.hasNodePools());
+      default -> VolumePlugins.names().contains(plugin) && !member.bean().getSpec().getVolumes().isEmpty();
+    });
   }
 
   /** The pod as it asks the node that was told of. */

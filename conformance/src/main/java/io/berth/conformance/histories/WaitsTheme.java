@@ -1,5 +1,7 @@
 package io.berth.conformance.histories;
 
+import static java.util.Objects.requireNonNull;
+
 import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.disruption.EvictionCause;
@@ -7,10 +9,13 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
 import io.fabric8.kubernetes.api.model.Node;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Lets preemptors wait for terminating pods, and checks that they start when those have gone. It needs the theme {@code preemption}. */
@@ -36,6 +41,8 @@ record WaitsTheme() implements Theme {
     private List<ThemeRun> themes = List.of();
     /** The promises that have met no other change than the deletion of a pod. That takes no room, and is how a later wait begins. */
     private final Set<Promise> onlyMetDeletions = new HashSet<>();
+    /** By the UID of a winner, the equal winners beside which its node had room when it made its latest request. */
+    private final Map<String, Set<String>> fittedBeside = new HashMap<>();
 
     @Override
     public void meet(List<ThemeRun> others) {
@@ -56,6 +63,23 @@ record WaitsTheme() implements Theme {
     @Override
     public void roomRequested(World world, Room room) {
       EvictionChecks.among(themes).held().stream().filter(promise -> promise.excuse() == null).forEach(onlyMetDeletions::add);
+      if (!room.request().isResumed()) {
+        room.winners().forEach(winner -> noteEquals(requireNonNull(world.known()), winner));
+      }
+    }
+
+    private void noteEquals(KnownCluster known, PodInfo winner) {
+      List<PodInfo> equals = EvictionChecks.among(themes).held().stream().flatMap(promise -> promise.waiting().stream())
+          .filter(other -> other.nodeName().equals(winner.nodeName()) && other.priority() == winner.priority())
+          .filter(other -> !other.uid().equals(winner.uid())).toList();
+      boolean fits = new NaiveFit(themes).hasResourcesBeside(known, winner, equals);
+      fittedBeside.put(winner.uid(), fits ? equals.stream().map(PodInfo::uid).collect(Collectors.toSet()) : Set.of());
+    }
+
+    /** Returns whether both pods have won their node, and it had room for both when the later one did. */
+    boolean hadRoomTogether(String uid, PodInfo other) {
+      return fittedBeside.getOrDefault(uid, Set.of()).contains(other.uid())
+          || fittedBeside.getOrDefault(other.uid(), Set.of()).contains(uid);
     }
 
     @Override
