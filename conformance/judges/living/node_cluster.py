@@ -94,6 +94,10 @@ class World:
         self.step(at, lose=name)
         self.fact(at, name, open=False, doomed=True, dead=True)
 
+    def recover(self, at, name):
+        self.step(at, recover=name)
+        self.fact(at, name, open=True, doomed=False, dead=False)
+
     def remove(self, at, name):
         self.step(at, delete='node/' + name)
         if self.dra:

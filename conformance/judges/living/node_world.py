@@ -25,7 +25,7 @@ def make(seed, plain=False):
     pools = [''] * size + [SECOND_POOL] * 2 * two_pools
     if autoscaled:
         w.largest_pools = {pool: pools.count(pool) + extras.choice([0, 2]) for pool in sorted(set(pools))}
-    nodes(w, r, pools)
+    nodes(w, r, pools, random.Random(f'outages {seed}'))
     services(w, r, quotas['serving'])
     for i in range(r.randint(10, 15)):
         queue = r.choice(['research', 'research', 'vision', 'students', 'students'])
@@ -50,7 +50,7 @@ def second_pool(w, r):
         w.job(r.randint(2, HOURS // 2), f'job{20 + i}', queue, gpus, members, run=r.choice([900, 1800, 3600]))
 
 
-def nodes(w, r, pools):
+def nodes(w, r, pools, outages):
     names = (f'n{i}' for i in range(1, 999))
     free = {}  # the time from which each node may meet its next fate
 
@@ -108,8 +108,12 @@ def nodes(w, r, pools):
         else:
             for name in take(at, 1):
                 w.lose(at, name)
-                w.remove(gone := at + r.choice([240, 600]), name)
-                replace(gone + 30, name)
+                if outages.random() < .5:
+                    w.recover(back := at + outages.choice([20, 60, 200, 420]), name)  # only the longest outage costs the node its pods
+                    free[name] = back + 1
+                else:
+                    w.remove(gone := at + r.choice([240, 600]), name)
+                    replace(gone + 30, name)
         at += r.randint(300, 800)
 
 
