@@ -10,7 +10,6 @@ import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -69,8 +68,8 @@ final class NaiveShares {
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
       }
     }
-    Map<String, Long> requests =
-        closestRequests(possibleRequests(counted, counted.stream().filter(isDoubtful).toList()), totals, ofScheduler);
+    List<Map<String, Long>> doubtful = counted.stream().filter(isDoubtful).map(pod -> requestsOf(List.of(pod))).toList();
+    Map<String, Long> requests = new RequestSearch(requestsOf(counted), doubtful, each -> distance(each, totals, ofScheduler)).closest();
     Map<String, Long> withUnreachable = new HashMap<>(requests);
     unreachable.forEach((key, amount) -> withUnreachable.merge(key, amount, Long::sum));
     divideFor(withUnreachable, totals);
@@ -78,23 +77,18 @@ final class NaiveShares {
     divideFor(requests, totals);
   }
 
-  /** Returns the first requests that explain the scheduler's shares, or else those that come closest, for the message of the failure. */
-  private Map<String, Long> closestRequests(Iterable<Map<String, Long>> possible, Map<String, Long> totals,
-      Collection<QueueShare> ofScheduler) {
-    Map<String, Long> closest = Map.of();
-    long fewest = Long.MAX_VALUE;
-    for (Map<String, Long> requests : possible) {
-      divideFor(requests, totals);
-      long differences = ofScheduler.stream()
-          .flatMap(share -> RESOURCES.stream().filter(resource -> share(share.name(), resource) != amountOf(share, resource))).count();
-      if (differences == 0) {
-        return requests;
-      } else if (differences < fewest) {
-        fewest = differences;
-        closest = requests;
+  /** Returns how far the scheduler's shares are from those for these requests. Each share adds at most 1. */
+  private double distance(Map<String, Long> requests, Map<String, Long> totals, Collection<QueueShare> ofScheduler) {
+    divideFor(requests, totals);
+    double sum = 0;
+    for (QueueShare theirs : ofScheduler) {
+      for (String resource : RESOURCES) {
+        long own = share(theirs.name(), resource);
+        long other = amountOf(theirs, resource);
+        sum += own == other ? 0 : Math.abs(own - other) / (double) Math.max(own, other);
       }
     }
-    return closest;
+    return sum;
   }
 
   private void divideFor(Map<String, Long> requests, Map<String, Long> totals) {
@@ -123,17 +117,10 @@ final class NaiveShares {
     return seen.all(ResourceKind.DEVICE_CLASSES).stream().anyMatch(each -> resource.equals(each.getSpec().getExtendedResourceName()));
   }
 
-  /** Returns the requests of all queues for each choice among the doubtful pods, beginning with all of them. */
-  private Iterable<Map<String, Long>> possibleRequests(List<Pod> counted, List<Pod> doubtful) {
-    Map<String, Long> most = new HashMap<>();
-    queues.keySet().forEach(queue -> RESOURCES.forEach(resource -> most.put(queue + resource, sum(counted, queue, resource))));
-    List<Map<String, Long>> ofDoubtful = new ArrayList<>();
-    for (Pod pod : doubtful) {
-      Map<String, Long> own = new HashMap<>();
-      path(pod).forEach(queue -> RESOURCES.forEach(resource -> own.put(queue + resource, takes(pod, resource))));
-      ofDoubtful.add(own);
-    }
-    return () -> new PossibleRequests(most, ofDoubtful);
+  private Map<String, Long> requestsOf(List<Pod> pods) {
+    Map<String, Long> requests = new HashMap<>();
+    queues.keySet().forEach(queue -> RESOURCES.forEach(resource -> requests.put(queue + resource, sum(pods, queue, resource))));
+    return requests;
   }
 
   /** Returns a share of the scheduler in the units of this class. */

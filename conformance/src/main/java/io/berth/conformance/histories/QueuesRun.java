@@ -313,8 +313,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       List<String> path = queues.path(victim.pod());
       boolean takenNow = room.causeOf(victim) == EvictionCause.RECLAIM && !victim.terminating() && !room.request().isResumed();
       Pod winner = room.winners().get(0).pod();
-      boolean runsInWinnersPool = room.victims().stream() // a gang that is taken for one member leaves whole
-          .filter(other -> other.uid().equals(victim.uid()) || ThemeRun.areSiblings(others, other.pod(), victim.pod()))
+      boolean runsInWinnersPool = room.victims().stream() // a gang or PodGroup that is taken for one member leaves whole
+          .filter(other -> NaiveQueues.job(other.pod()).equals(NaiveQueues.job(victim.pod()))
+              || ThemeRun.areSiblings(others, other.pod(), victim.pod()))
           .flatMap(other -> Stream.ofNullable(known.node(other.nodeName()))).anyMatch(node -> !queues.isOutsideItsPool(winner, node));
       if (takenNow && !path.isEmpty() && !runsInWinnersPool && !queues.poolOf(victim.pod()).equals(queues.poolOf(winner))) {
         here.violated("node pool", "pod " + victim.key() + " is reclaimed for a pod of another node pool");
