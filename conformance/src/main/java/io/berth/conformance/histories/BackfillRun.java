@@ -166,12 +166,17 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   /** Returns the holds that may apply to the pod. That of new nodes applies to a borrower of any priority. */
   private Stream<JobHold> against(Pod pod) {
     return Stream.concat(holds.values().stream(), now().equals(changedAt) ? fading.stream() : Stream.empty())
-        .filter(hold -> !PodStates.isSystemCritical(pod) && !isMember(pod, hold) && !endsBefore(pod, hold.start())
+        .filter(hold -> !PodStates.isSystemCritical(pod) && !isMember(pod, hold) && !surelyEndsBefore(pod, hold.start())
             && (isOfNewNodes(hold) || !outranks(pod, hold)));
   }
 
   private static boolean isMember(Pod pod, JobHold hold) {
     return hold.placements().stream().anyMatch(member -> member.pod().uid().equals(pod.getMetadata().getUid()));
+  }
+
+  /** The scheduler's clock may be ahead of the world's. */
+  private boolean surelyEndsBefore(Pod pending, @Nullable Instant start) {
+    return start != null && endsBefore(pending, start.minus(ThemeRun.lateness(others)));
   }
 
   private boolean endsBefore(Pod pending, @Nullable Instant start) {

@@ -78,7 +78,7 @@ public interface ThemeRun {
     return List.of();
   }
 
-  /** Returns how long after a deadline the scheduler may act, by the world's clock. */
+  /** Returns how long after a deadline the scheduler may act, and how far its clock may be ahead of the world's. */
   default Duration lateness() {
     return Duration.ZERO;
   }
