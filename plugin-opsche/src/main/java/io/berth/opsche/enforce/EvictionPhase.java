@@ -59,9 +59,10 @@ final class EvictionPhase implements RoomListener {
   void poll(Reservation reservation, Runnable meanwhile, Runnable finished) {
     List<String> awaited = reservation.awaited();
     Duration left = limit.minus(elapsed());
-    if (awaited.isEmpty() || (isAmendable && reservation.state() == Reservation.State.BOUND)) {
+    boolean isOverdue = left.isNegative() || left.isZero();
+    if (awaited.isEmpty() || needsNothingMore(reservation, isOverdue)) {
       finished.run();
-    } else if (left.isNegative() || left.isZero()) {
+    } else if (isOverdue) {
       new Takeover(RoomTracker.of(handle)).keepWaiting(reservation,
           () -> run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited)));
     } else {
@@ -74,6 +75,18 @@ final class EvictionPhase implements RoomListener {
         }
       });
     }
+  }
+
+  /**
+   * Returns whether the plan can go on without what it awaits. Once its victims are gone, that is only the release of their resources,
+   * which its pods may not need. Pods that are held until this phase ends cannot show that by a binding, so a trial precedes the time-out.
+   */
+  private boolean needsNothingMore(Reservation reservation, boolean isOverdue) {
+    boolean areVictimsGone = RoomTracker.of(handle).hasOnlyDepartedVictims(reservation);
+    if (reservation.state() == Reservation.State.BOUND) {
+      return isAmendable || areVictimsGone;
+    }
+    return isOverdue && areVictimsGone && new RemainingSteps(handle, slots).fitBeforeReleases();
   }
 
   /** Ends the run if a placement or a destination is lost, since further evictions might then serve nothing. */

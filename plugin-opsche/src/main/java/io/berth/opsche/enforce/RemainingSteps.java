@@ -65,8 +65,17 @@ final class RemainingSteps {
     return needless;
   }
 
-  /** Returns the slots whose pods would not fit, if some of them started at once, and some victims stayed. */
+  /** Returns whether all steps fit, although ended pods keep what they have yet to release. */
+  boolean fitBeforeReleases() {
+    return misfits(Map.of(), Set.of(), List.of()).isEmpty();
+  }
+
   private Set<Slot> misfits(Map<Slot, String> startingNow, Set<Step> staying) {
+    return misfits(startingNow, staying, UnreleasedPods.of(handle).all());
+  }
+
+  /** Returns the slots whose pods would not fit, if some of them started at once, some victims stayed, and these pods released all. */
+  private Set<Slot> misfits(Map<Slot, String> startingNow, Set<Step> staying, List<PodInfo> released) {
     List<Slot> open = slots.withoutNode();
     return slots.unrestricted(() -> VIEW.trial(handle, trial -> {
       open.forEach(slot -> trial.remove(slots.roomHolder(slot)));
@@ -82,7 +91,7 @@ final class RemainingSteps {
       }
       Set<String> stayingUids = staying.stream().map(step -> step.pod().uid()).collect(Collectors.toSet());
       slots.remainingVictims().stream().filter(pod -> !stayingUids.contains(pod.uid())).forEach(trial::remove);
-      StartCheck.vacate(handle, trial, UnreleasedPods.of(handle).all());
+      StartCheck.vacate(handle, trial, released);
       boolean hasProgressed = true;
       while (hasProgressed) { // like the scheduler, it tries a rejected pod again after others have arrived
         hasProgressed = later.removeIf(slot -> place(trial, slot, slot.step.to()));

@@ -15,6 +15,7 @@ import io.berth.framework.Cancellation;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.VictimEligibility;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.SubmissionResult;
@@ -57,6 +58,36 @@ class SubmittedPlansScenarioTest {
     assertThat(end).isCompletedWithValue("done: ");
     assertThat(world.states()).containsExactly(SOLVING, VALIDATING, EVICTING, ACTIVATING, REALISING, DONE);
     assertThat(world.world.cluster().events()).anyMatch(event -> event.note().endsWith("Moved to another node by a plan"));
+  }
+
+  /** Never reports the release of what a pod had on its node. */
+  private record SlowExporter() implements VictimExtensions {
+    @Override
+    public String name() {
+      return "SlowExporter";
+    }
+
+    @Override
+    public List<String> unreleased(PodInfo victim) {
+      return List.of("the zone of " + victim.name());
+    }
+
+    @Override
+    public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
+      return PreemptionEligibility.ELIGIBLE;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PLAN_NODES, 15", "ALL, 70"})
+  void aMoveIsDoneAlthoughTheOldPodHasYetToReleaseWhatNoPodNeeds(Hold hold, int seconds) {
+    world.args.hold(hold);
+    world.profile = builder -> builder.enable("SlowExporter", handle -> new SlowExporter());
+    world.figureOne();
+    CompletableFuture<String> end = submit(Map.of("default/three-0", "n1"));
+
+    assertThat(world.after(seconds).nodesOf("three")).containsExactly("n1");
+    assertThat(end).isCompletedWithValue("done: ");
   }
 
   @Test
