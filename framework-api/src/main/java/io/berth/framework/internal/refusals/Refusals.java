@@ -48,8 +48,12 @@ public final class Refusals {
 
   /** The facts that only the plugins for queues and backfill have. Its methods change no decision. */
   public interface Survey {
-    /** Returns why the room that is free in this snapshot does not do for a pod which these plugins have rejected. */
-    default Refusal ofPlacement(PodInfo pod, Set<String> rejectedBy, Snapshot snapshot) {
+    /**
+     * Returns why the room that is free in this snapshot does not do for a pod which these plugins have rejected.
+     *
+     * @param resolvable those of the plugins that the end of other pods could satisfy on some node
+     */
+    default Refusal ofPlacement(PodInfo pod, Set<String> rejectedBy, Set<String> resolvable, Snapshot snapshot) {
       return Refusal.NOT_NEEDED;
     }
 

@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.reasons;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.Code;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
 import io.berth.framework.internal.refusals.RefusalKind;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject the setting or plugin that has the rule
  * @param until the known end
+ * @param isUnresolvable whether it is the rejection of a filter that the end of no pod would lift
  */
-public record Obstacle(RefusalKind kind, String subject, @Nullable Instant until, String clause) {
+public record Obstacle(RefusalKind kind, String subject, @Nullable Instant until, String clause, boolean isUnresolvable) {
   static final String POLICY = "reclaimPolicy";
 
   public static final Obstacle TOO_MUCH_WORK =
@@ -30,6 +32,10 @@ public record Obstacle(RefusalKind kind, String subject, @Nullable Instant until
   public static final Obstacle PART_OF_GROUP = rule("", "a PodGroup cannot be evicted as a whole");
   public static final Obstacle RECLAIMED_BEFORE = rule("", "pods were already reclaimed once");
   public static final Obstacle RESIZING = rule("", "pods are reclaiming room for their resize");
+
+  private Obstacle(RefusalKind kind, String subject, @Nullable Instant until, String clause) {
+    this(kind, subject, until, clause, false);
+  }
 
   public static Obstacle minRuntime(Instant until) {
     return new Obstacle(RefusalKind.VICTIMS_PROTECTED, "reclaimMinRuntime", until, "jobs have not reached their reclaimMinRuntime");
@@ -47,7 +53,8 @@ public record Obstacle(RefusalKind kind, String subject, @Nullable Instant until
   /** Returns the rejection of a node whose victims were gone. */
   public static Obstacle ofFilter(Status rejection) {
     String plugin = requireNonNullElse(rejection.plugin(), "");
-    return new Obstacle(RefusalKind.FILTERED, plugin, null, plugin + " rejects nodes even without their victims: " + rejection.message());
+    return new Obstacle(RefusalKind.FILTERED, plugin, null, plugin + " rejects nodes even without their victims: " + rejection.message(),
+        rejection.code() != Code.UNSCHEDULABLE);
   }
 
   private static Obstacle rule(String plugin, String clause) {

@@ -12,6 +12,7 @@ import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,8 +80,10 @@ final class PlacementRefusals {
         + (pods.size() == 1 ? " keeps a GPU that no fraction uses; delete it." : " keep GPUs that no fraction uses; delete them.");
   }
 
-  static Refusal filtered(List<String> plugins) {
-    return WaitMessage.FILTERED.refusal(String.join(",", plugins), String.join(" and ", plugins));
+  /** A pod has nothing to correct if the end of other pods could satisfy one of the plugins. */
+  static Refusal filtered(List<String> plugins, Set<String> resolvable) {
+    WaitMessage message = plugins.stream().anyMatch(resolvable::contains) ? WaitMessage.FILTERED_FOR_NOW : WaitMessage.FILTERED;
+    return message.refusal(String.join(",", plugins), String.join(" and ", plugins));
   }
 
   /** Returns what the node lacks for a deferred resize. */

@@ -240,7 +240,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   }
 
   @Override
-  public Refusal ofPlacement(PodInfo pod, Set<String> rejectedBy, Snapshot snapshot) {
+  public Refusal ofPlacement(PodInfo pod, Set<String> rejectedBy, Set<String> resolvable, Snapshot snapshot) {
     if (pod.resizeDeferred()) {
       return PlacementRefusals.ofResize(pod, snapshot.node(pod.nodeName()));
     }
@@ -252,7 +252,7 @@ public final class PlacementSurvey implements Refusals.Survey {
         .filter(name -> !COUNTING_ROOM.contains(kinds.kindOf(name)) && !EXPLAINED.contains(kinds.kindOf(name))).sorted().toList();
     boolean lacksRoom = rejectedBy.stream().map(kinds::kindOf).anyMatch(COUNTING_ROOM::contains);
     if (!others.isEmpty() && !lacksRoom) {
-      return PlacementRefusals.filtered(others);
+      return PlacementRefusals.filtered(others, resolvable);
     }
     if (lacksRoom && hasUnmetAffinity(pod, snapshot)) {
       return PlacementRefusals.UNMET_AFFINITY;
@@ -266,7 +266,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       return HeldRoomRefusals.FOR_PLAN;
     }
     if (!others.isEmpty()) {
-      return PlacementRefusals.filtered(others);
+      return PlacementRefusals.filtered(others, resolvable);
     }
     if (queues == null || !rejectedBy.contains(QueueCapacity.NAME)) {
       return Refusal.NOT_NEEDED;

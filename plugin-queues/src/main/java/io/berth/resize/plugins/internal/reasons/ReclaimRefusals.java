@@ -96,7 +96,8 @@ public final class ReclaimRefusals {
           obstacle.subject().equals(Obstacle.POLICY) ? "protection after an earlier eviction" : "minimum run time");
       case DISRUPTION_BUDGET -> WaitMessage.BUDGETS.text(queue, amount);
       case ONLY_A_LOAN -> WaitMessage.ONLY_A_LOAN.text(queue, amount, obstacle.clause(), wayOut.get());
-      case FILTERED -> WaitMessage.FILTERED_WITHOUT_VICTIMS.text(queue, amount, obstacle.clause());
+      case FILTERED -> (obstacle.isUnresolvable() ? WaitMessage.FILTERED_WITHOUT_VICTIMS : WaitMessage.FILTERED_FOR_NOW_WITHOUT_VICTIMS)
+          .text(queue, amount, obstacle.clause());
       default -> WaitMessage.VICTIM_RULE.text(queue, amount, obstacle.clause());
     };
   }

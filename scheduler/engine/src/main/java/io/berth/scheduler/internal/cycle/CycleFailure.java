@@ -7,6 +7,7 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.Rejection;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,7 @@ record CycleFailure(boolean unschedulable, String message, Rejection rejection, 
 
   /** Returns this failure without the plugins' wish for an immediate retry, which a gang's own Unreserve would grant again and again. */
   CycleFailure withBackoff() {
-    return new CycleFailure(unschedulable, message, Rejection.by(rejection.unschedulablePlugins()), cause);
+    var withoutPending = new Rejection(rejection.unschedulablePlugins(), Set.of(), rejection.resolvablePlugins());
+    return new CycleFailure(unschedulable, message, withoutPending, cause);
   }
 }

@@ -18,6 +18,7 @@ final class Diagnosis {
   private final NodeStatuses nodes;
   private final Set<String> unschedulablePlugins = new TreeSet<>();
   private final Set<String> pendingPlugins = new TreeSet<>();
+  private final Set<String> resolvablePlugins = new TreeSet<>();
   private boolean rejectedByPreFilter;
   private String preFilterMessage = "";
   private String postFilterMessage = "";
@@ -74,7 +75,7 @@ final class Diagnosis {
   /** Who rejected the pod. */
   Rejection rejection() {
     nodes.forEachDistinct((status, count) -> blame(status));
-    return new Rejection(unschedulablePlugins, pendingPlugins);
+    return new Rejection(unschedulablePlugins, pendingPlugins, resolvablePlugins);
   }
 
   private void blame(Status status) {
@@ -85,6 +86,8 @@ final class Diagnosis {
     unschedulablePlugins.add(plugin);
     if (status.code() == Code.PENDING) {
       pendingPlugins.add(plugin);
+    } else if (status.code() == Code.UNSCHEDULABLE) {
+      resolvablePlugins.add(plugin);
     }
   }
 }

@@ -362,7 +362,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     for (int i = 0; i < answers.size(); i++) {
       message = (message.endsWith(".") ? message.substring(0, message.length() - 1) : message) + (i == 0 ? ". " : ", ") + answers.get(i);
     }
-    var rejection = new Rejection(rejectors, failure.rejection().pendingPlugins());
+    var rejection = new Rejection(rejectors, failure.rejection().pendingPlugins(), failure.rejection().resolvablePlugins());
     return new Verdict(new CycleFailure(true, message, rejection, null, !answers.isEmpty()), provisional);
   }
 

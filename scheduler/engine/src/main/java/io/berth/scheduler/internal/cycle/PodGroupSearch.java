@@ -178,7 +178,8 @@ final class PodGroupSearch {
     Rejection rejection = failure.rejection();
     if (rejection.isEmpty()) {
       placementPlugins.addAll(seating.rejectors());
-      rejection = Rejection.by(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins);
+      rejection = new Rejection(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins, Set.of(),
+          seating.resolvableRejectors());
     }
     String limit = seating.hasJoinTimedOut() ? "timed out trying to allocate devices together" : "reached its limit of steps";
     String message = !gaveUp

@@ -19,6 +19,7 @@ import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.framework.podgroup.internal.UpstreamPass;
 import io.berth.framework.selector.Selector;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
+import io.berth.scheduler.internal.queue.Rejection;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -64,6 +65,7 @@ final class Seating {
   private final Set<String> seated = new HashSet<>();
   private final Map<PodGroupInfo, Integer> seatedByLeaf = new HashMap<>();
   private final Set<String> rejectors = new TreeSet<>();
+  private final Set<String> resolvableRejectors = new TreeSet<>();
   /** By the name of a domain and the UID of a member, the node that it had in the first attempt that has failed there. */
   private final Map<List<String>, String> earlierNodes = new HashMap<>();
   /** The nodes on which a join has timed out. No further one is tried there. */
@@ -211,6 +213,16 @@ final class Seating {
   /** Returns the plugins that have rejected a node for any member. Each of them may have kept a member off the node that it needs. */
   Set<String> rejectors() {
     return rejectors;
+  }
+
+  /** Returns those of them that the end of other pods could satisfy on some node. */
+  Set<String> resolvableRejectors() {
+    return resolvableRejectors;
+  }
+
+  private void noteRejectors(Rejection rejection) {
+    rejectors.addAll(rejection.unschedulablePlugins());
+    resolvableRejectors.addAll(rejection.resolvablePlugins());
   }
 
   /** Returns the number of a leaf's members that count towards the minimum in the trial. */
@@ -467,7 +479,7 @@ final class Seating {
     if (reserved.isRejected()) {
       var diagnosis = new Diagnosis(ClusterSnapshot.EMPTY);
       diagnosis.nodes().set(0, reserved);
-      rejectors.addAll(diagnosis.rejection().unschedulablePlugins());
+      noteRejectors(diagnosis.rejection());
       obstacle = new Obstacle(pod, diagnosis, 1);
       return false;
     }
@@ -520,7 +532,7 @@ final class Seating {
     }
     undecided = undecided == null ? search.diagnosis().undecided() : undecided;
     trial.budget().spend((long) TrialBudget.TO_PLACE + search.feasible().size() + search.diagnosis().nodes().size());
-    rejectors.addAll(search.diagnosis().rejection().unschedulablePlugins());
+    noteRejectors(search.diagnosis().rejection());
     return search;
   }
 

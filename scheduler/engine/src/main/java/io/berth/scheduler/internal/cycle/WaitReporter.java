@@ -10,6 +10,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.holds.PublishedMessage;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;
+import io.berth.scheduler.internal.queue.Rejection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -90,8 +91,9 @@ final class WaitReporter {
     if (report.lacksFirstAnswer || !isProvisional || wasOutdated) {
       report.cycle = failure;
       report.cycleOutdatedAt = nextEndOfDelay(pod);
+      Rejection rejection = failure.rejection();
       refusals.record(pod, Remedy.PLACEMENT,
-          refusals.survey().ofPlacement(pod, failure.rejection().unschedulablePlugins(), context.cache().snapshot()));
+          refusals.survey().ofPlacement(pod, rejection.unschedulablePlugins(), rejection.resolvablePlugins(), context.cache().snapshot()));
     }
     report.whyNoNodeIsNeeded = whyNoNodeIsNeeded;
     changed.remove(pod.uid());

@@ -10,8 +10,9 @@ import java.util.TreeSet;
  *
  * @param unschedulablePlugins plugins that found it unschedulable, sorted
  * @param pendingPlugins plugins that want it to wait without a backoff, sorted
+ * @param resolvablePlugins plugins whose status says that the end of other pods could help on some node, sorted
  */
-public record Rejection(Set<String> unschedulablePlugins, Set<String> pendingPlugins) {
+public record Rejection(Set<String> unschedulablePlugins, Set<String> pendingPlugins, Set<String> resolvablePlugins) {
   /** Nobody did: the attempt ended in an error, or there was no node at all. */
   public static final Rejection NONE = new Rejection(Set.of(), Set.of());
 
@@ -19,6 +20,12 @@ public record Rejection(Set<String> unschedulablePlugins, Set<String> pendingPlu
   public Rejection {
     unschedulablePlugins = sorted(unschedulablePlugins);
     pendingPlugins = sorted(pendingPlugins);
+    resolvablePlugins = sorted(resolvablePlugins);
+  }
+
+  /** A rejection whose statuses are not known. */
+  public Rejection(Set<String> unschedulablePlugins, Set<String> pendingPlugins) {
+    this(unschedulablePlugins, pendingPlugins, Set.of());
   }
 
   /** Rejected by these plugins, none of which is pending. */
