@@ -7,7 +7,12 @@ import java.util.Set;
 /**
  * Callbacks for plugins whose resources are released later than the preempted pods that used them. All calls come on the scheduler's
  * thread. Implement {@link #unreleased} and {@link #departedPods}, so that no pod is evicted in place of a resource that is coming free.
- * Without them, a gang that the plugin rejects after its victims are gone waits only 30 s before it evicts others.
+ * Without them, a pod that the plugin rejects after its victims are gone evicts others at once, and a gang does so after 30 s.
+ *
+ * <p>The plugin's Filter rejects a node until the resource is released, and its {@link EnqueueExtensions} name the event of the release.
+ * To learn whether a release would help, a search passes the ended pod to {@link PreFilterExtensions#removePod} for a single preemptor,
+ * and to {@link io.berth.framework.planning.TrialExtensions#removedInTrial} for gangs, reclaims and plans. Implement both. Without the
+ * first, a single pod waits whenever the plugin rejects the ended pod's node. Without the second, the others wait only for their victims.
  *
  * <p>Report only the victim's own resources, and find them by its UID, because a later pod may have the same name. {@code VictimContract}
  * tests a plugin.
@@ -75,11 +80,12 @@ public interface VictimExtensions extends Plugin {
   default void forgetVictims(PodInfo preemptor, String nodeName, List<PodInfo> victims) {}
 
   /**
-   * Returns what a victim, or any pod that has left its node, has yet to release, such as {@code claim team/gpu}. A winner waits until this
-   * is empty for its victims, without a time limit. The resources of other pods count as coming free for four minutes.
+   * Returns what a victim, or any pod that has left its node, has yet to release, such as {@code claim team/gpu}. A preemptor that does
+   * not fit waits until this is empty for its victims, without a time limit, unless it has lost its node for another reason. The resources
+   * of other pods count as coming free for four minutes. For your plugin, both hold in every profile and with any feature gates.
    *
-   * <p>Called when a pod ends, and after changes of watched objects until it is empty, so it must be quick. To free the resources in a
-   * search, such a pod is passed to the plugin's {@code removedInTrial} and {@code removePod}.
+   * <p>Called when a pod of any scheduler ends, also after the plugin's event handlers, and then after changes of watched objects until it
+   * is empty, so it must be quick. While a preemptor waits, it is also called every 30 s. An exception counts as an empty list.
    */
   default List<String> unreleased(PodInfo victim) {
     return List.of();
@@ -94,8 +100,12 @@ public interface VictimExtensions extends Plugin {
   }
 
   /**
-   * Returns whether the pod may preempt now. The first refusal decides, and the pod is retried on the refusing plugin's events. Not
-   * called if the nominated node is unresolvable for the pod, or while a victim is terminating there. An exception is a refusal.
+   * Returns whether a single pod may preempt now. Most plugins return {@link PreemptionEligibility#ELIGIBLE}, because the wait for {@link
+   * #unreleased} needs no refusal. The first refusal decides, and the pod is retried on the refusing plugin's events. An exception is a
+   * refusal.
+   *
+   * <p>Not called if the nominated node is unresolvable for the pod, or while a victim is terminating there. Nor is it called for a gang,
+   * a resize, a reclaim, a plan or a preemption at a queue's limit; {@link PreemptionExtensions#mayPreempt} covers all of them.
    *
    * @param nominatedNodeName empty if the pod has no nomination
    */

@@ -10,17 +10,22 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.DisruptionBudgets;
+import io.berth.framework.disruption.internal.CustomReleases;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +34,23 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For example, a pod waits for the CPUs and the GPU of another, which ends. The CPUs are free at once, and the GPU's claim a moment later.
  * In between, the pod would evict a neighbour for that neighbour's GPU.
+ *
+ * <p>Claims count only where the pod need not preempt as in kube-scheduler, and not those of victims, which are held for their preemptors.
+ * The resources of {@linkplain CustomReleases custom plugins} always count. The dry run has the nominated pods, which may use them up.
  */
 final class ComingRelease {
   private final Handle handle;
   private final RoomTracker room;
   private final DisruptionBudgets budgets;
+
+  /** The resources that one plugin still has for an ended pod. */
+  private record Release(VictimExtensions plugin, PodInfo pod, List<String> resources) {
+    @Nullable PreFilterExtensions extensions() {
+      return plugin instanceof PreFilterPlugin filter
+          ? PluginExceptions.getOrNull(plugin.name(), "preFilterExtensions", filter::preFilterExtensions)
+          : null;
+    }
+  }
 
   ComingRelease(Handle handle) {
     this.handle = handle;
@@ -48,13 +65,20 @@ final class ComingRelease {
    */
   List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
     PodInfo pod = attempt.preemptor;
-    List<PodInfo> ended = pod.resizeDeferred() || room.followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims();
-    for (List<PodInfo> onNode : ended.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
-        .values()) {
-      NodeInfo node = handle.snapshot().node(onNode.get(0).nodeName());
-      if (node != null && statuses.get(node.name()).code() == Code.UNSCHEDULABLE && helps(onNode, node, state, attempt, isBetter)) {
+    Set<PodInfo> ofAllPlugins = new LinkedHashSet<>(
+        pod.resizeDeferred() || room.followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims());
+    Map<String, List<PodInfo>> byNode = Stream.concat(ofAllPlugins.stream(), room.unreleased().ofCustomPlugins(handle).stream()).distinct()
+        .filter(ended -> !pod.resizeDeferred() || ended.nodeName().equals(pod.nodeName()))
+        .collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
+    for (Map.Entry<String, List<PodInfo>> onNode : byNode.entrySet()) {
+      NodeInfo node = handle.snapshot().node(onNode.getKey());
+      if (node == null || statuses.get(node.name()).code() != Code.UNSCHEDULABLE) {
+        continue;
+      }
+      List<Release> releases = releasesOf(onNode.getValue(), ofAllPlugins);
+      if (mayHelpUntried(releases, statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
         room.unreleased().retryAtRelease(pod);
-        return onNode.stream().flatMap(left -> handle.runner().unreleased(left).stream()).distinct().toList();
+        return releases.stream().flatMap(release -> release.resources.stream()).distinct().toList();
       }
     }
     return List.of();
@@ -76,9 +100,23 @@ final class ComingRelease {
     return plugins;
   }
 
-  private boolean helps(List<PodInfo> ended, NodeInfo node, CycleState state, Attempt attempt, Predicate<PreemptionCost> isBetter) {
+  /** Returns what the custom plugins have yet to release for these pods, and the built-in ones for those of the set. */
+  private List<Release> releasesOf(List<PodInfo> ended, Set<PodInfo> ofAllPlugins) {
+    return ended.stream().flatMap(pod -> handle.runner().victimExtensions().stream()
+        .filter(plugin -> ofAllPlugins.contains(pod) || BuiltInPlugins.isCustom(plugin))
+        .map(plugin -> new Release(plugin, pod, CustomReleases.unreleased(plugin, List.of(pod)))))
+        .filter(release -> !release.resources.isEmpty()).toList();
+  }
+
+  /** No dry run can free the resource of a custom plugin without {@code removePod}. Its rejection of the node is the only evidence. */
+  private boolean mayHelpUntried(List<Release> releases, Status rejection) {
+    return releases.stream().anyMatch(release -> BuiltInPlugins.isCustom(release.plugin) && release.extensions() == null
+        && CustomReleases.mayHaveCaused(handle, release.plugin, rejection));
+  }
+
+  private boolean helps(List<Release> releases, NodeInfo node, CycleState state, Attempt attempt, Predicate<PreemptionCost> isBetter) {
     CycleState after = state.copy();
-    if (!release(ended, node, after, attempt.preemptor)) {
+    if (!release(releases, node, after, attempt.preemptor)) {
       return false;
     }
     Status status = handle.runner().runFilterPluginsWithNominatedPods(after, attempt.preemptor, node);
@@ -98,16 +136,14 @@ final class ComingRelease {
   }
 
   /** Removes the pods for the plugins that still count them, and returns whether any of these plugins judges the preemptor. */
-  private boolean release(List<PodInfo> ended, NodeInfo node, CycleState state, PodInfo preemptor) {
+  private static boolean release(List<Release> releases, NodeInfo node, CycleState state, PodInfo preemptor) {
     boolean released = false;
-    for (VictimExtensions plugin : handle.runner().victimExtensions()) {
-      if (plugin instanceof PreFilterPlugin filter && !state.skipFilterPlugins().contains(plugin.name())) {
-        for (PodInfo pod : ended) {
-          released |= PluginExceptions.get(plugin.name(), "removePod", () -> {
-            PreFilterExtensions extensions = plugin.unreleased(pod).isEmpty() ? null : filter.preFilterExtensions();
-            return extensions != null && extensions.removePod(state, preemptor, pod, node).isSuccess();
-          }, failure -> false);
-        }
+    for (Release release : releases) {
+      String plugin = release.plugin.name();
+      PreFilterExtensions extensions = state.skipFilterPlugins().contains(plugin) ? null : release.extensions();
+      if (extensions != null) {
+        released |= PluginExceptions.get(plugin, "removePod", () -> extensions.removePod(state, preemptor, release.pod, node).isSuccess(),
+            failure -> false);
       }
     }
     return released;

@@ -253,10 +253,9 @@ final class GangPreemption {
     }
 
     private void findRemovable(Map<String, PodInfo> allowed) {
-      List<PodInfo> going = new ArrayList<>();
-      if (handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
-        going.addAll(UnreleasedPods.of(handle).all());
-      }
+      UnreleasedPods ended = UnreleasedPods.of(handle);
+      List<PodInfo> going =
+          new ArrayList<>(handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) ? ended.all() : ended.ofCustomPlugins(handle));
       boolean evicting = RoomTracker.of(handle).hasVictims();
       for (NodeInfo node : snapshot.nodes()) {
         if (evicting || lowestRanks.mayHaveTerminatingPod(node, attempt.rules)) {

@@ -129,7 +129,7 @@ public final class PreemptionEvaluator {
     EvictionCause cause = EvictionCause.ofPreemptor(latest);
     VictimRules rules = ownRules == null ? handle.room().victimRules(cause, latest) : handle.room().victimRules(cause, latest, ownRules);
     var attempt = new Attempt(handle, latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
-    if (preemptors.eligible(attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
+    if (preemptors.eligible(state, attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
       if (latest.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }

@@ -1,13 +1,18 @@
 package io.berth.preemption;
 
 import io.berth.framework.Code;
+import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeToStatus;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Status;
 import io.berth.framework.disruption.PreemptionExecutor;
+import io.berth.framework.disruption.internal.CustomReleases;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 
 /**
  * Whether a pod may preempt now. A pod that has preempted before waits for its victims, and for what else they leave behind, unless the node
@@ -32,13 +37,13 @@ final class PreemptorCheck {
     this.handle = handle;
   }
 
-  PreemptionEligibility eligible(Attempt attempt, NodeToStatus statuses) {
+  PreemptionEligibility eligible(CycleState state, Attempt attempt, NodeToStatus statuses) {
     PodInfo pod = attempt.preemptor;
     if (pod.neverPreempts()) {
       return NEVER;
     }
     if (pod.resizeDeferred()) {
-      return victimsAreGoing(attempt, pod.nodeName()) ? RESIZE_VICTIMS_ARE_GOING : attempt.rules.mayPreempt();
+      return victimsAreGoing(attempt, pod.nodeName()) ? RESIZE_VICTIMS_ARE_GOING : afterRelease(state, attempt, statuses.get(pod.nodeName()));
     }
     String nominated = nominatedNode(handle, pod);
     if (nominated.isEmpty() || statuses.get(nominated).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE) {
@@ -51,7 +56,15 @@ final class PreemptorCheck {
     } else if (RoomTracker.of(handle).awaitsReturnOfNode(pod, statuses.get(nominated))) {
       return NODE_IS_AWAY;
     }
-    return attempt.rules.mayPreempt();
+    return nominated.isEmpty() ? attempt.rules.mayPreempt() : afterRelease(state, attempt, statuses.get(nominated));
+  }
+
+  /** Asks the rules for preemptors, unless the pod's victims have yet to release the resource of a custom plugin. */
+  private PreemptionEligibility afterRelease(CycleState state, Attempt attempt, Status onItsNode) {
+    List<String> awaited = CustomReleases.awaitOwnVictims(handle, attempt.preemptor, state, onItsNode);
+    return awaited.isEmpty()
+        ? attempt.rules.mayPreempt()
+        : PreemptionEligibility.notEligible("not eligible until its victims have released " + UnreleasedPods.inWords(awaited) + ".");
   }
 
   /** The nominator may be ahead of the pod's status. */

@@ -180,6 +180,7 @@ final class Engine {
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
     plugins.addTo(CustomLimits.of(parts.roomHandles().get(name)), name);
     plugins.addTo(RejectionKinds.of(parts.roomHandles().get(name)), name);
+    plugins.addTo(parts.room().unreleased());
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), ActivatingGate.plainGatesFirst(plugins.preEnqueue())));
     return handles.values();

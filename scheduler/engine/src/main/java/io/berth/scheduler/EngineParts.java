@@ -130,6 +130,7 @@ record EngineParts(
       room.podChanged(pod);
       refusals.podChanged(pod);
     });
+    pods.afterRemoval(room::removalHandled);
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
         builder.featureGates,

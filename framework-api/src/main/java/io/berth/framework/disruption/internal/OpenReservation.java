@@ -298,6 +298,11 @@ final class OpenReservation implements Reservation {
         .flatMap(pod -> handle.runner().unreleased(pod).stream()).distinct().toList();
   }
 
+  /** Returns the pods that are gone, and whose release the request waits for if they have anything left. */
+  List<PodInfo> departed() {
+    return leaving.values().stream().filter(pod -> RoomTracker.latest(handle, pod) == null && awaitsReleaseBy(pod)).toList();
+  }
+
   private boolean awaitsReleaseBy(PodInfo pod) {
     PodInfo latest = RoomTracker.latest(handle, pod);
     return latest == null ? hasEvicted() || evicts(pod) || !room.unreleased().isOverdue(pod) : !room.hangs(latest);

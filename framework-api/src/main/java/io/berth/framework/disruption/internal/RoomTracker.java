@@ -576,11 +576,8 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that the watch has shown a change or the deletion of a pod. */
   public void podChanged(PodInfo pod) {
-    if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
-      // The room of a victim whose winner has started elsewhere is coming free for all. Upstream's preemption does not count on it.
-      boolean isSpokenFor = Refusals.of(handle()).isEnabledFor(pod) ? victims.isAwaited(pod) : isVictim(pod);
-      unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
-    }
+    noteUnreleased(pod);
+    unreleased.otherObjectChanged();
     victims.podChanged(pod);
     podListeners.forEach(listener -> listener.accept(pod));
     tellKeptPlaces(pod, false);
@@ -588,6 +585,21 @@ public final class RoomTracker implements RoomService {
     if (slot != null) {
       slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);
       slot.reservation.reviewLater();
+    }
+  }
+
+  /** Reports that the event handlers of plugins have seen the end of a pod. A custom plugin may know only now what the pod has left. */
+  public void removalHandled(PodInfo pod) {
+    if (unreleased.hasCustomPlugins()) {
+      noteUnreleased(pod);
+    }
+  }
+
+  private void noteUnreleased(PodInfo pod) {
+    if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
+      // The room of a victim whose winner has started elsewhere is coming free for all. Upstream's preemption does not count on it.
+      boolean isSpokenFor = Refusals.of(handle()).isEnabledFor(pod) ? victims.isAwaited(pod) : isVictim(pod);
+      unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
     }
   }
 
@@ -610,6 +622,7 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that a node, or what plugins know about it, has changed. */
   public void nodeChanged(String node) {
+    unreleased.otherObjectChanged();
     if (!open.isEmpty() && !handle().planning().isInTrial()) {
       slotsOn(node).forEach(slot -> slot.reservation.nodeChanged(slot));
     }
@@ -617,6 +630,7 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that this may be so for any node. */
   public void allNodesChanged() {
+    unreleased.otherObjectChanged();
     if (!open.isEmpty() && !handle().planning().isInTrial()) {
       held.winners().forEach(slot -> slot.reservation.nodeChanged(slot));
     }

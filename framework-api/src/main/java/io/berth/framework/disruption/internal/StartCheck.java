@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
@@ -63,7 +64,7 @@ public final class StartCheck {
       }
       PodGroupState gang = handle.podGroups().canBePlacedAlone(first) ? null : handle.podGroups().of(first);
       Status fit = gang != null ? gang.fits(trial, job) : all(job, pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
-      return awaitsOnlyRelease(handle, fit, view.gone()) ? Status.SUCCESS : fit;
+      return fit.isRejected() && awaitsOnlyRelease(handle, trial, job, fit, view.gone()) ? Status.SUCCESS : fit;
     });
   }
 
@@ -155,9 +156,21 @@ public final class StartCheck {
   }
 
   /** A plugin that takes no part in trials cannot free what departed pods still hold, so its rejection does not count then. */
-  private static boolean awaitsOnlyRelease(Handle handle, Status fit, Collection<PodInfo> gone) {
-    return fit.isRejected() && gone.stream().anyMatch(pod -> RoomTracker.latest(handle, pod) == null)
-        && handle.runner().victimExtensions().stream().anyMatch(it -> it.name().equals(fit.plugin()) && !(it instanceof TrialExtensions));
+  private static boolean awaitsOnlyRelease(Handle handle, Trial trial, List<PodInfo> job, Status fit, Collection<PodInfo> gone) {
+    List<VictimExtensions> plugins = handle.runner().victimExtensions().stream().filter(it -> !(it instanceof TrialExtensions)).toList();
+    List<PodInfo> departed = plugins.isEmpty() ? List.of() : gone.stream().filter(pod -> RoomTracker.latest(handle, pod) == null).toList();
+    if (departed.isEmpty()) {
+      return false;
+    }
+    Status rejection = fit.plugin() != null ? fit : firstRejectionOfMember(trial, job);
+    return rejection.isRejected() && plugins.stream().filter(plugin -> CustomReleases.mayHaveCaused(handle, plugin, rejection))
+        .anyMatch(plugin -> plugin.name().equals(rejection.plugin()) || !CustomReleases.unreleased(plugin, departed).isEmpty());
+  }
+
+  /** The status of a gang names no plugin, so its members are asked one by one. */
+  private static Status firstRejectionOfMember(Trial trial, List<PodInfo> gang) {
+    gang.forEach(trial::remove);
+    return all(gang, pod -> trial.fits(pod.withNodeName(""), pod.nodeName()));
   }
 
   private static Status all(List<PodInfo> pods, Function<PodInfo, Status> step) {

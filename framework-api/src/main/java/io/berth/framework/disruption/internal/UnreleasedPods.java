@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -34,6 +35,8 @@ public final class UnreleasedPods {
   private final Map<String, PodInfo> comingFree = new LinkedHashMap<>();
   private final Map<String, PodInfo> waiting = new LinkedHashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
+  /** Those of all profiles, since a pod of one profile may hold what the pods of another need. */
+  private final List<VictimExtensions> customPlugins = new ArrayList<>();
   private @Nullable Alarm alarm;
 
   /** A pod, the profile whose plugins know its resources, and the time until which they count as coming free. */
@@ -46,6 +49,15 @@ public final class UnreleasedPods {
   /** Returns the record of the handle's scheduler. */
   public static UnreleasedPods of(Handle handle) {
     return RoomTracker.of(handle).unreleased();
+  }
+
+  /** Must be called by the engine with the plugins of each profile. */
+  public void addPlugins(List<VictimExtensions> plugins) {
+    plugins.stream().filter(BuiltInPlugins::isCustom).forEach(customPlugins::add);
+  }
+
+  boolean hasCustomPlugins() {
+    return !customPlugins.isEmpty();
   }
 
   /** Returns the pods whose resources count as coming free. {@link StartCheck#vacate} frees them in a trial. */
@@ -62,6 +74,13 @@ public final class UnreleasedPods {
   /** Returns those of them that have not left for a request. */
   public List<PodInfo> exceptVictims() {
     return comingFree.values().stream().filter(pod -> !requireNonNull(byUid.get(pod.uid())).wasVictim).toList();
+  }
+
+  /** Returns those of them for which a custom plugin of the handle's profile still has resources. */
+  public List<PodInfo> ofCustomPlugins(Handle profile) {
+    List<VictimExtensions> plugins = profile.runner().victimExtensions().stream().filter(BuiltInPlugins::isCustom).toList();
+    return plugins.isEmpty() ? List.of()
+        : comingFree.values().stream().filter(pod -> !CustomReleases.unreleased(plugins, List.of(pod)).isEmpty()).toList();
   }
 
   /** Returns all pods of the record, however long ago they have left. */
@@ -95,9 +114,16 @@ public final class UnreleasedPods {
     }
   }
 
-  /** Records a pod that has left its node, if the profile's plugins still have resources for it. */
+  /** As {@link #retryAtRelease}, for a preemptor that waits for these victims also when they have ceased to count as coming free. */
+  void retryAtReleaseBy(List<PodInfo> victims, Handle profile, PodInfo preemptor) {
+    victims.forEach(victim -> add(victim, profile, true));
+    waiting.put(preemptor.uid(), preemptor);
+    reviewBy(profile.timers().now().plus(OpenReservation.PATIENCE));
+  }
+
+  /** Records a pod that has left its node, if the profile's plugins or any custom ones still have resources for it. */
   void add(PodInfo pod, Handle profile, boolean wasVictim) {
-    if (!byUid.containsKey(pod.uid()) && !profile.runner().unreleased(pod).isEmpty()) {
+    if (!byUid.containsKey(pod.uid()) && !isReleased(pod, profile)) {
       Instant now = profile.timers().now();
       byUid.put(pod.uid(), new Entry(pod, profile, now.plus(COMING_FREE), wasVictim));
       comingFree.put(pod.uid(), pod);
@@ -105,7 +131,18 @@ public final class UnreleasedPods {
     }
   }
 
-  /** Reports the change of any watched object. A release that no watch shows is noticed within 30 s. */
+  private boolean isReleased(PodInfo pod, Handle profile) {
+    return profile.runner().unreleased(pod).isEmpty() && CustomReleases.unreleased(customPlugins, List.of(pod)).isEmpty();
+  }
+
+  /** Reports a new object, or the change of a pod or a node. These release no claim, but may release the resource of a custom plugin. */
+  public void otherObjectChanged() {
+    if (hasCustomPlugins()) {
+      objectChanged();
+    }
+  }
+
+  /** Reports the update or deletion of another watched object. A release that no watch shows is noticed within 30 s. */
   public void objectChanged() {
     if (!byUid.isEmpty()) {
       reviewBy(room.handle().timers().now());
@@ -127,7 +164,7 @@ public final class UnreleasedPods {
     Instant now = handle.timers().now();
     boolean changed = false;
     for (Entry entry : List.copyOf(byUid.values())) {
-      boolean released = entry.profile.runner().unreleased(entry.pod).isEmpty();
+      boolean released = isReleased(entry.pod, entry.profile);
       if (released) {
         byUid.remove(entry.pod.uid());
       }
@@ -136,6 +173,10 @@ public final class UnreleasedPods {
         changed = true;
         room.slotsOn(entry.pod.nodeName()).forEach(slot -> slot.reservation.reviewLater());
       }
+      if (released && hasCustomPlugins()) { // a winner that no event of the plugin wakes would lose its room after 30 s
+        room.slotsOn(entry.pod.nodeName()).stream().flatMap(slot -> slot.reservation.waitingWinners().stream())
+            .forEach(winner -> waiting.put(winner.uid(), winner));
+      }
     }
     if (changed) {
       List<PodInfo> pods = Followers.of(handle).orTheirLeaders(waiting.values());
@@ -143,7 +184,8 @@ public final class UnreleasedPods {
       handle.activator().activate(pods);
       listeners.forEach(Runnable::run);
     }
-    if (!comingFree.isEmpty()) {
+    waiting.values().removeIf(pod -> comingFree.isEmpty() && room.slotOf(pod) == null);
+    if (!comingFree.isEmpty() || !waiting.isEmpty()) {
       reviewBy(Collections.min(List.of(firstDeadline(), now.plus(OpenReservation.PATIENCE))));
     }
   }

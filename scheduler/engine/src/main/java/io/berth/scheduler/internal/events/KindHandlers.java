@@ -49,6 +49,7 @@ public final class KindHandlers {
     public void added(T object) {
       long start = meter.start();
       store.put(object);
+      unreleased.otherObjectChanged();
       queue.moveAllToActiveOrBackoffQueue(add, null, object, null);
       meter.handled(add, start);
     }

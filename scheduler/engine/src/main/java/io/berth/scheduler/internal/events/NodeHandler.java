@@ -48,7 +48,7 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
     onDeleted = callback;
   }
 
-  /** Sets a callback for the name of each node that is updated or deleted. */
+  /** Sets a callback for the name of each node that is added, updated or deleted. */
   public void onChanged(Consumer<String> callback) {
     onChanged = callback;
   }
@@ -74,13 +74,13 @@ public final class NodeHandler implements Feed.ObjectHandler<Node> {
       store.put(after.node());
     }
     cache.setNode(after.node());
+    onChanged.accept(after.name());
     if (before == null) {
       queue.moveAllToActiveOrBackoffQueue(ADD, null, after, null);
       queue.roomMayHaveGrown();
       meter.handled(ADD, start);
       return;
     }
-    onChanged.accept(after.name());
     for (ClusterEvent<NodeInfo> event : changes.between(before, after)) {
       queue.moveAllToActiveOrBackoffQueue(event, before, after, null);
       queue.roomMayHaveGrown();

@@ -105,6 +105,7 @@ public final class PodHandler implements Feed.ObjectHandler<Pod> {
     if (store != null) {
       store.remove(pod.pod(), finalStateUnknown);
     }
+    pods.removalHandled(pod);
     reactions.deleted(pod, finalStateUnknown);
   }
 

@@ -18,6 +18,7 @@ public final class PodStore {
   private Consumer<PodInfo> changed = pod -> {};
   private Consumer<PodInfo> changedLast = pod -> {};
   private BiConsumer<String, @Nullable PodInfo> ended = (key, pod) -> {};
+  private Consumer<PodInfo> removalHandled = pod -> {};
   private boolean reportsSucceeded;
 
   /** Sets the callback that runs after a pod is added, replaced or removed. */
@@ -28,6 +29,15 @@ public final class PodStore {
   /** Sets a second callback, which runs after that of {@link #onChange}. */
   public void afterChange(Consumer<PodInfo> callback) {
     changedLast = callback;
+  }
+
+  /** Sets the callback for a removed pod, which runs after the event handlers of plugins. */
+  public void afterRemoval(Consumer<PodInfo> callback) {
+    removalHandled = callback;
+  }
+
+  void removalHandled(PodInfo pod) {
+    removalHandled.accept(pod);
   }
 
   /**

@@ -21,6 +21,7 @@ import io.berth.framework.ScorePlugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.internal.CustomLimits;
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
@@ -174,6 +175,11 @@ public final class ProfilePlugins {
   /** Registers the plugins that can refuse a pod as those of the named profile. */
   public void addTo(CustomLimits limits, String profile) {
     limits.addProfile(profile, preEnqueue, preFilter, filter);
+  }
+
+  /** Passes on the plugins whose resources outlast their pods. */
+  public void addTo(UnreleasedPods unreleased) {
+    unreleased.addPlugins(victimExtensions());
   }
 
   /** Passes on the plugins that explain their rejections. */
