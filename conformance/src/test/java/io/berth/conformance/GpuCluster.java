@@ -26,7 +26,12 @@ public final class GpuCluster {
 
   /** Returns a cluster whose pods never finish by themselves, and take their whole grace period to end. */
   public static Scenario withNodes(NodeFixture... nodes) {
-    return Scenario.withNodes(nodes).strict().inThisOrderOnly().without(PrioritySort.NAME)
+    return withPlugins(Scenario.withNodes(nodes).strict().inThisOrderOnly());
+  }
+
+  /** Gives a scenario the plugins and kubelets of that cluster. */
+  public static Scenario withPlugins(Scenario scenario) {
+    return scenario.without(PrioritySort.NAME)
         .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)).withRunTime(pod -> Optional.empty()))
         .using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true)))
         .using(FairShare.NAME, FairShare.factory(Map.of("defaultReclaimMinRuntime", "2m", "defaultPreemptMinRuntime", "2m")))

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The events after which a pod is tried again that this plugin has rejected in PreEnqueue, PreFilter, Filter, Reserve or Permit.
- * {@link Plugin} has the terms, and the rules for all plugins.
+ * That includes a rejection in a search for victims or for a plan. {@link Plugin} has the terms, and the rules for all plugins.
  *
  * <p>A plugin that lacks this interface has its pods retried on every event, which is correct but wastes cycles. If an event that helps is
  * missing from the list, the pod waits up to five minutes. An empty list means that no event ever helps.
@@ -34,6 +34,6 @@ import java.util.List;
  * <p>Source: kube-scheduler/framework/interface.go, v1.38.0-rc.0.
  */
 public interface EnqueueExtensions extends Plugin {
-  /** The events, each with an optional hint. Asked once, at start. */
+  /** The events, each with an optional hint. Asked only at start, possibly more than once. */
   List<ClusterEventWithHint<?>> eventsToRegister();
 }

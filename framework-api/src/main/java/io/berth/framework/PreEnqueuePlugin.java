@@ -45,7 +45,8 @@ public interface PreEnqueuePlugin extends Plugin {
    * Returns success to admit the pod. Called on the scheduler's thread each time the pod is about to enter the active queue, so it must
    * be fast and must not count the pod. Read state from listers and {@link Handle#usage}; the snapshot may be out of date here.
    *
-   * <p>It is also called in trials, before pods are evicted for this one. {@code handle.planning().isInTrial()} is true then.
+   * <p>It is also called in trials, before a reclaim, a plan or a preemption at a queue's limit evicts pods for this one. {@code
+   * handle.planning().isInTrial()} is true then. A trial does not wait, so it takes a hold as final.
    *
    * <p>Any other status holds the pod, and its message is shown to users. The pod is checked again after an event of {@link
    * EnqueueExtensions}, or after {@link Handle#activate}. Several pods can be admitted before one is reserved: check a limit again in

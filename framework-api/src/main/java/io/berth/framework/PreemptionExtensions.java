@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A plugin's rules for who may evict whom. Preemption, resizes, reclaims and plans ask every such plugin of the preemptor's profile, and one
- * refusal decides. A pod that a refusal keeps pending is retried on the events that the plugin registers.
+ * refusal decides. A pod that a refusal keeps pending is retried on the events that the plugin registers. A new search
+ * for a plan follows such an event within 30 s.
  *
  * <p>Called on the scheduler's thread, once for each search. An exception is a refusal. The preemptor is the pod that gets the room;
  * a plan that only empties nodes has none, and asks only {@link #refusalsToMove} and {@link #groupOf}.
@@ -76,8 +77,9 @@ public interface PreemptionExtensions extends Plugin {
   }
 
   /**
-   * Returns the pod's importance if that is not its own priority, or {@code null}. The first plugin with an answer decides. A plugin that
-   * ranks pods must also return a rule other than {@link VictimEligibility#ALL}, or cached dry runs may miss a changed rank.
+   * Returns the pod's importance in preemption if that is not its own priority, or {@code null}. The first plugin with an answer decides.
+   * Tenant queues rank their pods themselves, and plans compare priorities, so neither follows your ranks. A plugin that ranks pods must also
+   * return a rule other than {@link VictimEligibility#ALL}, or cached dry runs may miss a changed rank.
    * PrioritySort goes by ranks too, so report the changed rank of a pending pod to {@link Handle#queueOrder}.
    */
   default @Nullable VictimRank rankOf(PodInfo pod) {

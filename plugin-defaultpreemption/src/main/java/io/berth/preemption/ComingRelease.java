@@ -15,6 +15,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.LinkedHashSet;
@@ -85,12 +86,15 @@ final class ComingRelease {
   }
 
   /**
-   * Returns the plugins whose events may help a pod without candidates: those that refused victims, and those that failed its dry run while
-   * ended pods have yet to release something. A device of several nodes may come free for any of them. The release of a victim counts only
-   * where no eviction could help, as for a pod that names the victim's claim; otherwise the pod waits as it does upstream.
+   * Returns the plugins whose events may help a pod without candidates: those that refused victims, and the custom ones that failed its
+   * dry run. A built-in one that failed it counts while ended pods have yet to release something, since a device of several nodes may come
+   * free for any of them. The release of a victim counts only where no eviction could help, as for a pod that names the victim's claim;
+   * otherwise the pod waits as it does upstream.
    */
   Set<String> pluginsToAwait(Attempt attempt, List<Status> rejections) {
     Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
+    rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(RejectionKinds.of(handle)::isCustom)
+        .forEach(plugins::add);
     if (!room.followsUpstream(attempt.preemptor) && !room.unreleased().all().isEmpty()) {
       List<Status> temporary = !room.unreleased().exceptVictims().isEmpty() ? rejections
           : rejections.stream().filter(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE).toList();

@@ -30,6 +30,7 @@ import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -76,6 +77,8 @@ final class GangPreemption {
   private final VictimOrder order;
   private final DisruptionBudgets budgets;
   private final LowestRanks lowestRanks;
+  /** The custom plugins that have refused since the latest search began. In the cycle, a lack of room may have hidden their filters. */
+  private final Set<String> customRefusers = new TreeSet<>();
 
   GangPreemption(Handle handle, PreemptionExtensions ownRules, VictimOrder order) {
     this.handle = handle;
@@ -83,6 +86,7 @@ final class GangPreemption {
     this.order = order;
     this.budgets = DisruptionBudgets.of(handle);
     this.lowestRanks = new LowestRanks(handle);
+    RejectionKinds.of(handle).onCustomRefusal(customRefusers::add);
   }
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
@@ -170,6 +174,7 @@ final class GangPreemption {
     }
 
     PostFilterResult run() {
+      customRefusers.clear();
       Map<String, PodInfo> allowed = allowedVictims();
       Optional<QueueVictims.Search> ofQueue = attempt.searchOfQueue();
       if (ofQueue.isPresent()) {
@@ -237,7 +242,9 @@ final class GangPreemption {
 
     private PostFilterResult noVictims() {
       AwaitedEvents.awaitOwnRules(handle, attempt.rules, members);
-      return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", attempt.rules.refusedBy());
+      Set<String> waitsFor = new TreeSet<>(attempt.rules.refusedBy());
+      waitsFor.addAll(customRefusers);
+      return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", waitsFor);
     }
 
     private Map<String, PodInfo> allowedVictims() {

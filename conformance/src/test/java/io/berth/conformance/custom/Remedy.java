@@ -55,13 +55,27 @@ enum Remedy {
     return name().startsWith("GANG") ? 2 : 1;
   }
 
+  /** Returns whether a single pod takes this way in its own cycle. */
+  boolean isInCycle() {
+    return name().startsWith("PREEMPTION") && this != PREEMPTION_AT_LIMIT;
+  }
+
+  boolean hasQueues() {
+    return isReclaim() || name().endsWith("IN_QUEUE") || this == PREEMPTION_AT_LIMIT;
+  }
+
   boolean isReclaim() {
     return this == RECLAIM || this == GANG_RECLAIM;
   }
 
   /** Returns the cluster with these further plugins, after the minimum run time of its replicas. */
   Scenario cluster(UnaryOperator<Scenario> plugins, UnaryOperator<PodFixture> replica) {
-    Scenario scenario = plugins.apply(profile()).strict().inThisOrderOnly().with(priorityClass("urgent", 90), priorityClass("low", 1))
+    return lenientCluster(plugins, replica).strict();
+  }
+
+  /** Returns the same for plugins that throw. */
+  Scenario lenientCluster(UnaryOperator<Scenario> plugins, UnaryOperator<PodFixture> replica) {
+    Scenario scenario = plugins.apply(profile()).inThisOrderOnly().with(priorityClass("urgent", 90), priorityClass("low", 1))
         .kubelets(kubelets -> kubelets.withTerminationDelay(ofSeconds(5)).withRunTime(pod -> Optional.empty()));
     for (int i = 0; i < NODES; i++) {
       scenario.running(replica.apply(pod("low" + i).cpu("4").priority(1).priorityClassName("low").on("n" + i)
@@ -81,17 +95,21 @@ enum Remedy {
       case PREEMPTION_WITH_BACKFILL -> plain.using(Backfill.NAME, Backfill.factory());
       case PREEMPTION_WITH_PLANS -> plain.using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT));
       case GANG_PREEMPTION -> plain.gate(FeatureGates.GENERIC_WORKLOAD, true).withPodGroups(podGroup("gang", 2).priority(90));
-      case PREEMPTION_IN_QUEUE, GANG_PREEMPTION_IN_QUEUE -> GpuCluster.withNodes(nodes).with(own, gang);
-      case PREEMPTION_AT_LIMIT -> GpuCluster.withNodes(nodes).with(own.withLimit("cpu", 4000 * NODES));
-      case RECLAIM, GANG_RECLAIM -> GpuCluster.withNodes(nodes).with(own, KaiQueue.of("b", "").withQuota("cpu", 0), gang);
+      case PREEMPTION_IN_QUEUE, GANG_PREEMPTION_IN_QUEUE -> GpuCluster.withPlugins(plain).with(own, gang);
+      case PREEMPTION_AT_LIMIT -> GpuCluster.withPlugins(plain).with(own.withLimit("cpu", 4000 * NODES));
+      case RECLAIM, GANG_RECLAIM -> GpuCluster.withPlugins(plain).with(own, KaiQueue.of("b", "").withQuota("cpu", 0), gang);
       case PLAN -> plain.without(DefaultPreemption.NAME).using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT));
     };
   }
 
   /** Returns the pods that ask for a whole node each, from {@code urgent0} on. */
   PodFixture[] winners(UnaryOperator<PodFixture> change) {
+    return winners("4", change);
+  }
+
+  PodFixture[] winners(String cpus, UnaryOperator<PodFixture> change) {
     return IntStream.range(0, pods())
-        .mapToObj(i -> change.apply(pod("urgent" + i).cpu("4").priority(90).priorityClassName("urgent").label(GpuCluster.QUEUE, "a")))
+        .mapToObj(i -> change.apply(pod("urgent" + i).cpu(cpus).priority(90).priorityClassName("urgent").label(GpuCluster.QUEUE, "a")))
         .map(pod -> pods() == 1 ? pod : this == GANG_PREEMPTION ? pod.podGroupName("gang") : pod.annotation("pod-group-name", "gang"))
         .toArray(PodFixture[]::new);
   }
@@ -102,6 +120,10 @@ enum Remedy {
       assertThat(victims(stage)).hasSize(victims);
       IntStream.range(0, pods()).forEach(i -> assertThat(stage.pod("urgent" + i)).isScheduled());
     };
+  }
+
+  static void evictedNothing(Stage stage) {
+    assertThat(victims(stage)).isEmpty();
   }
 
   /** Returns the names of the evicted pods. */

@@ -9,12 +9,14 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.resource.ResourceName;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ public final class RejectionKinds {
   private final Map<String, Set<RejectionKind>> filtersByProfile = new HashMap<>();
   private final Set<String> profilesWithOtherRemedies = new HashSet<>();
   private final Set<String> profilesIgnoringResources = new HashSet<>();
+  private final Set<String> customPlugins = new HashSet<>();
+  private final List<Consumer<String>> refusalListeners = new ArrayList<>();
 
   private RejectionKinds() {}
 
@@ -37,6 +41,9 @@ public final class RejectionKinds {
   /** Must be called by the engine with all plugins of a profile, and with those that run at Filter. */
   public void addProfile(String profile, List<? extends Plugin> all, List<FilterPlugin> filters) {
     for (Plugin plugin : all) {
+      if (BuiltInPlugins.isCustom(plugin)) {
+        customPlugins.add(plugin.name());
+      }
       if (plugin instanceof RejectionSource source) {
         byName.put(plugin.name(), source);
         if (filters.contains(plugin)) {
@@ -63,6 +70,26 @@ public final class RejectionKinds {
 
   public RejectionKind kindOf(Status rejection) {
     return kindOf(rejection.plugin());
+  }
+
+  /** Returns whether a {@linkplain BuiltInPlugins custom plugin} has this name. */
+  public boolean isCustom(@Nullable String plugin) {
+    return customPlugins.contains(plugin);
+  }
+
+  /**
+   * Reports that a plugin has rejected a pod in a trial, or has forbidden an eviction. Berth cannot see what a custom plugin depends on, so
+   * a search that has failed for it must follow its events.
+   */
+  public void noteRefusal(@Nullable String plugin) {
+    if (plugin != null && !refusalListeners.isEmpty() && isCustom(plugin)) {
+      refusalListeners.forEach(listener -> listener.accept(plugin));
+    }
+  }
+
+  /** Adds a listener for the name of each custom plugin that {@linkplain #noteRefusal refuses}. */
+  public void onCustomRefusal(Consumer<String> listener) {
+    refusalListeners.add(listener);
   }
 
   /** As {@link RejectionSource#holdsWithAnyPods}, for any status. */

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.CustomLimits;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,7 @@ final class BlockedReplacements {
       if (status.isSuccess()) {
         admittedWorkloads.add(workload);
       } else {
+        RejectionKinds.of(handle).noteRefusal(status.plugin());
         pins.put(pod.uid(), Pin.ofBlockedReplacement(status));
       }
     }

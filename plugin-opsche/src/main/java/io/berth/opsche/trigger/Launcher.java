@@ -4,12 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
+import io.berth.framework.disruption.internal.AwaitedEvents;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.OpscheArgs;
@@ -28,6 +30,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -57,6 +60,8 @@ final class Launcher {
   private boolean reading;
   /** True if a run has had to leave held room alone, since the solved states were last forgotten. */
   private boolean metHeldRoom;
+  /** The custom plugins that have stood in the way of a run, since the solved states were last forgotten. */
+  private final Set<String> customRefusers = new TreeSet<>();
   private int failures;
   private long resumeAt;
 
@@ -75,6 +80,16 @@ final class Launcher {
         retryFrom(until);
       }
     });
+    RejectionKinds.of(handle).onCustomRefusal(plugin -> {
+      if (reading || enforcer.state() != PlanState.IDLE) {
+        customRefusers.add(plugin);
+      }
+    });
+    AwaitedEvents.of(handle).onHelpfulEvent(() -> {
+      if (!customRefusers.isEmpty()) {
+        retryFrom(timers.now());
+      }
+    });
     HeldRoom.of(handle).onGivenUp(hold -> {
       // A single preemptor is in the way only while its victims terminate, and their end retries the waiting pods.
       if (metHeldRoom && !hold.isOfSinglePreemptor() && !hold.plugin().equals(SnapshotReader.PLUGIN)) {
@@ -87,10 +102,14 @@ final class Launcher {
     protectionEnd.ringBy(time.isBefore(nextRetry) ? nextRetry : time);
   }
 
-  /** The victim rules are no part of a fingerprint, so a solved state may have a plan now. The earlier remedies come first again. */
+  /**
+   * The victim rules and the data of custom plugins are no part of a fingerprint, so a solved state may have a plan now. The earlier
+   * remedies come first again.
+   */
   private void protectionEnded() {
     solved.clear();
     metHeldRoom = false;
+    customRefusers.clear();
     nextRetry = timers.now().plus(RETRY_PAUSE);
     List<PodInfo> pending = handle.planning().isRunning() ? reader.pending() : List.of();
     pending.forEach(RemedyOrder.of(handle).beforePlans()::startOver);
@@ -169,6 +188,9 @@ final class Launcher {
         case FAILED, TIMED_OUT -> backOff(snapshot, event);
         default -> {
         }
+      }
+      if (event.state().isEnd() && !customRefusers.isEmpty()) {
+        reader.pending().forEach(pod -> AwaitedEvents.of(handle).add(pod, customRefusers));
       }
       if (event.state() == PlanState.NO_PLAN) {
         new PlanRefusals(handle).noPlanIn(snapshot, moveLimit);

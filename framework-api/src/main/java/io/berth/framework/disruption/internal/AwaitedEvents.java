@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -20,6 +21,7 @@ import java.util.Set;
  */
 public final class AwaitedEvents {
   private final Map<String, Set<String>> uidsByPlugin = new HashMap<>();
+  private final List<Runnable> listeners = new ArrayList<>();
 
   /** Returns the instance of the handle's scheduler. */
   public static AwaitedEvents of(Handle handle) {
@@ -44,6 +46,16 @@ public final class AwaitedEvents {
   /** Returns the UIDs of the pods that await the plugin's events, as a live view. */
   public Set<String> podsOf(String plugin) {
     return uidsByPlugin.getOrDefault(plugin, Set.of());
+  }
+
+  /** Adds a callback for each event that a hint finds helpful for one of the pods. The scheduling queue may be changing meanwhile. */
+  public void onHelpfulEvent(Runnable callback) {
+    listeners.add(callback);
+  }
+
+  /** Must be called for each such event. */
+  public void noteHelpfulEvent() {
+    listeners.forEach(Runnable::run);
   }
 
   /** Must be called when the pod is retried for such an event, or no longer waits. */

@@ -12,8 +12,10 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.OpenReservation.Slot;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
@@ -81,8 +83,10 @@ final class PluginRules implements VictimRules {
     List<PreemptionExtensions> plugins = room.pluginsOf(pod);
     List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
     for (PreemptionExtensions plugin : plugins) {
-      refusals.addAll(PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
-          failure -> List.of(refusal(failure))));
+      if (refusals.addAll(PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
+          failure -> List.of(refusal(failure))))) {
+        RejectionKinds.of(room.handle()).noteRefusal(plugin.name());
+      }
     }
     var groups = new Groups(room.handle(), plugins);
     VictimGroup group = groups.of(pod);
@@ -230,6 +234,9 @@ final class PluginRules implements VictimRules {
   }
 
   private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {
+    if (!probed.isEmpty()) {
+      RejectionKinds.of(room.handle()).noteRefusal(plugin.name());
+    }
     if (plugin.name().equals(caller)) {
       hasCallerRefused = true;
     } else {

@@ -181,6 +181,7 @@ final class PodGroupSearch {
       rejection = new Rejection(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins, Set.of(),
           seating.resolvableRejectors());
     }
+    rejection.unschedulablePlugins().forEach(trial.kinds()::noteRefusal);
     String limit = seating.hasJoinTimedOut() ? "timed out trying to allocate devices together" : "reached its limit of steps";
     String message = !gaveUp
         ? failure.message()

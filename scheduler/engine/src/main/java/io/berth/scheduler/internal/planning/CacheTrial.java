@@ -160,7 +160,7 @@ final class CacheTrial implements SearchTrial {
         return new Status(Code.ERROR, List.of(message), plugin.name(), status.cause());
       }
       if (!status.isSuccess()) {
-        return status.withPlugin(plugin.name());
+        return noted(status.withPlugin(plugin.name()));
       }
     }
     return Status.SUCCESS;
@@ -321,10 +321,17 @@ final class CacheTrial implements SearchTrial {
         return unknownNode(name);
       }
       if (only != null && !only.contains(name)) {
-        return preFilter.excluded().withPlugin(preFilter.narrowedBy().get(0));
+        return noted(preFilter.excluded().withPlugin(preFilter.narrowedBy().get(0)));
       }
-      return preFilter.status().isSuccess() ? runner.runFilterPluginsWithNominatedPods(state, pod, node) : preFilter.status();
+      return noted(preFilter.status().isSuccess() ? runner.runFilterPluginsWithNominatedPods(state, pod, node) : preFilter.status());
     };
+  }
+
+  private Status noted(Status status) {
+    if (status.isRejected()) {
+      kinds().noteRefusal(status.plugin());
+    }
+    return status;
   }
 
   private @Nullable PodInfo placed(PodInfo pod) {

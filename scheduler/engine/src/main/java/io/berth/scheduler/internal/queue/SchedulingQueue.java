@@ -445,9 +445,12 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
       for (String uid : target == null ? List.copyOf(uids) : List.of(target.uid())) {
         QueuedPod pod = uids.contains(uid) ? places.known.find(uid) : null;
         QueuedPod retried = pod == null ? null : retriedFor(pod, hint.plugin());
-        if (pod != null && retried != null && pod.pod().schedulerName().equals(profile)
-            && hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) == QueueingHint.QUEUE
-            && !places.offers.takesCareOf(retried, hint.plugin(), change)) {
+        if (pod == null || retried == null || !pod.pod().schedulerName().equals(profile)
+            || hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) != QueueingHint.QUEUE) {
+          continue;
+        }
+        refused.noteHelpfulEvent();
+        if (!places.offers.takesCareOf(retried, hint.plugin(), change)) {
           places.offers.forget(retried.uid());
           if (places.pool.contains(retried)) {
             refused.remove(uid);
