@@ -178,7 +178,9 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
-    plugins.addTo(CustomLimits.of(parts.roomHandles().get(name)), name);
+    CustomLimits custom = CustomLimits.of(parts.roomHandles().get(name));
+    plugins.all().forEach(plugin -> custom.addWatches(plugin, watched.scopesOf(plugin)));
+    plugins.addTo(custom, name);
     plugins.addTo(RejectionKinds.of(parts.roomHandles().get(name)), name);
     plugins.addTo(parts.room().unreleased());
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));

@@ -11,12 +11,16 @@ import io.berth.framework.PreFilterDecision;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,6 +36,7 @@ public final class CustomLimits {
   private static final Plugins NONE = new Plugins(List.of(), List.of(), List.of());
 
   private final Map<String, Plugins> byProfile = new HashMap<>();
+  private final Set<ResourceKind<?>> kinds = new LinkedHashSet<>();
 
   private record Plugins(List<PreEnqueuePlugin> preEnqueue, List<PreFilterPlugin> preFilter, List<FilterPlugin> filter) {}
 
@@ -48,6 +53,18 @@ public final class CustomLimits {
     if (!plugins.equals(NONE)) {
       byProfile.put(name, plugins);
     }
+  }
+
+  /** Must be called by the engine with the watches of each plugin. */
+  public void addWatches(Plugin plugin, Collection<WatchScope<?>> scopes) {
+    if (BuiltInPlugins.isCustom(plugin)) {
+      scopes.forEach(scope -> kinds.add(scope.kind()));
+    }
+  }
+
+  /** Returns the kinds that the custom plugins of all profiles watch. */
+  public List<ResourceKind<?>> watchedKinds() {
+    return List.copyOf(kinds);
   }
 
   private static <P extends Plugin> List<P> custom(List<P> plugins) {

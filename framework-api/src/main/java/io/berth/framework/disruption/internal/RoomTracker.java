@@ -179,7 +179,8 @@ public final class RoomTracker implements RoomService {
     return pod.terminating() && !isLeaving(pod);
   }
 
-  Handle profileOf(String schedulerName) {
+  /** Returns a handle of the profile with this scheduler name, or of any profile for another name. */
+  public Handle profileOf(String schedulerName) {
     return profiles.apply(schedulerName);
   }
 

@@ -56,7 +56,8 @@ public final class UnreleasedPods {
     plugins.stream().filter(BuiltInPlugins::isCustom).forEach(customPlugins::add);
   }
 
-  boolean hasCustomPlugins() {
+  /** Returns whether any profile has a custom plugin whose resources outlast their pods. */
+  public boolean hasCustomPlugins() {
     return !customPlugins.isEmpty();
   }
 
@@ -84,7 +85,7 @@ public final class UnreleasedPods {
   }
 
   /** Returns all pods of the record, however long ago they have left. */
-  List<PodInfo> includingOverdue() {
+  public List<PodInfo> includingOverdue() {
     return byUid.values().stream().map(Entry::pod).toList();
   }
 

@@ -43,9 +43,12 @@ import java.util.stream.Stream;
  * replica only has to wait until the others are ready, while a plan for two will never be taken.
  */
 public final class TemporaryRefusals {
+  /** The name of the pin for a pod whose replacement a custom plugin would hold back. */
+  public static final String BLOCKED_REPLACEMENT = "replacement-blocked";
+
   /** The names of the pins that end without any change to the pod, its workload or the configuration. */
   private static final Set<String> TEMPORARY_PINS = Set.of(Pin.BINDING.name(), Pin.NOMINATED.name(), Pin.ORDERED_SET.name(),
-      Pin.NOT_REPLACED.name(), "protect-services", "replacement-blocked");
+      Pin.NOT_REPLACED.name(), "protect-services", BLOCKED_REPLACEMENT);
 
   private final Handle handle;
   private final OpscheArgs args;

@@ -13,6 +13,7 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -231,7 +232,15 @@ public final class Rehearsal {
     throwOnError(readiness.isSuccess() || readiness.isError() ? readiness : Status.error(readiness.message()));
     Status status = trial.preEnqueue(pod);
     throwOnError(status);
+    if (!status.isSuccess() && trial.kinds().isCustom(status.plugin())) {
+      doubt("whether plugin " + status.plugin() + " would admit a pod later that it holds back now; only its first answer counts");
+    }
     return status.isSuccess() ? null : new Outcome.Unfit(status.message());
+  }
+
+  /** A rehearsal cannot wait for a custom plugin that has yet to decide, such as one that calls a service. */
+  private void doubt(String unchecked) {
+    FitCheckLink.of(room.handle()).doubt(unchecked);
   }
 
   /** Puts the pod on the given node, or on the best one. */
@@ -305,6 +314,7 @@ public final class Rehearsal {
     trial.runnerOf(pod).runPostFilterPlugins(new RepeatedSearch(pod), pod, cancellation, result::complete);
     if (!result.isDone()) {
       cancellation.cancel("a rehearsal does not wait");
+      doubt("the result of a PostFilter plugin that answers later");
       return "A PostFilter plugin that answers later was not awaited.";
     }
     Status status = result.join().status();

@@ -272,6 +272,7 @@ public final class Simulation {
     List<Pod> scheduled = plane.history().toPlace().stream().map(Replica::pod).toList();
     List<Manifest> known = Stream.concat(input.manifests().stream(), laterWorkloads.stream()).toList();
     world.warnOfTimedRefusals(out);
+    warnOfAwaitedReleases(out);
     Caveats.warnOfPodsWithoutDevices(world.cluster(), out);
     VolumeGaps.warn(input, world.cluster(), scheduled, out);
     plane.warnOfIdleWorkloads(known, out);
@@ -280,6 +281,11 @@ public final class Simulation {
     world.gangs().warnOfIgnored(known, scheduled, plane::owners, out);
     lostAlternatives().forEach(
         loss -> out.warning("alternative of " + loss.subject(), new Problem(null, "Pod " + loss.subject(), "", loss.description(), "")));
+  }
+
+  /** Warns if a pending pod waits only for the release of a custom plugin's resource. */
+  public void warnOfAwaitedReleases(Problems out) {
+    AwaitedReleases.warn(world, this::pending, out);
   }
 
   /** Returns the pods of the marked state whose replacements have got a later alternative of a claim. */

@@ -5,7 +5,9 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Owner;
 import io.berth.app.workload.internal.PodStates;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.volumes.Capacity;
@@ -16,6 +18,8 @@ import io.berth.framework.selector.Selector;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A kind of node, of which healthy copies are made.
  *
- * @param local the node's ResourceSlices, CSINode, storage capacities and static pods, which each copy has too
+ * @param local the node's ResourceSlices, CSINode, storage capacities, static pods and {@link CustomNodeObjects}, which each copy has too
  */
 public record NodeTemplate(Node node, List<HasMetadata> local) {
 
@@ -43,8 +47,8 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
   private static final List<String> STATE_TAINTS = List.of("node.kubernetes.io/", "node.cloudprovider.kubernetes.io/",
       "DeletionCandidateOfClusterAutoscaler", "status-taint.cluster-autoscaler.kubernetes.io/", "NodeWithImpairedVolumes");
 
-  /** Returns the template of the node, with those of the objects that belong to it. */
-  public static NodeTemplate of(Node node, List<HasMetadata> objects, Problems problems) {
+  /** Returns the template of the node, with those of the objects that belong to it. The kinds are those of custom plugins. */
+  public static NodeTemplate of(Node node, List<HasMetadata> objects, List<ResourceKind<?>> customKinds, Problems problems) {
     String name = node.getMetadata().getName();
     List<HasMetadata> local = objects.stream()
         .filter(object -> (object instanceof ResourceSlice slice && name.equals(slice.getSpec().getNodeName()))
@@ -53,7 +57,8 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
             || (object instanceof Pod pod && isStatic(pod) && PodStates.node(pod).equals(name)))
         .map(object -> object instanceof CSIStorageCapacity capacity ? unused(capacity, node, objects) : object)
         .toList();
-    return new NodeTemplate(HealthyDevices.of(node), HealthyDevices.of(local, problems));
+    List<HasMetadata> custom = CustomNodeObjects.of(node, objects, customKinds, problems);
+    return new NodeTemplate(HealthyDevices.of(node), Stream.concat(HealthyDevices.of(local, problems).stream(), custom.stream()).toList());
   }
 
   /** Returns the capacity that the node had before its own volumes were created. */
@@ -131,7 +136,14 @@ public record NodeTemplate(Node node, List<HasMetadata> local) {
           .editSpec().withNodeName(node).editPool().withName(slice.getSpec().getPool().getName() + "-" + node).endPool().endSpec()
           .build();
     }
-    PodTemplateSpec template = PodTemplates.of((Pod) object);
+    if (!(object instanceof Pod pod)) {
+      ObjectMeta meta = object.getMetadata();
+      HasMetadata copy = Beans.shallow(object);
+      copy.setMetadata(new ObjectMetaBuilder().withName(node).withNamespace(meta.getNamespace())
+          .withLabels(renamed(meta.getLabels(), this.node, node)).withAnnotations(meta.getAnnotations()).build());
+      return copy;
+    }
+    PodTemplateSpec template = PodTemplates.of(pod);
     return new PodBuilder()
         .withNewMetadataLike(template.getMetadata()).withName(name).withNamespace(object.getMetadata().getNamespace()).endMetadata()
         .withNewSpecLike(template.getSpec()).withNodeName(node).endSpec()

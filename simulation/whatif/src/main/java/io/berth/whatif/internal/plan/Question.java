@@ -13,10 +13,12 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.internal.Plurals;
+import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.internal.TemporaryRefusals;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Obstacles;
 import io.berth.opsche.plan.Plan;
@@ -125,9 +127,10 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       prepare(cluster, probe);
       Function<Map<String, String>, Optional<Attempt>> attempt = keptNodes -> progress
           .during("searching for a plan", () -> findWithCordons(cluster, () -> find(cluster.time(), probe, forecast, keptNodes, problems)))
-          .map(found -> new Attempt(found, progress.during("playing the plan's steps", () -> play(found, forecast, cluster, ordinary))));
+          .map(found -> new Attempt(found,
+              progress.during("playing the plan's steps", () -> play(found, forecast, cluster, ordinary, problems))));
       return inTwoAttempts(forecast, attempt)
-          .map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, problems)))
+          .map(each -> progress.during("playing the plan's steps", () -> complete(each, cluster, ordinary, probe.handle(), problems)))
           .orElse(null);
     } catch (FrozenCluster.UnplayableException e) {
       problems.error(ofFile("the plan cannot be simulated", String.valueOf(e.getMessage()), ""));
@@ -217,7 +220,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     return found.join();
   }
 
-  private PlanReport complete(Attempt attempt, FrozenCluster cluster, SchedulerConfiguration ordinary, Problems problems) {
+  private PlanReport complete(Attempt attempt, FrozenCluster cluster, SchedulerConfiguration ordinary, Handle handle, Problems problems) {
     Found found = attempt.found;
     ManualRun.Outcome played = attempt.played;
     PlanSnapshot snapshot = found.snapshot;
@@ -227,6 +230,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     InputGaps.warnOfUncheckedMoves(cluster.input().manifests(), plan.moves().stream().map(step -> step.pod().info().pod()).toList(),
         problems);
     cluster.warnOfDeletedPods(problems);
+    warnOfHeldPods(found, handle, problems);
     plan.moves().stream().map(Step::pod).filter(SnapshotPod::hasUncheckedVolumes).forEach(pod -> problems.guess("ignored volumes",
         ofFile("Pod " + pod, "is moved as if it had no volumes", "its data may not be reachable from the new node")));
     Set<String> emptied = emptied(found.goal, snapshot, plan);
@@ -241,12 +245,29 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
         Stream.concat(cluster.premises().stream(), attempt.notes.stream()).toList());
   }
 
+  /** A plan takes the first answer of a custom PreEnqueue plugin as final, although that plugin may only be waiting for a service. */
+  private static void warnOfHeldPods(Found found, Handle handle, Problems problems) {
+    String why = "the plan does not wait for a plugin to admit a pod, so a better one may exist";
+    for (SnapshotPod pod : found.snapshot.pods()) {
+      Pin pin = pod.pin();
+      boolean mayMatter = !found.pending.isEmpty() || found.kept.containsKey(pod.info().nodeName());
+      if (mayMatter && pin != null && pin.name().equals(TemporaryRefusals.BLOCKED_REPLACEMENT)) {
+        problems.guess("blocked replacements", ofFile("Pod " + pod, pin.description(), why));
+      }
+    }
+    for (PodWait wait : handle.podWaits()) {
+      wait.holds().keySet().stream().filter(RejectionKinds.of(handle)::isCustom).forEach(plugin -> problems
+          .guess("pods held by " + plugin, ofFile("Pod " + wait.pod().key(), "gets no room, because plugin " + plugin + " holds it back", why)));
+    }
+  }
+
   /**
    * Plays the plan with the emptied nodes cordoned from the start. In a cluster that runs, the scheduler may try the pending pods before
    * a person can cordon, so a plan is certain only if it comes true in that order too. The changes under way may end before,
    * between or after the steps, and must find their room in each case.
    */
-  private static ManualRun.Outcome play(Found found, Forecast forecast, FrozenCluster cluster, SchedulerConfiguration ordinary) {
+  private static ManualRun.Outcome play(Found found, Forecast forecast, FrozenCluster cluster, SchedulerConfiguration ordinary,
+      Problems problems) {
     Plan plan = found.result.plan();
     Set<String> emptied = emptied(found.goal, found.snapshot, plan);
     if (plan.isEmpty() && emptied.isEmpty()) {
@@ -255,7 +276,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Function<Simulation, ManualRun> manualRun = simulation -> new ManualRun(simulation, found.snapshot, plan, emptied);
     Function<Set<String>, ManualRun.Outcome> afterCordonOf = nodes -> cluster.simulate(ordinary, inquiry -> {
       Simulation simulation = inquiry.startForPlan(nodes, emptied);
-      return manualRun.apply(simulation).play(found.procedure).harming(forecast.harmedBy(plan, simulation));
+      ManualRun.Outcome outcome = manualRun.apply(simulation).play(found.procedure);
+      simulation.warnOfAwaitedReleases(problems);
+      return outcome.harming(forecast.harmedBy(plan, simulation));
     });
 
     ManualRun.Outcome played = afterCordonOf.apply(emptied);

@@ -189,21 +189,22 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
   private NodeTemplate template(Inquiry inquiry, Simulation simulation) {
     List<HasMetadata> file = inquiry.read(name, simulation.world().kinds()).stream().map(Manifest::object).toList();
     InMemoryCluster cluster = simulation.world().cluster();
+    List<ResourceKind<?>> custom = simulation.world().kindsOfCustomPlugins();
     String wanted = DrainQuestion.nodeName(name.name());
     if (!name.isFile() && inquiry.underWay().leavingNodes().contains(wanted)) { // the simulation has removed it
       List<HasMetadata> input = inquiry.input().toStore().stream().map(Manifest::object).toList();
       HasMetadata leaving =
           input.stream().filter(each -> each instanceof Node && Workloads.key(each).equals(wanted)).findFirst().orElseThrow();
-      return NodeTemplate.of((Node) leaving, input, inquiry.problems());
+      return NodeTemplate.of((Node) leaving, input, custom, inquiry.problems());
     }
     Stream<Node> nodes = !name.isFile()
         ? Stream.ofNullable(cluster.node(wanted))
         : file.stream().filter(Node.class::isInstance).map(Node.class::cast);
-    Stream<HasMetadata> existing =
-        Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, VolumeKinds.VOLUMES, ResourceKind.PODS)
-            .flatMap(kind -> cluster.list(kind).stream());
+    Stream<ResourceKind<?>> builtIn =
+        Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, VolumeKinds.VOLUMES, ResourceKind.PODS);
+    Stream<HasMetadata> existing = Stream.concat(builtIn, custom.stream()).flatMap(kind -> cluster.list(kind).stream());
     Node node = inquiry.single(nodes.toList(), "--nodes-needed " + name, "node");
-    return NodeTemplate.of(node, file.isEmpty() ? existing.toList() : file, inquiry.problems());
+    return NodeTemplate.of(node, file.isEmpty() ? existing.toList() : file, custom, inquiry.problems());
   }
 
   /** Counts also the pods that are gone again, since a rollout deletes an old pod for each new one that gets a node. */
