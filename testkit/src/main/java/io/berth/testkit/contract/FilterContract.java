@@ -14,6 +14,8 @@ import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.planning.TrialExtensions;
+import io.berth.testkit.contract.PluginContract.Bench;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -172,6 +175,91 @@ public abstract class FilterContract<P extends FilterPlugin> extends PluginContr
             .isSubsetOf(feasibleNodes(bench, second));
       }
     });
+  }
+
+  /** The records of a trial may show only later, when the pods that it has removed have really ended. */
+  @Test
+  void anEndedTrialChangesNoLaterAnswer() {
+    onEachCaseWithClusterObjects(bench -> {
+      long seed = bench.random().nextLong();
+      assertThat(feasibleNodesWhilePodsEnd(seed, true))
+          .as("the feasible nodes while pods end after a trial; discard all of its changes in trialEnded")
+          .isEqualTo(feasibleNodesWhilePodsEnd(seed, false));
+    });
+  }
+
+  /** Returns a random pod's feasible nodes after the pods of each node have ended, and again after the report of that. */
+  private List<List<String>> feasibleNodesWhilePodsEnd(long seed, boolean afterTrial) {
+    List<List<String>> answers = new ArrayList<>();
+    checkAndClose(bench(new SplittableRandom(seed)), bench -> {
+      PodInfo pod = randomPod(bench);
+      List<NodeInfo> nodes = bench.cache().list();
+      if (afterTrial) {
+        bench.handle().planning().trial(trial -> {
+          nodes.forEach(node -> node.pods().forEach(trial::remove));
+          return trial.place(twin(pod, bench), Attempt.NODE);
+        });
+      }
+      for (NodeInfo node : nodes) {
+        node.pods().forEach(placed -> Wakeups.deleteUnreported(bench, placed));
+        answers.add(feasibleNodes(bench, pod));
+        ClusterObjects.of(bench.handle()).report();
+        answers.add(feasibleNodes(bench, pod));
+      }
+    });
+    return answers;
+  }
+
+  @Test
+  void whatEndedPodsHaveYetToReleaseIsReportedAndCanBeFreedInASearch() {
+    onEachCaseWithClusterObjects(bench -> {
+      PodInfo pod = randomPod(bench);
+      for (NodeInfo node : bench.cache().list()) {
+        node.pods().forEach(placed -> Wakeups.deleteUnreported(bench, placed));
+        boolean fitted = feasibleNodes(bench, pod).contains(node.name());
+        List<PodInfo> unreleased = node.pods().stream().filter(ended -> !bench.handle().runner().unreleased(ended).isEmpty()).toList();
+        boolean fitsInTrial = feasibleNodesInTrial(bench, pod, trial -> releaseInTrial(bench.plugin(), unreleased)).contains(node.name());
+        boolean fitsInDryRun = fitsAfterRemovePod(bench, pod, node.name(), unreleased);
+        ClusterObjects.of(bench.handle()).report();
+        if (!fitted && feasibleNodes(bench, pod).contains(node.name())) {
+          assertThat(unreleased).as("a preemptor would evict again before the release; implement VictimExtensions.unreleased").isNotEmpty();
+          assertThat(fitsInTrial).as("a trial cannot free what an ended pod has left; free it in TrialExtensions.removedInTrial").isTrue();
+          assertThat(fitsInDryRun).as("preemption cannot free what an ended pod has left; free it in removePod").isTrue();
+        }
+      }
+    });
+  }
+
+  /** These checks are newer than the strict ones, so they run only for a test that also has {@link #objectsFor}. */
+  private void onEachCaseWithClusterObjects(Check<P> check) {
+    onEachStrictCase(bench -> {
+      if (!ClusterObjects.of(bench.handle()).isEmpty()) {
+        check.on(bench);
+      }
+    });
+  }
+
+  private static void releaseInTrial(FilterPlugin plugin, List<PodInfo> ended) {
+    if (plugin instanceof TrialExtensions extensions) {
+      ended.forEach(extensions::removedInTrial);
+    }
+  }
+
+  private static boolean fitsAfterRemovePod(Bench<? extends FilterPlugin> bench, PodInfo pod, String nodeName, List<PodInfo> ended) {
+    CycleState state = new CycleState();
+    NodeInfo node = bench.cache().node(nodeName);
+    if (!(bench.plugin() instanceof PreFilterPlugin plugin)) {
+      return false;
+    }
+    // After a rejection in PreFilter, the state may be missing, so removePod cannot be tried.
+    if (!preFilter(bench.plugin(), state, pod, bench.cache().snapshot())) {
+      return true;
+    }
+    PreFilterExtensions extensions = plugin.preFilterExtensions();
+    if (extensions != null) {
+      ended.forEach(each -> extensions.removePod(state, pod, each, node));
+    }
+    return bench.plugin().filter(state, pod, node).isSuccess();
   }
 
   /** Returns the nodes that accept the pod after the steps of a trial, and checks that the trial's end undoes the steps. */

@@ -7,6 +7,7 @@ import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.Plugin;
 import io.berth.framework.SnapshotListener;
 import io.berth.framework.Status;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
@@ -76,6 +77,19 @@ public abstract class PluginContract<P extends Plugin> {
     return List.of();
   }
 
+  /**
+   * Returns the objects that describe these random nodes and their pods, such as a topology for each node that lists its pods; none by
+   * default. They exist when the plugin is created. After a kit has changed a node or deleted a pod, it calls this again, and creates,
+   * updates and deletes objects to match, as your exporter would. So return new objects each time, derive them only from the argument, and
+   * let a pod keep its share when others leave. Their names must differ from those of {@link #otherObjects}.
+   *
+   * <p>With {@linkplain #usesStrictChecks strict checks}, the kits for Filter and PreFilter then also check the time between the end of a
+   * pod and the update of its objects.
+   */
+  protected List<? extends HasMetadata> objectsFor(List<NodeInfo> nodes) {
+    return List.of();
+  }
+
   /** The plugin with what it sees. */
   protected record Bench<P extends Plugin>(P plugin, FakeHandle handle, FakeCache cache, RandomObjects objects, RandomGenerator random) {}
 
@@ -88,15 +102,19 @@ public abstract class PluginContract<P extends Plugin> {
   final void onEachCase(Check<P> beforeStart, Check<P> check) {
     SeededCases.of(cases()).check(random -> {
       Bench<P> bench = bench(random, beforeStart);
-      try {
-        check.on(bench);
-      } finally {
-        if (bench.plugin() instanceof LifecycleExtensions lifecycle) {
-          lifecycle.close();
-        }
-      }
-      bench.handle().verify();
+      checkAndClose(bench, check);
     });
+  }
+
+  final void checkAndClose(Bench<P> bench, Check<P> check) {
+    try {
+      check.on(bench);
+    } finally {
+      if (bench.plugin() instanceof LifecycleExtensions lifecycle) {
+        lifecycle.close();
+      }
+    }
+    bench.handle().verify();
   }
 
   final void onEachStrictCase(Check<P> check) {
@@ -149,6 +167,7 @@ public abstract class PluginContract<P extends Plugin> {
     FakeHandle handle = new FakeHandle(cache);
     prepare(handle, random);
     otherObjects(random).forEach(object -> handle.objects(Wakeups.kindOf(object)).add(object));
+    ClusterObjects.of(handle).start(this::objectsFor);
     P plugin = create(handle);
     handle.running(plugin);
     if (plugin instanceof SnapshotListener listener) {

@@ -119,7 +119,7 @@ public abstract class PreFilterContract<P extends PreFilterPlugin & FilterPlugin
           }
           for (Removed each : removed) {
             if (usesStrictChecks()) {
-              Wakeups.deletePlacedPod(bench, each.pod());
+              Wakeups.deleteUnreported(bench, each.pod());
             } else {
               bench.cache().remove(each.pod());
             }
@@ -129,6 +129,7 @@ public abstract class PreFilterContract<P extends PreFilterPlugin & FilterPlugin
           }
           List<NodeInfo> nodes = bench.cache().list();
           List<Boolean> followed = successes(filterAll(bench.plugin(), state, pod, nodes));
+          ClusterObjects.of(bench.handle()).report();
           CycleState fresh = new CycleState();
           if (preFilter(bench.plugin(), fresh, pod, bench.cache().snapshot())) {
             assertThat(followed).as("without %s", removed).isEqualTo(successes(filterAll(bench.plugin(), fresh, pod, nodes)));

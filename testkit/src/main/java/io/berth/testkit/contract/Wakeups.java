@@ -63,8 +63,14 @@ final class Wakeups implements EventPublisher {
     }
   }
 
-  /** Deletes a placed pod from the informer and the cache, and lets the plugin react. */
+  /** Deletes a placed pod, updates the objects that describe it, and lets the plugin react. */
   static void deletePlacedPod(Bench<?> bench, PodInfo placed) {
+    deleteUnreported(bench, placed);
+    ClusterObjects.of(bench.handle()).report();
+  }
+
+  /** Deletes a placed pod from the informer and the cache only, and lets the plugin react. */
+  static void deleteUnreported(Bench<?> bench, PodInfo placed) {
     bench.handle().objects(ResourceKind.PODS).delete(placed.pod());
     bench.cache().remove(placed);
     bench.handle().time().run();
@@ -103,6 +109,7 @@ final class Wakeups implements EventPublisher {
       handle.objects(ResourceKind.NODES).add(node.node());
       bench.cache().put(node.node());
     });
+    reportCluster();
   }
 
   /** Turns the node into another random one, a property at a time, so that one registered action cannot stand in for another. */
@@ -117,6 +124,11 @@ final class Wakeups implements EventPublisher {
     update(name, ActionType.UPDATE_NODE_CONDITION, node -> node.editStatus().withConditions(status.getConditions()).endStatus());
     update(name, ActionType.UPDATE_NODE_DECLARED_FEATURE,
         node -> node.editStatus().withDeclaredFeatures(status.getDeclaredFeatures()).endStatus());
+    reportCluster();
+  }
+
+  private void reportCluster() {
+    ClusterObjects.of(handle).report(change -> step(change.resource(), change.action(), change.before(), change.after(), change.apply()));
   }
 
   private void update(String name, ActionType action, UnaryOperator<NodeBuilder> edit) {
@@ -134,6 +146,7 @@ final class Wakeups implements EventPublisher {
         handle.objects(ResourceKind.PODS).delete(placed.pod());
         bench.cache().remove(placed);
       });
+      reportCluster();
     }
   }
 
@@ -170,8 +183,9 @@ final class Wakeups implements EventPublisher {
     }
   }
 
-  /** Puts these versions of other objects into the informers, and lets the plugin react. */
+  /** Puts these versions of other objects into the informers, updates those that describe the cluster, and lets the plugin react. */
   static void replaceObjects(Bench<?> bench, List<? extends HasMetadata> versions) {
+    ClusterObjects.of(bench.handle()).report();
     for (HasMetadata version : versions) {
       FakeInformer<HasMetadata> informer = bench.handle().objects(kindOf(version));
       if (current(informer, version) == null) {
