@@ -88,7 +88,8 @@ final class AnswersTest {
   }
 
   private static String nodeText(String name) {
-    return "---\n{apiVersion: v1, kind: Node, metadata: {name: %s}, status: {allocatable: {cpu: 4, memory: 8Gi, pods: 99}}}\n".formatted(name);
+    return "---\n{apiVersion: v1, kind: Node, metadata: {name: %s}, status: {allocatable: {cpu: 4, memory: 8Gi, pods: 99}}}\n"
+        .formatted(name);
   }
 
   private static String slots(String name, String spec) {

@@ -181,7 +181,8 @@ final class EvictionRulesPromisesScenarioTest {
       Function<String, PodFixture> half = name -> pod(name).cpu("2").priorityClassName("low").priority(1).label(GpuCluster.QUEUE, "a");
       remedy.cluster(scenario -> scenario.without(DefaultPreemption.NAME).using(DefaultPreemption.NAME, preemption), identity())
           .when("a replica ends", stage -> stage.delete("low0")).after(ofMinutes(1)).arrives(half.apply("half0"), half.apply("half1"))
-          .after(ofMinutes(20)).arrives(half.apply("urgent0").priorityClassName("urgent").priority(90).nodeSelector("kubernetes.io/hostname", "n0"))
+          .after(ofMinutes(20))
+          .arrives(half.apply("urgent0").priorityClassName("urgent").priority(90).nodeSelector("kubernetes.io/hostname", "n0"))
           .after(ofMinutes(1)).then(stage -> assertThat(Remedy.victims(stage)).hasSize(1).doesNotContain(spared)).run();
     }
   }

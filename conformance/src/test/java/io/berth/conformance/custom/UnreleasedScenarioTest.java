@@ -137,7 +137,8 @@ final class UnreleasedScenarioTest {
   @Test
   void aPreemptorWhoseNodeIsCordonedEvictsElsewhere() {
     evicted(Remedy.PREEMPTION, Disks.Style.COMPLETE::addTo)
-        .when("its node is cordoned", stage -> stage.changeNode(nominatedNode(stage), node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
+        .when("its node is cordoned",
+            stage -> stage.changeNode(nominatedNode(stage), node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
         .after(ofMinutes(10)).then(stage -> assertThat(Remedy.victims(stage)).hasSize(2)).run();
   }
 
@@ -158,7 +159,8 @@ final class UnreleasedScenarioTest {
     PluginFactory factory = handle -> new Disks.Filtering(handle) {
       @Override
       public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
-        return departedPods(Set.of(node.name())).isEmpty() ? super.filter(state, pod, node) : Status.unresolvable("the disk is being wiped");
+        return departedPods(Set.of(node.name())).isEmpty() ? super.filter(state, pod, node)
+            : Status.unresolvable("the disk is being wiped");
       }
     };
     wiped(evicted(Remedy.PREEMPTION, scenario -> scenario.using(Disks.NAME, factory)).after(ofMinutes(10)))

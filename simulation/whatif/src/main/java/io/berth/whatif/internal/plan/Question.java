@@ -257,7 +257,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     }
     for (PodWait wait : handle.podWaits()) {
       wait.holds().keySet().stream().filter(RejectionKinds.of(handle)::isCustom).forEach(plugin -> problems
-          .guess("pods held by " + plugin, ofFile("Pod " + wait.pod().key(), "gets no room, because plugin " + plugin + " holds it back", why)));
+          .guess("pods held by " + plugin,
+              ofFile("Pod " + wait.pod().key(), "gets no room, because plugin " + plugin + " holds it back", why)));
     }
   }
 
