@@ -78,9 +78,10 @@ public interface PreemptionExtensions extends Plugin {
 
   /**
    * Returns the pod's importance in preemption if that is not its own priority, or {@code null}. The first plugin with an answer decides.
-   * Tenant queues rank their pods themselves, and plans compare priorities, so neither follows your ranks. A plugin that ranks pods must also
-   * return a rule other than {@link VictimEligibility#ALL}, or cached dry runs may miss a changed rank.
-   * PrioritySort goes by ranks too, so report the changed rank of a pending pod to {@link Handle#queueOrder}.
+   * Tenant queues rank their pods themselves, and plans compare priorities, so neither follows your ranks.
+   *
+   * <p>A plugin that ranks pods must also return a rule other than {@link VictimEligibility#ALL}, or cached dry runs may miss a changed
+   * rank. PrioritySort goes by ranks too, so report the changed rank of a pending pod to {@link Handle#queueOrder}.
    */
   default @Nullable VictimRank rankOf(PodInfo pod) {
     return null;

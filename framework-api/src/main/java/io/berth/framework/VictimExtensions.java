@@ -12,7 +12,8 @@ import java.util.Set;
  * <p>The plugin's Filter rejects a node until the resource is released, and its {@link EnqueueExtensions} name the event of the release.
  * To learn whether a release would help, a search passes the ended pod to {@link PreFilterExtensions#removePod} for a single preemptor,
  * and to {@link io.berth.framework.planning.TrialExtensions#removedInTrial} for gangs, reclaims and plans. Implement both. Without the
- * first, a single pod waits whenever the plugin rejects the ended pod's node. Without the second, the others wait only for their victims.
+ * first, a single pod waits if the plugin rejects the ended pod's node and the waiting pod is less than four minutes old. Without the
+ * second, the others wait only for their own victims.
  *
  * <p>Report only the victim's own resources, and find them by its UID, because a later pod may have the same name. {@code VictimContract}
  * tests a plugin.

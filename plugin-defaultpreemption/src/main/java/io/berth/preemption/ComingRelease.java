@@ -13,8 +13,10 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.internal.CustomReleases;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.BuiltInPlugins;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -77,7 +79,7 @@ final class ComingRelease {
         continue;
       }
       List<Release> releases = releasesOf(onNode.getValue(), ofAllPlugins);
-      if (mayHelpUntried(releases, statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
+      if (mayHelpUntried(releases, pod, statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
         room.unreleased().retryAtRelease(pod);
         return releases.stream().flatMap(release -> release.resources.stream()).distinct().toList();
       }
@@ -112,10 +114,15 @@ final class ComingRelease {
         .filter(release -> !release.resources.isEmpty()).toList();
   }
 
-  /** No dry run can free the resource of a custom plugin without {@code removePod}. Its rejection of the node is the only evidence. */
-  private boolean mayHelpUntried(List<Release> releases, Status rejection) {
+  /**
+   * No dry run can free the resource of a custom plugin without {@code removePod}, so its rejection of the node is the only evidence. Only
+   * a new pod relies on that. Otherwise it would never preempt in a cluster where pods keep ending, and each releases too little.
+   */
+  private boolean mayHelpUntried(List<Release> releases, PodInfo pod, Status rejection) {
     return releases.stream().anyMatch(release -> BuiltInPlugins.isCustom(release.plugin) && release.extensions() == null
-        && CustomReleases.mayHaveCaused(handle, release.plugin, rejection));
+        && CustomReleases.mayHaveCaused(handle, release.plugin, rejection))
+        && PodAges.creationOf(pod.pod()).filter(created -> handle.timers().now().isBefore(created.plus(UnreleasedPods.COMING_FREE)))
+            .isPresent();
   }
 
   private boolean helps(List<Release> releases, NodeInfo node, CycleState state, Attempt attempt, Predicate<PreemptionCost> isBetter) {

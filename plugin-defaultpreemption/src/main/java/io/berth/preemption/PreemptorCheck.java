@@ -43,7 +43,9 @@ final class PreemptorCheck {
       return NEVER;
     }
     if (pod.resizeDeferred()) {
-      return victimsAreGoing(attempt, pod.nodeName()) ? RESIZE_VICTIMS_ARE_GOING : afterRelease(state, attempt, statuses.get(pod.nodeName()));
+      return victimsAreGoing(attempt, pod.nodeName())
+          ? RESIZE_VICTIMS_ARE_GOING
+          : afterRelease(state, attempt, statuses.get(pod.nodeName()));
     }
     String nominated = nominatedNode(handle, pod);
     if (nominated.isEmpty() || statuses.get(nominated).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE) {

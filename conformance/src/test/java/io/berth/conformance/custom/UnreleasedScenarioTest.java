@@ -11,7 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.PluginFactory;
+import io.berth.framework.PreFilterDecision;
 import io.berth.framework.RelevancePlugin;
+import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceEventHandler;
@@ -135,8 +137,45 @@ final class UnreleasedScenarioTest {
   }
 
   @Test
-  void aPreemptorWhoseNodeIsCordonedEvictsElsewhere() {
-    evicted(Remedy.PREEMPTION, Disks.Style.COMPLETE::addTo)
+  void podsThatKeepEndingDoNotStopAPreemptorWhosePluginCannotTryTheirRelease() {
+    Scenario scenario = cluster(Remedy.PREEMPTION, Disks.Style.FILTER_ONLY::addTo);
+    for (int minute = 0; minute < 9; minute++) {
+      String name = "brief" + minute;
+      scenario.when("a pod starts beside a disk in use", stage -> stage.create(Disks.of(name, name, "n0")).create(pod(name).on("n0")))
+          .when("it ends", stage -> stage.delete(name)).after(ofSeconds(10));
+      if (minute == 0) {
+        scenario.arrives(withDisk(pod("urgent0").priority(90)));
+      }
+      scenario.after(ofSeconds(50));
+    }
+    scenario.then(stage -> assertThat(Remedy.victims(stage)).hasSize(1)).run();
+  }
+
+  @Test
+  void aPreemptorWaitsForAResourceOfTheWholeClusterThatPreFilterChecks() {
+    PluginFactory factory = handle -> new Disks.Complete(handle) {
+      @Override
+      public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
+        PreFilterDecision decision = super.preFilter(state, pod, snapshot);
+        boolean isWiping = !departedPods(Set.of("n0", "n1", "n2", "n3")).isEmpty();
+        return isWiping ? PreFilterDecision.reject(Status.unschedulable("a disk is being wiped")) : decision;
+      }
+    };
+    wiped(evicted(Remedy.PREEMPTION, scenario -> scenario.using(Disks.NAME, factory)).after(ofMinutes(10)))
+        .then(Remedy.PREEMPTION.startedAfterEvicting(1)).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPreemptorWhoseNodeIsDeletedEvictsElsewhere(Disks.Style style) {
+    evicted(Remedy.PREEMPTION, style::addTo).when("its node is deleted", stage -> stage.removeNode(nominatedNode(stage)))
+        .after(ofMinutes(10)).then(stage -> assertThat(Remedy.victims(stage)).hasSize(2)).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPreemptorWhoseNodeIsCordonedEvictsElsewhere(Disks.Style style) {
+    evicted(Remedy.PREEMPTION, style::addTo)
         .when("its node is cordoned",
             stage -> stage.changeNode(nominatedNode(stage), node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
         .after(ofMinutes(10)).then(stage -> assertThat(Remedy.victims(stage)).hasSize(2)).run();

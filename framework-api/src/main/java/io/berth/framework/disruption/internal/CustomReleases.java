@@ -35,8 +35,7 @@ public final class CustomReleases {
 
   /** Returns whether the rejection may be about the plugin's resource: it is the plugin's own, or the plugin leaves Filter to another. */
   public static boolean mayHaveCaused(Handle handle, VictimExtensions plugin, Status rejection) {
-    return plugin.name().equals(rejection.plugin())
-        || (!filters(plugin) && RejectionKinds.of(handle).kindOf(rejection) == RejectionKind.UNKNOWN);
+    return plugin.name().equals(rejection.plugin()) || (!filters(plugin) && RejectionKinds.of(handle).isCustom(rejection.plugin()));
   }
 
   /**

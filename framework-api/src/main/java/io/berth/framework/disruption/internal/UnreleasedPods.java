@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * waits for them {@linkplain WinnerWait without a limit}.
  */
 public final class UnreleasedPods {
-  private static final Duration COMING_FREE = Duration.ofMinutes(4);
+  public static final Duration COMING_FREE = Duration.ofMinutes(4);
 
   private final RoomTracker room;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
