@@ -1,7 +1,5 @@
 package io.berth.examples.custom;
 
-import static io.berth.testkit.Fixtures.node;
-import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;

@@ -82,8 +82,8 @@ final class PlacementRefusals {
 
   /** A pod has nothing to correct if the end of other pods could satisfy one of the plugins. */
   static Refusal filtered(List<String> plugins, Set<String> resolvable) {
-    WaitMessage message = plugins.stream().anyMatch(resolvable::contains) ? WaitMessage.FILTERED_FOR_NOW : WaitMessage.FILTERED;
-    return message.refusal(String.join(",", plugins), String.join(" and ", plugins));
+    return (plugins.stream().anyMatch(resolvable::contains) ? WaitMessage.FILTERED_FOR_NOW : WaitMessage.FILTERED)
+        .refusal(String.join(",", plugins), String.join(" and ", plugins));
   }
 
   /** Returns what the node lacks for a deferred resize. */

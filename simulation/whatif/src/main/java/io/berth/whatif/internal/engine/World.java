@@ -7,14 +7,12 @@ import io.berth.app.timeline.Recorder;
 import io.berth.app.timeline.internal.Card;
 import io.berth.app.workload.internal.ControlPlane;
 import io.berth.dynamicresources.DeviceHolds;
-import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.internal.CustomLimits;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.CustomPluginsView;
 import io.berth.framework.internal.KindCatalogue;
 import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
@@ -522,15 +520,9 @@ public final class World implements AutoCloseable {
     return ResizeSimulation.kinds(assembly.scheduler().watches().stream().<ResourceKind<?>>map(WatchScope::kind).distinct().toList());
   }
 
-  /** Returns the kinds that custom plugins watch, except those that Berth knows. */
-  public List<ResourceKind<?>> kindsOfCustomPlugins() {
-    return CustomLimits.of(handle()).watchedKinds().stream()
-        .filter(kind -> KindCatalogue.entries().stream().noneMatch(entry -> entry.versions().contains(kind))).toList();
-  }
-
-  /** Returns a handle of any profile. */
-  Handle handle() {
-    return ((RoomTracker) assembly.scheduler().room()).handle();
+  /** Returns what the scheduler knows about the plugins that are not built in. */
+  public CustomPluginsView customPlugins() {
+    return new CustomPluginsView(assembly.scheduler().room());
   }
 
   /** Returns all objects that a dump of the cluster would have. */

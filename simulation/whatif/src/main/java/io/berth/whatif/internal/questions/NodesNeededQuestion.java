@@ -189,7 +189,7 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
   private NodeTemplate template(Inquiry inquiry, Simulation simulation) {
     List<HasMetadata> file = inquiry.read(name, simulation.world().kinds()).stream().map(Manifest::object).toList();
     InMemoryCluster cluster = simulation.world().cluster();
-    List<ResourceKind<?>> custom = simulation.world().kindsOfCustomPlugins();
+    List<ResourceKind<?>> custom = simulation.world().customPlugins().ownKinds();
     String wanted = DrainQuestion.nodeName(name.name());
     if (!name.isFile() && inquiry.underWay().leavingNodes().contains(wanted)) { // the simulation has removed it
       List<HasMetadata> input = inquiry.input().toStore().stream().map(Manifest::object).toList();
