@@ -5,7 +5,8 @@ import java.util.regex.Pattern;
 
 /**
  * The distinction between Berth's plugins and custom ones. Some checks are needed only for custom plugins, such as whether a moved pod keeps
- * its licence. They are right for any plugin, so a built-in one that is taken for custom only costs time.
+ * its licence. The scheduler also waits for their releases and events where it follows kube-scheduler for its own filters. Those filters
+ * are therefore recognised by an internal interface too, which a proxy or a relocated class still has.
  */
 public final class BuiltInPlugins {
   private static final Pattern CLASS_NAMES =
@@ -14,13 +15,13 @@ public final class BuiltInPlugins {
   private static final ClassValue<Boolean> IS_BUILT_IN = new ClassValue<>() {
     @Override
     protected Boolean computeValue(Class<?> type) {
-      return CLASS_NAMES.matcher(type.getName()).matches();
+      return RejectionSource.class.isAssignableFrom(type) || CLASS_NAMES.matcher(type.getName()).matches();
     }
   };
 
   private BuiltInPlugins() {}
 
-  /** Returns whether the plugin is not a top-level class of one of Berth's libraries. */
+  /** Returns whether the plugin is neither a top-level class of one of Berth's libraries, nor a {@link RejectionSource}. */
   public static boolean isCustom(Plugin plugin) {
     return !IS_BUILT_IN.get(plugin.getClass());
   }
