@@ -39,7 +39,7 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
   private final Timers time;
   private final Instant start;
   private final EvictionLoops loops;
-  private final List<Reservation> reservations = new ArrayList<>();
+  private final List<Opened> reservations = new ArrayList<>();
   private final List<Entry> reported = new ArrayList<>();
   private final List<Entry> brakes = new ArrayList<>();
   private final Map<String, RoomRequest> requestsByVictim = new HashMap<>();
@@ -49,6 +49,9 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
 
   /** A line of the report's table, and the same for JSON. */
   private record Entry(String line, Map<String, Object> tree) {}
+
+  /** A request, and its time by the clock of the timeline, which the scheduler's clock may be ahead of. */
+  private record Opened(Reservation reservation, Instant at) {}
 
   SimulatedRoom(Timers time, EvictionLoops loops) {
     this.time = time;
@@ -68,7 +71,7 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
 
   @Override
   public void opened(Reservation reservation) {
-    reservations.add(reservation);
+    reservations.add(new Opened(reservation, time.now()));
     RoomRequest request = reservation.request();
     HeldPlaces hold = hold("request " + reservations.size(), request.placements());
     holdIds.put(reservation, hold.id());
@@ -184,9 +187,10 @@ final class SimulatedRoom implements SimulationFeature, RoomListener {
     return new LinkedHashMap<>(lists);
   }
 
-  private Map<String, Object> entry(Reservation reservation) {
+  private Map<String, Object> entry(Opened opened) {
+    Reservation reservation = opened.reservation;
     Map<String, Object> entry = RoomTrees.of(reservation.request());
-    entry.put("atSeconds", seconds(reservation.since()));
+    entry.put("atSeconds", seconds(opened.at));
     entry.put("state", reservation.state().toString());
     entry.put("reason", reservation.reason());
     return entry;
