@@ -12,6 +12,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.PlanPremises;
@@ -126,11 +127,17 @@ public final class SnapshotReader {
   public List<PodInfo> pending() {
     return handle.podWaits().stream()
         .filter(wait -> wait.stage() != PodWait.Stage.BIND && !isHeldByOthers(wait))
-        .map(PodWait::pod)
+        .map(wait -> latestWhilePending(wait.pod()))
         .filter(pod -> pod.schedulingGates().isEmpty())
         .filter(pod -> ownScheduler.test(pod.schedulerName()) && !pod.terminating() && !Pods.isProtected(pod))
         .filter(pod -> !isServedOtherwise(pod) && failures.ofNomination(pod) == null)
         .toList();
+  }
+
+  /** The scheduling queue keeps the old version of a pod during its cycle, which may last for a whole run of the solver. */
+  private PodInfo latestWhilePending(PodInfo queued) {
+    PodInfo latest = RoomTracker.latest(handle, queued);
+    return latest != null && latest.nodeName().isEmpty() ? latest : queued;
   }
 
   /** Of equal pods, the local search places the first. So where queues promise an order by age, a snapshot has that order. */
