@@ -424,6 +424,7 @@ public final class World implements AutoCloseable {
       PodNominator nominator = process.handle().nominator();
       Set<String> names = new TreeSet<>();
       cluster.list(ResourceKind.NODES).forEach(node -> names.add(node.getMetadata().getName()));
+      process.known.nodes().forEach(node -> names.add(node.getMetadata().getName())); // the scheduler may not have seen a deletion yet
       for (Pod pod : cluster.list(ResourceKind.PODS)) {
         names.add(String.valueOf(pod.getStatus().getNominatedNodeName()));
         names.add(String.valueOf(nominator.nominatedNode(pod.getMetadata().getUid()))); // which need not be there
