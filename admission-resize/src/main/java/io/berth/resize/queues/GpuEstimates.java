@@ -6,6 +6,7 @@ import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuSupply;
 import io.berth.resize.queues.GpuClaim.Ask;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a request for 20Gi costs 0.25 on a node with shareable GPUs of 80Gi, and 0.5 on one with GPUs of 40Gi. While no node is
  * chosen, it costs 0.25. If a class selects no device yet, as in a cluster that scales from zero, its name decides between 1 and 0.
  *
- * <p>Selectors are evaluated when an ask, a class or a pool changes, once for each pool and list of selectors. Reading changes nothing.
+ * <p>Selectors are evaluated when an ask, a class or a pool changes, once for each pool of GPUs and list of selectors. Other pools are
+ * matched once for each class. Reading changes nothing.
  */
 final class GpuEstimates {
   /** Asks that no claim has any more are kept up to this number, since the next pod of a workload has the same. */
@@ -37,6 +39,8 @@ final class GpuEstimates {
   private final Set<Ask> idle = new HashSet<>();
   /** The number of devices of each size that a list of selectors matches in a pool. */
   private final Map<GpuPool, Map<List<String>, Map<GpuPart, Long>>> matches = new HashMap<>();
+  /** The devices that each class matches in the pools without GPUs, by the pool's key. A class of GPUs mostly has none. */
+  private final Map<String, Map<String, List<Device>>> otherDevices = new HashMap<>();
   private DeviceSelectors.@Nullable Evaluator evaluator;
 
   private static final class Estimate {
@@ -75,6 +79,7 @@ final class GpuEstimates {
   void setEvaluator(DeviceSelectors.Evaluator value) {
     evaluator = value;
     matches.clear();
+    otherDevices.clear();
     estimates.keySet().forEach(this::estimate);
   }
 
@@ -82,6 +87,7 @@ final class GpuEstimates {
   void setClass(String name, @Nullable List<String> selectors) {
     List<String> old = selectors == null ? selectorsByClass.remove(name) : selectorsByClass.put(name, selectors);
     if (!Objects.equals(old, selectors)) {
+      otherDevices.values().forEach(byClass -> byClass.remove(name));
       estimates.keySet().stream().filter(ask -> ask.deviceClass().equals(name)).forEach(this::estimate);
     }
   }
@@ -155,12 +161,13 @@ final class GpuEstimates {
   /** Follows a change of slices, and returns whether the least cost of an ask has changed, or whether that cost depends on the node. */
   boolean slicesChanged(Collection<GpuSupply.PoolChange> changes) {
     changes.forEach(change -> matches.remove(change.before()));
+    changes.forEach(change -> otherDevices.remove(change.key()));
     boolean changed = false;
     for (Map.Entry<Ask, Estimate> each : estimates.entrySet()) {
       Estimate estimate = each.getValue();
       List<Object> before = estimate.summary();
       changes.forEach(change -> change.nodes().forEach(node -> estimateOn(node, each.getKey(), estimate)));
-      changes.forEach(change -> matchOtherPool(change.key(), estimate));
+      changes.forEach(change -> matchOtherPool(change.key(), each.getKey(), estimate));
       guess(each.getKey(), estimate);
       changed |= estimate.users > 0 && !before.equals(estimate.summary());
     }
@@ -176,7 +183,7 @@ final class GpuEstimates {
     List<String> ofClass = evaluator == null ? null : selectorsByClass.get(ask.deviceClass());
     estimate.selectors = ofClass == null ? null : Stream.concat(ofClass.stream(), ask.selectors().stream()).toList();
     supply.nodesWithDevices().forEach(node -> estimateOn(node, ask, estimate));
-    supply.otherPools().forEach(key -> matchOtherPool(key, estimate));
+    supply.otherPools().forEach(key -> matchOtherPool(key, ask, estimate));
     guess(ask, estimate);
   }
 
@@ -185,16 +192,23 @@ final class GpuEstimates {
     estimate.guess = gpus ? BigDecimal.ONE : BigDecimal.ZERO;
   }
 
-  private void matchOtherPool(String key, Estimate estimate) {
-    List<String> selectors = estimate.selectors;
-    boolean hasMatch = selectors != null && supply.slicesOfOtherPool(key).stream().anyMatch(
-        slice -> Stream.ofNullable(slice.getDevices()).flatMap(List::stream)
-            .anyMatch(device -> selects(selectors, slice.getDriver(), device)));
+  private void matchOtherPool(String key, Ask ask, Estimate estimate) {
+    String driver = supply.slicesOfOtherPool(key).stream().map(ResourceSliceSpec::getDriver).findAny().orElse(null);
+    boolean hasMatch = driver != null && estimate.selectors != null
+        && devicesOfClass(ask.deviceClass(), key, driver).stream().anyMatch(device -> selects(ask.selectors(), driver, device));
     if (hasMatch) {
       estimate.otherPools.add(key);
     } else {
       estimate.otherPools.remove(key);
     }
+  }
+
+  /** The asks of a class share this pass over the pool, so a new ask evaluates nothing for the NICs of a cluster. */
+  private List<Device> devicesOfClass(String deviceClass, String otherPool, String driver) {
+    List<String> selectors = Objects.requireNonNull(selectorsByClass.get(deviceClass));
+    return otherDevices.computeIfAbsent(otherPool, unused -> new HashMap<>(2)).computeIfAbsent(deviceClass,
+        unused -> supply.slicesOfOtherPool(otherPool).stream().flatMap(slice -> Stream.ofNullable(slice.getDevices())).flatMap(List::stream)
+            .filter(device -> selects(selectors, driver, device)).toList());
   }
 
   private void estimateOn(String node, Ask ask, Estimate estimate) {

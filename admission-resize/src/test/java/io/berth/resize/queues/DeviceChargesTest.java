@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.DeviceCapacityBuilder;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -93,6 +94,19 @@ class DeviceChargesTest {
 
     accounting.remove(cards);
     assertThat(accounting.gpuUses(pending("p", "c"))).extracting(GpuUse::amount).containsExactly(1.0);
+  }
+
+  @Test
+  void aClaimOfAnotherSizeEvaluatesNoSelectorForTheDevicesOfOtherDrivers() {
+    List<String> asked = new ArrayList<>();
+    accounting.selectDevicesWith((selector, driver, device) -> asked.add(device.getName()) && device.getName().startsWith("gpu"));
+    put(deviceClass("gpu").edit().editSpec().addNewSelector().withNewCel("isGpu").endSelector().endSpec().build());
+    put(slice("n2", "nic-0", "nic-1").edit().editSpec().withDriver("nic.example.com").endSpec().build(), claimOfMemory("c", "20Gi"));
+    assertThat(asked).contains("nic-0", "nic-1");
+
+    asked.clear();
+    put(claimOfMemory("d", "40Gi"));
+    assertThat(asked).isEmpty();
   }
 
   @Test

@@ -178,6 +178,9 @@ final class JobNeeds {
     }
     QuotaStanding atBest = queues.standings().afterEvictions(first, queues.demandOf(uncharged), level -> units.stream()
         .map(unit -> unit.chargeByLevel().getOrDefault(level, QueueAmounts.ZERO)).reduce(QueueAmounts.ZERO, QueueAmounts::plus));
+    if (!atBest.ownsAnyLevel()) {
+      return kept;
+    }
     return queues.jobRoom().against(first, queue).filter(hold -> atBest.isOwnerAgainst(queues.standings().of(hold)))
         .map(hold -> queues.jobRoom().keptBy(hold, queue)).reduce(kept, QueueUsage::minus);
   }
