@@ -57,10 +57,11 @@ final class WinnerWait {
     if (awaitsNode(now)) {
       return;
     }
+    // In this order, a victim that begins to hang between the two steps is seen by both, instead of by neither.
+    Optional<Instant> overdue = reservation.present().map(room::hangsAt).min(Comparator.naturalOrder());
     if (reservation.blame.reportHangingVictim() && reservation.manager == Manager.POD) {
       handle.activator().activate(reservation.waitingWinners());
     }
-    Optional<Instant> overdue = reservation.present().map(room::hangsAt).min(Comparator.naturalOrder());
     if (overdue.isPresent()) {
       alarm.ringBy(overdue.get());
     } else if (reservation.expires() && neighbourHasVictims()) {

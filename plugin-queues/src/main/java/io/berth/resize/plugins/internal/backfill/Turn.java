@@ -517,7 +517,7 @@ final class Turn {
 
   /** Returns the next time at which a review is due without any event. That may have come while the last review was running. */
   Instant nextCheck(Instant reviewedAt) {
-    Stream<Instant> overdue = awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod)))
+    Stream<Instant> overdue = awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod, reviewedAt)))
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     Instant expiry = expiry();
     Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
