@@ -16,7 +16,8 @@ import javax.tools.ToolProvider;
  * Runs Error Prone and NullAway on many modules in one JVM. Takes the file {@code target/lint.classpath} of each.
  *
  * <p>The property {@code lint.unchanged} may name a list of files that have passed before. Of those, only the main sources are checked
- * again, and only by NullAway, whose findings depend on the signatures in other files.
+ * again, and only by NullAway, whose findings often depend on the signatures in other files. Few of Error Prone's do, and the weekly
+ * {@code scripts/lint --all} finds those. Run it too after a change of the checks.
  */
 final class Lint {
   private static final String ALL_CHECKS = "-Xep:InlineMeSuggester:OFF"; // it asks for an annotation, and so for a dependency

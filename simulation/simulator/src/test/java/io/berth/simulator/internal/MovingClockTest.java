@@ -17,7 +17,8 @@ class MovingClockTest {
 
   @Test
   void eachReadIsLaterWhileTheSimulationStandsStill() {
-    assertThat(Stream.generate(clock::now).limit(3)).containsExactly(start.plusNanos(1_000), start.plusNanos(2_000), start.plusNanos(3_000));
+    assertThat(Stream.generate(clock::now).limit(3)).containsExactly(start.plusNanos(1_000), start.plusNanos(2_000),
+        start.plusNanos(3_000));
     assertThat(time.now()).isEqualTo(start);
   }
 
