@@ -23,7 +23,11 @@ import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
+import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
+import io.berth.opsche.enforce.PlanObserver;
+import io.berth.opsche.solver.LocalSearch;
+import io.berth.opsche.solver.Solver;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
@@ -154,6 +158,25 @@ final class EvictionRulesPromisesScenarioTest {
         }).running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1"))
         .arrives(pod("large").cpu("4")).after(ofMinutes(1)).then(Remedy::evictedNothing)
         .when("the switch opens", Probe::open).after(ofMinutes(1)).then(stage -> assertThat(stage.pod("large")).isOn("n1")).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anEventWhileTheSolverRunsLeadsToANewSearch(Mode mode) {
+    List<Runnable> running = new ArrayList<>();
+    Solver slowOnce = (problem, work, stop) -> new LocalSearch().solve(problem, running.isEmpty() ? running::add : work, stop);
+    OpscheArgs args = OpscheArgs.builder().mode(mode).solverTimeout(ofMinutes(2)).build();
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict().inThisOrderOnly()
+        .using(Opsche.NAME, Opsche.factory(args, slowOnce, PlanObserver.NONE)).using(Probe.NAME, handle -> new Rules(handle) {
+          @Override
+          public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
+            return !pod.name().equals("web") || isOpen() ? List.of() : List.of(new PreemptionEligibility.NotEligible("closed", NAME));
+          }
+        }).running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1"))
+        .running(pod("other").cpu("1").ownerReference("apps/v1", "ReplicaSet", "other").on("n2"))
+        .arrives(pod("large").cpu("4")).after(ofMinutes(1)).then(stage -> assertThat(running).hasSize(1))
+        .when("the switch opens", Probe::open).when("the solver ends", stage -> running.get(0).run())
+        .after(ofMinutes(2)).then(stage -> assertThat(stage.pod("large")).isOn("n1")).run();
   }
 
   @ParameterizedTest

@@ -62,6 +62,8 @@ final class Launcher {
   private boolean metHeldRoom;
   /** The custom plugins that have stood in the way of a run, since the solved states were last forgotten. */
   private final Set<String> customRefusers = new TreeSet<>();
+  /** True if one of them has had an event during the present run, which may have read its data before. */
+  private boolean isRunOutdated;
   private int failures;
   private long resumeAt;
 
@@ -81,13 +83,15 @@ final class Launcher {
       }
     });
     RejectionKinds.of(handle).onCustomRefusal(plugin -> {
-      if (reading || enforcer.state() != PlanState.IDLE) {
-        customRefusers.add(plugin);
+      if ((reading || enforcer.state() != PlanState.IDLE) && customRefusers.add(plugin)) {
+        awaitCustomEvents();
       }
     });
     AwaitedEvents.of(handle).onHelpfulEvent(() -> {
-      if (!customRefusers.isEmpty()) {
+      if (!customRefusers.isEmpty() && enforcer.state() == PlanState.IDLE) {
         retryFrom(timers.now());
+      } else {
+        isRunOutdated |= !customRefusers.isEmpty();
       }
     });
     HeldRoom.of(handle).onGivenUp(hold -> {
@@ -96,6 +100,12 @@ final class Launcher {
         retryFrom(timers.now());
       }
     });
+  }
+
+  private void awaitCustomEvents() {
+    if (!customRefusers.isEmpty()) {
+      reader.pending().forEach(pod -> AwaitedEvents.of(handle).add(pod, customRefusers));
+    }
   }
 
   private void retryFrom(Instant time) {
@@ -178,6 +188,7 @@ final class Launcher {
   void launch(PlanSnapshot snapshot, PlanObserver progress) {
     long fingerprint = snapshot.fingerprint();
     metHeldRoom |= !HeldRoom.of(handle).isEmpty();
+    awaitCustomEvents();
     enforcer.start(snapshot, event -> {
       switch (event.state()) {
         case DONE -> {
@@ -189,8 +200,8 @@ final class Launcher {
         default -> {
         }
       }
-      if (event.state().isEnd() && !customRefusers.isEmpty()) {
-        reader.pending().forEach(pod -> AwaitedEvents.of(handle).add(pod, customRefusers));
+      if (event.state().isEnd()) {
+        followCustomEvents();
       }
       if (event.state() == PlanState.NO_PLAN) {
         new PlanRefusals(handle).noPlanIn(snapshot, moveLimit);
@@ -199,6 +210,14 @@ final class Launcher {
       }
       progress.changed(event);
     });
+  }
+
+  private void followCustomEvents() {
+    awaitCustomEvents();
+    if (isRunOutdated) {
+      isRunOutdated = false;
+      retryFrom(timers.now());
+    }
   }
 
   /** A pod whose nomination has failed is left out of the next snapshot, so the other pods need not wait. */

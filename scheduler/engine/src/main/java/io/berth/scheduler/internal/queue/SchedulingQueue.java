@@ -443,14 +443,15 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
     hints.interestIn(event).byProfile().forEach((profile, ofProfile) -> ofProfile.forEach(hint -> {
       Set<String> uids = refused.podsOf(hint.plugin());
       for (String uid : target == null ? List.copyOf(uids) : List.of(target.uid())) {
-        QueuedPod pod = uids.contains(uid) ? places.known.find(uid) : null;
+        QueuedPod inFlight = places.inFlight.find(uid); // a search for a plan may be running in its cycle
+        QueuedPod pod = !uids.contains(uid) ? null : inFlight != null ? inFlight : places.known.find(uid);
         QueuedPod retried = pod == null ? null : retriedFor(pod, hint.plugin());
         if (pod == null || retried == null || !pod.pod().schedulerName().equals(profile)
             || hintRunner.ask(hint, pod.pod(), event, change.before(), change.after()) != QueueingHint.QUEUE) {
           continue;
         }
         refused.noteHelpfulEvent();
-        if (!places.offers.takesCareOf(retried, hint.plugin(), change)) {
+        if (inFlight == null && !places.offers.takesCareOf(retried, hint.plugin(), change)) {
           places.offers.forget(retried.uid());
           if (places.pool.contains(retried)) {
             refused.remove(uid);
