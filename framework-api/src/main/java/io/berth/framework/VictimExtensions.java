@@ -82,8 +82,9 @@ public interface VictimExtensions extends Plugin {
 
   /**
    * Returns what a victim, or any pod that has left its node, has yet to release, such as {@code claim team/gpu}. A preemptor that does
-   * not fit waits until this is empty for its victims, without a time limit, unless it has lost its node for another reason. The resources
-   * of other pods count as coming free for four minutes. For your plugin, both hold in every profile and with any feature gates.
+   * not fit waits until this is empty for its victims, without a time limit, unless it has lost its node for another reason. A lack of
+   * devices or volumes is not taken for such a loss, since it may hide your plugin's rejection. The resources of other pods count as coming
+   * free for four minutes. For your plugin, both hold in every profile and with any feature gates.
    *
    * <p>Called when a pod of any scheduler ends, also after the plugin's event handlers, and then after changes of watched objects until it
    * is empty, so it must be quick. While a preemptor waits, it is also called every 30 s. An exception counts as an empty list.

@@ -79,7 +79,7 @@ final class ComingRelease {
         continue;
       }
       List<Release> releases = releasesOf(onNode.getValue(), ofAllPlugins);
-      if (mayHelpUntried(releases, pod, statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
+      if (mayHelpUntried(releases, pod, node.name(), statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
         room.unreleased().retryAtRelease(pod);
         return releases.stream().flatMap(release -> release.resources.stream()).distinct().toList();
       }
@@ -116,11 +116,15 @@ final class ComingRelease {
 
   /**
    * No dry run can free the resource of a custom plugin without {@code removePod}, so its rejection of the node is the only evidence. Only
-   * a new pod relies on that. Otherwise it would never preempt in a cluster where pods keep ending, and each releases too little.
+   * a new pod relies on that. Otherwise it would never preempt in a cluster where pods keep ending, and each releases too little. Each pod
+   * that keeps its nomination against this one is taken to need what one ended pod has left.
    */
-  private boolean mayHelpUntried(List<Release> releases, PodInfo pod, Status rejection) {
-    return releases.stream().anyMatch(release -> BuiltInPlugins.isCustom(release.plugin) && release.extensions() == null
-        && CustomReleases.mayHaveCaused(handle, release.plugin, rejection))
+  private boolean mayHelpUntried(List<Release> releases, PodInfo pod, String node, Status rejection) {
+    long untried = releases.stream().filter(release -> BuiltInPlugins.isCustom(release.plugin) && release.extensions() == null
+        && CustomReleases.mayHaveCaused(handle, release.plugin, rejection)).map(release -> release.pod.uid()).distinct().count();
+    long nominees = handle.nominator().nominatedPodsForNode(node).stream()
+        .filter(other -> !other.uid().equals(pod.uid()) && other.priority() >= pod.priority()).count();
+    return untried > nominees
         && PodAges.creationOf(pod.pod()).filter(created -> handle.timers().now().isBefore(created.plus(UnreleasedPods.COMING_FREE)))
             .isPresent();
   }

@@ -130,9 +130,10 @@ final class UnreleasedScenarioTest {
     wiped(scenario.after(ofMinutes(2))).then(remedy.startedAfterEvicting(remedy.pods())).run();
   }
 
-  @Test
-  void aSecondPreemptorDoesNotWaitForTheDiskThatTheFirstHasWon() {
-    evicted(Remedy.PREEMPTION, Disks.Style.COMPLETE::addTo).arrives(withDisk(pod("second").priority(90))).after(ofSeconds(1))
+  @ParameterizedTest
+  @EnumSource
+  void aSecondPreemptorDoesNotWaitForTheDiskThatTheFirstHasWon(Disks.Style style) {
+    evicted(Remedy.PREEMPTION, style::addTo).arrives(withDisk(pod("second").priority(90))).after(ofSeconds(1))
         .then(stage -> assertThat(Remedy.victims(stage)).hasSize(2)).run();
   }
 
@@ -181,9 +182,10 @@ final class UnreleasedScenarioTest {
         .after(ofMinutes(10)).then(stage -> assertThat(Remedy.victims(stage)).hasSize(2)).run();
   }
 
-  @Test
-  void aPreemptorWhoseCpusAHigherPriorityHasTakenEvictsElsewhere() {
-    evicted(Remedy.PREEMPTION, Disks.Style.COMPLETE::addTo).arrives(pod("higher").cpu("4").priority(99)).after(ofMinutes(10))
+  @ParameterizedTest
+  @EnumSource
+  void aPreemptorWhoseCpusAHigherPriorityHasTakenEvictsElsewhere(Disks.Style style) {
+    evicted(Remedy.PREEMPTION, style::addTo).arrives(pod("higher").cpu("4").priority(99)).after(ofMinutes(10))
         .then(stage -> assertThat(stage.pod("higher")).isScheduled()).then(stage -> assertThat(Remedy.victims(stage)).hasSize(2)).run();
   }
 

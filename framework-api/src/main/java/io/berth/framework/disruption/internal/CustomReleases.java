@@ -62,14 +62,14 @@ public final class CustomReleases {
 
   /**
    * Filter stops at the first rejection, so one for devices, volumes or another custom rule may hide the plugin's own. Any other shows that
-   * the room is lost, as to a higher priority, and the release would not bring it back. A plugin without a Filter may stand for any.
+   * the room is lost, as to a higher priority, and the release would not bring it back.
    */
   private static boolean isWorthWaitingFor(Handle handle, VictimExtensions plugin, Status rejection) {
     if (rejection.code() != Code.UNSCHEDULABLE) {
       return mayHaveCaused(handle, plugin, rejection);
     }
     RejectionKind kind = RejectionKinds.of(handle).kindOf(rejection);
-    return !filters(plugin) || kind == RejectionKind.UNKNOWN || kind == RejectionKind.DEVICES || kind == RejectionKind.VOLUMES;
+    return kind == RejectionKind.UNKNOWN || kind == RejectionKind.DEVICES || kind == RejectionKind.VOLUMES;
   }
 
   private static boolean filters(VictimExtensions plugin) {

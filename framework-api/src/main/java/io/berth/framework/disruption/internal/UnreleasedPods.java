@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UnreleasedPods {
   public static final Duration COMING_FREE = Duration.ofMinutes(4);
+  private static final Duration PAUSE_PER_HUNDRED_PODS = Duration.ofMillis(20);
 
   private final RoomTracker room;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
@@ -136,10 +137,13 @@ public final class UnreleasedPods {
     return profile.runner().unreleased(pod).isEmpty() && CustomReleases.unreleased(customPlugins, List.of(pod)).isEmpty();
   }
 
-  /** Reports a new object, or the change of a pod or a node. These release no claim, but may release the resource of a custom plugin. */
+  /**
+   * Reports a new object, or the change of a pod or a node. These release no claim, but may release the resource of a custom plugin. The
+   * review asks about every recorded pod, so a large record waits a little, and the events of a mass deletion share a review.
+   */
   public void otherObjectChanged() {
-    if (hasCustomPlugins()) {
-      objectChanged();
+    if (hasCustomPlugins() && !byUid.isEmpty()) {
+      reviewBy(room.handle().timers().now().plus(PAUSE_PER_HUNDRED_PODS.multipliedBy(byUid.size() / 100)));
     }
   }
 
