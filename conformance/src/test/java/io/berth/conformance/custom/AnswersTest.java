@@ -139,6 +139,14 @@ final class AnswersTest {
     assertThat(answer.guesses()).isEmpty();
   }
 
+  @Test
+  void aFileWithoutTheObjectThatExistingNodesHaveIsAGuess() throws IOException {
+    Path file = Files.writeString(folder.resolve("node.yaml"), nodeText("large"));
+
+    assertThat(withSlots(slots("n1", "pods: 2") + replicas(8)).nodesNeeded(file).guesses()).singleElement().asString()
+        .contains("NodeSlots n1", "no such object for node large");
+  }
+
   @ParameterizedTest
   @CsvSource({"n1, the fields of the copies still name node n1", "other, new nodes get no copy"})
   void anObjectThatNamesTheNodeInAFieldIsAGuess(String name, String guess) {

@@ -8,6 +8,7 @@ import io.berth.app.workload.internal.Fields;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The objects in which custom plugins read about a node, such as its NodeResourceTopology. One that has the node's name is copied with the
  * node. Berth does not know their fields, so it reports a guess wherever a new node's objects may differ from those copies.
  */
-final class CustomNodeObjects {
+public final class CustomNodeObjects {
   private CustomNodeObjects() {}
 
   /** Returns those of the objects that have one of the kinds and the node's name. */
@@ -45,6 +46,14 @@ final class CustomNodeObjects {
       }
     }
     return named;
+  }
+
+  /** Reports each kind of which the cluster's nodes have objects, while a template from a file has none. */
+  public static void warnOfMissing(NodeTemplate template, InMemoryCluster cluster, List<ResourceKind<?>> kinds, Problems problems) {
+    String what = "describes an existing node, but the file has no such object for node " + template.node().getMetadata().getName();
+    kinds.stream().filter(kind -> template.local().stream().noneMatch(kind::describes)).forEach(kind -> cluster.list(kind).stream()
+        .filter(object -> cluster.node(object.getMetadata().getName()) != null).findFirst()
+        .ifPresent(object -> guess(object, what, "add one to the file, with the Node's name", problems)));
   }
 
   private static Map<Object, @Nullable Object> withoutMetadata(HasMetadata object) {

@@ -17,6 +17,7 @@ import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
+import io.berth.whatif.internal.input.CustomNodeObjects;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.ControllerReport;
@@ -204,7 +205,11 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
         Stream.of(ResourceKind.RESOURCE_SLICES, VolumeKinds.CSI_NODES, VolumeKinds.CAPACITIES, VolumeKinds.VOLUMES, ResourceKind.PODS);
     Stream<HasMetadata> existing = Stream.concat(builtIn, custom.stream()).flatMap(kind -> cluster.list(kind).stream());
     Node node = inquiry.single(nodes.toList(), "--nodes-needed " + name, "node");
-    return NodeTemplate.of(node, file.isEmpty() ? existing.toList() : file, custom, inquiry.problems());
+    NodeTemplate template = NodeTemplate.of(node, file.isEmpty() ? existing.toList() : file, custom, inquiry.problems());
+    if (name.isFile()) {
+      CustomNodeObjects.warnOfMissing(template, cluster, custom, inquiry.problems());
+    }
+    return template;
   }
 
   /** Counts also the pods that are gone again, since a rollout deletes an old pod for each new one that gets a node. */
