@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -194,7 +195,9 @@ public final class ExtenderFilter implements PreEnqueuePlugin, FilterPlugin, Enq
     if (response.statusCode() != 200) {
       throw new IOException("HTTP " + response.statusCode());
     }
-    Map<?, ?> result = json.unmarshal(response.body(), Map.class);
+    Map<String, Object> result = new TreeMap<>(String.CASE_INSENSITIVE_ORDER); // as Go reads JSON
+    Map<?, ?> body = json.unmarshal(response.body(), Map.class);
+    body.forEach((key, value) -> result.put(String.valueOf(key), value));
     if (result.get("Error") instanceof String error && !error.isEmpty()) {
       throw new IOException(error);
     }

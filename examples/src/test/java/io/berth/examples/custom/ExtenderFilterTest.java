@@ -61,6 +61,7 @@ final class ExtenderFilterTest {
       respond(exchange, json.asJson(Map.of("NodeNames", nodes, "Error", "")));
     });
     server.createContext("/error", exchange -> respond(exchange, "{\"NodeNames\": null, \"Error\": \"no database\"}"));
+    server.createContext("/lower", exchange -> respond(exchange, "{\"nodenames\": [\"n2\"]}"));
     server.createContext("/endless", exchange -> exchange.sendResponseHeaders(200, 0));
     server.start();
   }
@@ -142,6 +143,11 @@ final class ExtenderFilterTest {
   void aFailedCallKeepsThePodWaitingUnlessTheExtenderIsIgnorable(String path, String reason) {
     twoNodes(extender(path, false)).arrives(managed("a")).then(stage -> assertThat(stage.pod("a")).isPendingBecause(reason)).run();
     twoNodes(extender(path, true)).arrives(managed("a")).then(stage -> assertThat(stage.pod("a")).isScheduled()).run();
+  }
+
+  @Test
+  void theKeysOfAnAnswerMayHaveAnyCase() {
+    twoNodes(extender("/lower", false)).arrives(managed("a")).then(stage -> assertThat(stage.pod("a")).isOn("n2")).run();
   }
 
   @Test
