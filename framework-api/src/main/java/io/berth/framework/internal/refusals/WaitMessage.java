@@ -105,7 +105,7 @@ public enum WaitMessage {
   FILTERED_FOR_NOW(RefusalKind.FILTERED,
       "A scheduling rule keeps the job off the nodes.",
       "It waits until that rule allows a node, as it may when other pods end.",
-      "The job is rejected by %s, for the reason that follows; you can wait for pods to end."),
+      "The job is rejected by %s, for the reason that follows; you can wait for pods to end, or ask an administrator."),
   FILTERED_WITHOUT_VICTIMS(RefusalKind.FILTERED,
       "Evicting other queues' jobs would not help. Queue %s cannot reclaim its %s, because %s.",
       "The job waits until that reason no longer holds.",
@@ -113,7 +113,7 @@ public enum WaitMessage {
   FILTERED_FOR_NOW_WITHOUT_VICTIMS(RefusalKind.FILTERED,
       "Evicting other queues' jobs would not help. Queue %s cannot reclaim its %s, because %s.",
       "The job waits until that reason no longer holds.",
-      "You can wait for pods to end."),
+      "You can wait for pods to end, or ask an administrator."),
 
   // Its queue is at its limit or above its share.
   AT_LIMIT(RefusalKind.QUEUE_LIMIT,
