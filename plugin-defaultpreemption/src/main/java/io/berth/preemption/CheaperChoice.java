@@ -6,8 +6,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.Loss;
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.EvictionHarm;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.model.PodInfo;
@@ -62,7 +62,7 @@ final class CheaperChoice {
   }
 
   Choice improve(Choice first) {
-    List<VictimUnit> enough = Prefixes.shortest(cheapestFirst, units -> search.choose(uidsOf(units)) != null);
+    List<VictimUnit> enough = VictimPrefixSearch.shortest(cheapestFirst, units -> search.choose(uidsOf(units)) != null);
     Choice best = enough == null ? first : cheaper(first, search.choose(uidsOf(enough)));
     List<VictimUnit> victims = victimsOf(best);
     int last = Math.max(0, victims.size() - MOST_PLACEMENTS / first.placed().size());
@@ -117,7 +117,7 @@ final class CheaperChoice {
     for (VictimUnit unit : units) {
       for (PodInfo pod : unit.pods()) {
         int violations = counted.add(pod.uid()) && breaksBudget.test(pod) ? 1 : 0;
-        price = price.plus(new VictimPrice(violations, rules.rankOf(pod).priority(), new Loss(0, 0, unit.effect())));
+        price = price.plus(new VictimPrice(violations, rules.rankOf(pod).priority(), new EvictionHarm(0, 0, unit.effect())));
       }
     }
     return price;

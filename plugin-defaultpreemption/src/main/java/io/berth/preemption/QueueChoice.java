@@ -9,7 +9,7 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.internal.RejectionKind;
@@ -95,7 +95,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
   private Candidate asCandidate(QueueVictims.Found found) {
     String node = found.placed().get(0).nodeName();
     List<PodInfo> leaving = leavingByNode.getOrDefault(node, List.of());
-    List<PodInfo> victims = Prefixes.spareEach(leaving, withLeaving(node, found.victims()), gone -> fitsWithout(node, gone));
+    List<PodInfo> victims = VictimPrefixSearch.spareEach(leaving, withLeaving(node, found.victims()), gone -> fitsWithout(node, gone));
     DisruptionBudgets.Account account = budgets.open(DisruptionBudgets.Purpose.PREEMPTION);
     int violations = (int) found.victims().stream().filter(pod -> account.take(pod) != null).count();
     return new Candidate(node, victims.stream().sorted(attempt::compareImportance).toList(), violations);

@@ -116,7 +116,7 @@ final class ReplacingControllers {
       pins.addAll(Pods.showsResize(pod) ? List.of(Pin.RESIZED) : List.of());
       return new Prediction(pod, owner, pod.withNodeName(""), List.copyOf(pins));
     }
-    var template = new Template(pod, given, isUnchanged(owner, pod));
+    var template = new ReplacementPredictor(pod, given, isUnchanged(owner, pod));
     PodInfo replacement = template.replacement(formula, runtimeClass);
     Optional.ofNullable(template.pin()).ifPresent(pins::add);
     Pods.volumePins(replacement).stream().filter(Pin.VOLUME_CLAIM::equals).forEach(pins::add);

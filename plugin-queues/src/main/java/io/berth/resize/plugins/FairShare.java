@@ -48,7 +48,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.backfill.OptionalQueues;
+import io.berth.resize.plugins.internal.backfill.BackfillQueueView;
 import io.berth.resize.plugins.internal.reasons.HoldMessages;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.reclaim.FairShareArgs;
@@ -115,7 +115,7 @@ public final class FairShare
     if (!shared.args.equals(args)) {
       throw new IllegalArgumentException("all profiles share the queues, so give " + NAME + " the same arguments in each");
     }
-    OptionalQueues.of(handle).use(shared);
+    BackfillQueueView.of(handle).use(shared);
     shared.profiles.put(handle.profileName(), handle);
   }
 

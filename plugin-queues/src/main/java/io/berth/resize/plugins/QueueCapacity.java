@@ -50,7 +50,7 @@ import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.RelevantChange;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.backfill.OptionalQueues;
+import io.berth.resize.plugins.internal.backfill.BackfillQueueView;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.HeldPods;
@@ -154,7 +154,7 @@ public final class QueueCapacity
   private QueueCapacity(Handle handle, Factory args) {
     queues = SchedulerQueues.of(handle);
     limits = Limits.of(handle);
-    OptionalQueues.of(handle).use(queues, limits);
+    BackfillQueueView.of(handle).use(queues, limits);
     EmptyCluster.of(handle).use(queues);
     PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf, limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);

@@ -34,7 +34,7 @@ final class EvictionRun {
   private final OpenReservation reservation;
   private final Handle handle;
   private final RoomRequest request;
-  private final Manager manager;
+  private final ManagedBy managedBy;
   private final Evictor evictor;
   private final Deque<List<Entry>> waves = new ArrayDeque<>();
   private final List<Entry> entries = new ArrayList<>();
@@ -66,13 +66,13 @@ final class EvictionRun {
     this.reservation = reservation;
     this.handle = handle;
     this.request = reservation.request();
-    this.manager = reservation.manager;
+    this.managedBy = reservation.managedBy;
     this.evictor = new Evictor(handle, request.plugin());
     for (int i = 0; i < units.size(); i++) {
       List<Entry> unit = new ArrayList<>();
       units.get(i).forEach(victim -> unit.add(new Entry(victim, unit)));
       entries.addAll(unit);
-      if (i == 0 || manager == Manager.PLUGIN || (manager == Manager.POD && i == units.size() - 1)) {
+      if (i == 0 || managedBy == ManagedBy.PLUGIN || (managedBy == ManagedBy.POD && i == units.size() - 1)) {
         waves.add(new ArrayList<>());
       }
       waves.getLast().addAll(unit);
@@ -106,7 +106,7 @@ final class EvictionRun {
   private void attempt(List<Entry> wave) {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (Entry entry : wave) {
-      if (manager != Manager.POD && RoomTracker.isGoing(handle, entry.victim.pod())) {
+      if (managedBy != ManagedBy.POD && RoomTracker.isGoing(handle, entry.victim.pod())) {
         answered(entry, new Eviction.AlreadyGone());
       } else if (isWanted(entry)) {
         entry.attempts++;
@@ -125,7 +125,7 @@ final class EvictionRun {
 
   /** A preemption's victims are all evicted, as upstream, even if the preemptor has gone meanwhile. */
   private boolean isWanted(Entry entry) {
-    if ((manager != Manager.POD || entry.attempts > 0) && handle.planning().isClosed()) {
+    if ((managedBy != ManagedBy.POD || entry.attempts > 0) && handle.planning().isClosed()) {
       return false;
     }
     if (entry.completesGroup()) {
@@ -134,12 +134,12 @@ final class EvictionRun {
     if (reservation.isOpen() && !entry.isCalledOff) {
       reservation.notify(listener -> listener.evicting(reservation, entry.victim));
     }
-    return manager == Manager.POD || (reservation.needsRoom() && !entry.isCalledOff);
+    return managedBy == ManagedBy.POD || (reservation.needsRoom() && !entry.isCalledOff);
   }
 
   private void answered(Entry entry, Eviction answer) {
     PodInfo pod = entry.victim.pod();
-    boolean leavesAnyway = answer instanceof Eviction.Refused && manager != Manager.POD && RoomTracker.isGoing(handle, pod);
+    boolean leavesAnyway = answer instanceof Eviction.Refused && managedBy != ManagedBy.POD && RoomTracker.isGoing(handle, pod);
     Eviction outcome = leavesAnyway ? new Eviction.AlreadyGone() : answer;
     entry.outcome = outcome;
     if (outcome instanceof Eviction.Refused refused) {
@@ -170,14 +170,14 @@ final class EvictionRun {
     if (!(entry.outcome instanceof Eviction.Refused refused)) {
       return false;
     }
-    if (manager == Manager.PLUGIN && refused.throttled() && reservation.isOpen()) {
+    if (managedBy == ManagedBy.PLUGIN && refused.throttled() && reservation.isOpen()) {
       return true;
     }
-    return entry.attempts < ATTEMPTS && (manager == Manager.SERVICE || entry.completesGroup());
+    return entry.attempts < ATTEMPTS && (managedBy == ManagedBy.SERVICE || entry.completesGroup());
   }
 
   private Duration pause(Entry entry) {
-    Duration own = manager == Manager.PLUGIN && !entry.completesGroup()
+    Duration own = managedBy == ManagedBy.PLUGIN && !entry.completesGroup()
         ? SHORTEST_PAUSE
         : Duration.ofSeconds(1L << (Math.min(entry.attempts, ATTEMPTS) - 1));
     return Collections.max(List.of(own, retryAfter(entry)));

@@ -56,7 +56,7 @@ public final class FurtherLosses {
       return List.of();
     }
     return pending.stream().flatMap(pod -> Stream.ofNullable(room.slotOf(pod))).map(slot -> slot.reservation).distinct()
-        .filter(request -> request.manager != Manager.PLUGIN).toList();
+        .filter(request -> request.managedBy != ManagedBy.PLUGIN).toList();
   }
 
   private void endAfterLoss(OpenReservation request, IndexedGroup gang) {
@@ -71,7 +71,7 @@ public final class FurtherLosses {
     for (OpenReservation.Slot slot : room.slotsOn(pod.nodeName())) {
       OpenReservation request = slot.reservation;
       boolean mayBeDisplaced = request.expires() && !request.isExclusive() && request.request().isAllOrNothing();
-      if (mayBeDisplaced && pod.priority() > slot.pod().priority() && request.blame.isNewNeighbour(pod) && contested.add(request)) {
+      if (mayBeDisplaced && pod.priority() > slot.pod().priority() && request.futility.isNewNeighbour(pod) && contested.add(request)) {
         room.handle().schedulingExecutor().execute(() -> {
           contested.remove(request);
           endIfDisplaced(request);

@@ -316,7 +316,7 @@ public final class HeldRoom {
    */
   public boolean appliesOnOwnNode(JobRoom job, PodInfo winner) {
     OpenReservation.Slot slot = job.isForReplicas() ? room.slotOf(winner) : null;
-    return slot != null && slot.reservation.manager == Manager.SERVICE
+    return slot != null && slot.reservation.managedBy == ManagedBy.SERVICE
         && (!hasVictims(slot.reservation.request()) || room.isBeingNominated(slot) || !slot.reservation.awaited().isEmpty());
   }
 
@@ -382,7 +382,7 @@ public final class HeldRoom {
    */
   public void retryAfterFirmHolds(PodInfo pod) {
     Stream.concat(exclusive.stream(), raised.stream())
-        .filter(slot -> slot.reservation.manager == Manager.PLUGIN || slot.pod().priority() < pod.priority())
+        .filter(slot -> slot.reservation.managedBy == ManagedBy.PLUGIN || slot.pod().priority() < pod.priority())
         .filter(slot -> excludes(slot, pod, false))
         .forEach(slot -> slot.retryLater(pod));
   }

@@ -44,9 +44,9 @@ final class OpenReservation implements Reservation {
   /** The pods that only this reservation keeps off a node, to be retried when room is released. */
   private final Map<String, PodInfo> excluded = new LinkedHashMap<>();
   final EvictionRun run;
-  final Manager manager;
+  final ManagedBy managedBy;
   final AwayNodes awayNodes;
-  final Blame blame;
+  final FutileEvictionCheck futility;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
   /** The position in the order of opening. */
@@ -112,7 +112,7 @@ final class OpenReservation implements Reservation {
 
     @Override
     public boolean isOfSinglePreemptor() {
-      return reservation.manager == Manager.POD;
+      return reservation.managedBy == ManagedBy.POD;
     }
 
     @Override
@@ -126,8 +126,8 @@ final class OpenReservation implements Reservation {
     }
   }
 
-  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, Manager manager, long number) {
-    this.manager = manager;
+  OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, ManagedBy managedBy, long number) {
+    this.managedBy = managedBy;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
     this.room = room;
     this.request = request;
@@ -135,7 +135,7 @@ final class OpenReservation implements Reservation {
     this.handle = handle;
     this.alarm = new Alarm(handle, this::review);
     this.awayNodes = new AwayNodes(room, this, handle);
-    this.blame = new Blame(room, this, handle);
+    this.futility = new FutileEvictionCheck(room, this, handle);
     this.wait = new WinnerWait(room, this, handle, alarm);
     this.number = number;
     this.since = handle.timers().now();
@@ -153,7 +153,7 @@ final class OpenReservation implements Reservation {
 
   @Override
   public boolean expires() {
-    return manager == Manager.SERVICE;
+    return managedBy == ManagedBy.SERVICE;
   }
 
   Collection<Slot> slots() {
@@ -207,7 +207,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether further evictions serve a winner. A plan goes on for the sake of its order. */
   boolean needsRoom() {
-    return isOpen() && (manager == Manager.PLUGIN || slots.values().stream().anyMatch(this::isWaiting));
+    return isOpen() && (managedBy == ManagedBy.PLUGIN || slots.values().stream().anyMatch(this::isWaiting));
   }
 
   boolean isWaiting(Slot slot) {
@@ -228,7 +228,7 @@ final class OpenReservation implements Reservation {
   }
 
   boolean awaitsAwayNodes() {
-    return blame.hasBrake() && !followsUpstream();
+    return futility.hasBrake() && !followsUpstream();
   }
 
   void nodeChanged(Slot slot) {
@@ -241,9 +241,9 @@ final class OpenReservation implements Reservation {
   /** A preemptor chooses again in its next cycle. A gang that has evicted keeps its other places meanwhile. */
   void loseNode(AwayNodes.Absence absence) {
     String why = "node " + absence.slot().placement.node() + " cannot take the pod any more: " + absence.cause();
-    if (manager == Manager.POD) {
-      if (!blame.isExcused()) {
-        blame.excuse();
+    if (managedBy == ManagedBy.POD) {
+      if (!futility.isExcused()) {
+        futility.excuse();
         handle.activator().activate(waitingWinners());
       }
     } else if (request.isAllOrNothing()) {
@@ -312,7 +312,7 @@ final class OpenReservation implements Reservation {
   Stream<PodInfo> present() {
     Instant now = handle.timers().now();
     return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-        .filter(pod -> room.isVictim(pod) && (manager == Manager.PLUGIN || room.hangsAt(pod).isAfter(now)));
+        .filter(pod -> room.isVictim(pod) && (managedBy == ManagedBy.PLUGIN || room.hangsAt(pod).isAfter(now)));
   }
 
   @Override
@@ -337,7 +337,7 @@ final class OpenReservation implements Reservation {
     }
     slot.pinned = false;
     Status status = handle.planning().nominate(pod, slot.placement.node(), leavingFrom(slot));
-    slot.pinned = manager != Manager.POD && status.isSuccess();
+    slot.pinned = managedBy != ManagedBy.POD && status.isSuccess();
     slot.wasAssumed = false;
     if (status.isError()) {
       SearchFailures.of(handle).nominationFailed(pod, status.message());
@@ -366,7 +366,7 @@ final class OpenReservation implements Reservation {
 
   private void withdraw(Slot slot) {
     slot.pinned = false;
-    if (manager != Manager.POD && !slot.placement.standIn() && !slot.isResize()) {
+    if (managedBy != ManagedBy.POD && !slot.placement.standIn() && !slot.isResize()) {
       List<PodInfo> staying = leavingFrom(slot).stream().filter(pod -> !room.victims.hasLeft(pod)).toList();
       handle.planning().withdraw(slot.pod(), slot.placement.node(), staying);
     }
@@ -388,8 +388,8 @@ final class OpenReservation implements Reservation {
   @Override
   public void abandon(String why) {
     if (isOpen()) {
-      if (manager == Manager.PLUGIN) {
-        blame.reportHangingVictim();
+      if (managedBy == ManagedBy.PLUGIN) {
+        futility.reportHangingVictim();
       }
       reason = why;
       end = State.ABANDONED;
@@ -400,8 +400,8 @@ final class OpenReservation implements Reservation {
 
   private void remove(Slot slot, String boundTo) {
     if (boundTo.isEmpty()) {
-      blame.reportFailedBindings(slot);
-      blame.reportUnlessExcused(reason);
+      futility.reportFailedBindings(slot);
+      futility.reportUnlessExcused(reason);
     } else if (slot.isResize()) {
       room.winnerBrake.started(slot.current);
     }
@@ -450,7 +450,7 @@ final class OpenReservation implements Reservation {
     room.victims.evicted(pod, this, outcome instanceof Eviction.InMemory);
     Slot own = room.slotOf(pod);
     if (own != null && own.reservation.expires()) {
-      own.reservation.blame.excuse();
+      own.reservation.futility.excuse();
       own.reservation.release(pod, "pod " + pod.key() + " was evicted itself");
     }
     if (!(outcome instanceof Eviction.AlreadyGone)) {
@@ -477,7 +477,7 @@ final class OpenReservation implements Reservation {
   private void spare(Map<RoomRequest.Victim, String> failures) {
     failures.forEach((victim, failure) -> room.victims.remove(victim.pod(), this));
     List<PodInfo> pods = failures.keySet().stream().map(RoomRequest.Victim::pod).toList();
-    for (RoomRequest.Placement winner : manager == Manager.POD ? request.placements() : placements()) {
+    for (RoomRequest.Placement winner : managedBy == ManagedBy.POD ? request.placements() : placements()) {
       if (!pods.isEmpty() && winner.pod().nodeName().isEmpty() && !winner.standIn()) {
         handle.runner().runNominationExtensionsVictimsSpared(winner.pod(), winner.node(), pods);
       }
@@ -495,11 +495,11 @@ final class OpenReservation implements Reservation {
     waitingWinners().stream().limit(1).filter(winner -> !followsUpstream()).forEach(
         winner -> handle.eventRecorder().event(winner, null,
             EventNote.warning("FailedEviction", "Evicting", cause, winner.schedulerName())));
-    if (manager == Manager.POD) {
+    if (managedBy == ManagedBy.POD) {
       return;
     }
     if (leaving.values().stream().anyMatch(pod -> evicts(pod) && room.victims.hasLeft(pod)) && hasEvicted) {
-      blame.reportInVain(cause);
+      futility.reportInVain(cause);
     } else if (expires()) {
       room.winnerBrake.refused(waitingWinners(), cause);
     }
@@ -507,7 +507,7 @@ final class OpenReservation implements Reservation {
   }
 
   boolean followsUpstream() {
-    return manager == Manager.POD && room.followsUpstream(request.placements().get(0).pod());
+    return managedBy == ManagedBy.POD && room.followsUpstream(request.placements().get(0).pod());
   }
 
   /** Reviews in a task of its own, because changes are reported while the queue or the cache is changing. */
@@ -526,7 +526,7 @@ final class OpenReservation implements Reservation {
       }
     }
     endIfEmpty();
-    if (isOpen() && run.isOver() && manager != Manager.PLUGIN && !followsUpstream() && !handle.planning().isClosed()) {
+    if (isOpen() && run.isOver() && managedBy != ManagedBy.PLUGIN && !followsUpstream() && !handle.planning().isClosed()) {
       wait.review(handle.timers().now());
     }
   }
@@ -535,7 +535,7 @@ final class OpenReservation implements Reservation {
     if (pod != null && (slot.isResize() ? !pod.terminating() && !ResizeEvaluation.isPending(pod) : !pod.nodeName().isEmpty())) {
       remove(slot, pod.nodeName());
     } else if (pod == null || pod.terminating()) {
-      if (manager != Manager.PLUGIN) { // a plan may give the room to another replacement
+      if (managedBy != ManagedBy.PLUGIN) { // a plan may give the room to another replacement
         room.brake.excuse(this);
         release(slot.pod(), "pod " + slot.pod().key() + " was deleted");
       }
@@ -543,7 +543,7 @@ final class OpenReservation implements Reservation {
       slot.attempted = false;
       if (slot.pinned && slot.wasAssumed && !handle.planning().isClosed()) {
         nominate(pod);
-      } else if (manager == Manager.POD && hasLostRoom(slot)) {
+      } else if (managedBy == ManagedBy.POD && hasLostRoom(slot)) {
         abandon("pod " + pod.key() + (slot.isResize() ? " still has no room" : " has lost its nomination"));
       }
     }

@@ -69,7 +69,7 @@ public final class RoomTracker implements RoomService {
   private final HeldRoom held = new HeldRoom(this);
   final LeavingPods victims = new LeavingPods(this::handle);
   final NomineeOrder nomineeOrder = new NomineeOrder(this);
-  final Brake brake;
+  final VictimBrake brake;
   final WinnerBrake winnerBrake;
   final List<KeptPlaces> keptPlaces = new ArrayList<>();
   private boolean followsRefusals;
@@ -89,7 +89,7 @@ public final class RoomTracker implements RoomService {
   public RoomTracker(Function<String, Handle> profiles, Predicate<String> placedUids, StoredState state) {
     this.profiles = profiles;
     this.placedUids = placedUids;
-    brake = new Brake(this, state);
+    brake = new VictimBrake(this, state);
     winnerBrake = new WinnerBrake(this, state);
     listeners.add(brake);
     listeners.add(new OwnerEvents(this));
@@ -219,7 +219,7 @@ public final class RoomTracker implements RoomService {
     }
     return protectionIn(request)
         .<Opening>map(why -> new Opening.Refused(Status.unschedulable(why), null))
-        .orElseGet(() -> open(request, listener, Manager.of(request)));
+        .orElseGet(() -> open(request, listener, ManagedBy.of(request)));
   }
 
   /** Returns why the victim rules protect one of the request's victims from all its winners. */
@@ -227,7 +227,7 @@ public final class RoomTracker implements RoomService {
     return request.victims().stream().flatMap(victim -> PluginRules.protection(this, victim, request).stream()).findFirst();
   }
 
-  Opening open(RoomRequest request, RoomListener listener, Manager manager) {
+  Opening open(RoomRequest request, RoomListener listener, ManagedBy managedBy) {
     for (RoomRequest.Placement placement : request.placements()) {
       if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
@@ -248,10 +248,10 @@ public final class RoomTracker implements RoomService {
     RoomRequest.Placement first = request.placements().get(0);
     Handle handle = profiles.apply(first.pod().schedulerName());
     long number = numberAfter(request.cause().isPreemption() ? nomineeOrder.resumedWaitOf(first.pod()) : null, first.node());
-    var reservation = new OpenReservation(this, request, listener, handle, manager, number);
+    var reservation = new OpenReservation(this, request, listener, handle, managedBy, number);
     Snapshot snapshot = handle.planning().currentSnapshot();
-    reservation.blame.noteNeighbours(snapshot);
-    if (manager == Manager.SERVICE) {
+    reservation.futility.noteNeighbours(snapshot);
+    if (managedBy == ManagedBy.SERVICE) {
       request.placements().stream().flatMap(placement -> Stream.ofNullable(snapshot.node(placement.node())))
           .flatMap(node -> node.pods().stream()).filter(this::isLeaving).forEach(reservation::alsoAwait);
     }
@@ -302,7 +302,7 @@ public final class RoomTracker implements RoomService {
     }
     OpenReservation.Slot earlier = slotOf(pod);
     if (earlier != null && !pods.isEmpty()) {
-      earlier.reservation.blame.reportUnlessExcused("it had to evict again");
+      earlier.reservation.futility.reportUnlessExcused("it had to evict again");
     }
     if (!pods.isEmpty() && winnerBrake.mayPreempt(pod) instanceof PreemptionEligibility.NotEligible stopped) {
       return Status.unschedulable(stopped.reason());
@@ -319,8 +319,8 @@ public final class RoomTracker implements RoomService {
     }
     supersede(pod);
     // The search has ignored later requests on the pod's node, so the pod stays ahead of them.
-    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, Manager.POD, numberAfter(earlier, node));
-    reservation.blame.noteNeighbours(handle.snapshot());
+    var reservation = new OpenReservation(this, request, NO_LISTENER, handle, ManagedBy.POD, numberAfter(earlier, node));
+    reservation.futility.noteNeighbours(handle.snapshot());
     reservation.slots().forEach(held::add);
     if (!reservation.run.isOver()) {
       preemptors.begin(handle, reservation);
@@ -421,7 +421,7 @@ public final class RoomTracker implements RoomService {
   void supersede(PodInfo pod) {
     OpenReservation.Slot earlier = held.slotOf(pod.uid());
     if (earlier != null) {
-      earlier.reservation.blame.excuse(); // a preemptor that evicts again has been counted
+      earlier.reservation.futility.excuse(); // a preemptor that evicts again has been counted
       earlier.reservation.release(pod, "pod " + pod.key() + " has made another request");
     }
   }
@@ -478,7 +478,7 @@ public final class RoomTracker implements RoomService {
   /** Returns whether the pod has room that no other search may replace. */
   public boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
-    return slot != null && slot.reservation.manager != Manager.POD;
+    return slot != null && slot.reservation.managedBy != ManagedBy.POD;
   }
 
   /** Returns whether the pod is being nominated for a new request of a search outside its cycle. No pod has been evicted for it yet. */
@@ -659,8 +659,8 @@ public final class RoomTracker implements RoomService {
   /** Ends a request whose room a job with a better right needs. That does not count for the brake. */
   public void revoke(Reservation reservation, String why) {
     var own = (OpenReservation) reservation;
-    List<RoomRequest.Placement> nominatedByCycles = own.manager == Manager.POD ? own.placements() : List.of();
-    own.blame.excuse();
+    List<RoomRequest.Placement> nominatedByCycles = own.managedBy == ManagedBy.POD ? own.placements() : List.of();
+    own.futility.excuse();
     own.abandon(why);
     for (RoomRequest.Placement preemptor : nominatedByCycles) {
       profileOf(preemptor.pod().schedulerName()).planning().withdraw(preemptor.pod(), preemptor.node(), List.of());

@@ -113,7 +113,7 @@ public final class Takeover {
         RoomRequest.Builder request = RoomRequest.builder(NAME, EvictionCause.PREEMPTION).resumed().allOrNothing(job.size() > 1);
         job.forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
         awaited.forEach(request::await);
-        room.open(request.build(), RoomTracker.NO_LISTENER, Manager.SERVICE);
+        room.open(request.build(), RoomTracker.NO_LISTENER, ManagedBy.SERVICE);
       }
     }
   }
@@ -177,7 +177,7 @@ public final class Takeover {
     boolean kept =
         fits && (evictedByService || gangWaits || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);
-    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? Manager.SERVICE : Manager.POD);
+    room.open(request.build(), RoomTracker.NO_LISTENER, kept ? ManagedBy.SERVICE : ManagedBy.POD);
     if (!fits) {
       rest.stream().flatMap(nominee -> Stream.ofNullable(room.slotOf(nominee.pod))).forEach(slot -> slot.isOverbooked = true);
     }

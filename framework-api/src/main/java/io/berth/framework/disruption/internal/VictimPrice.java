@@ -7,8 +7,8 @@ import java.util.Comparator;
  *
  * @param lastResorts the number of pods that break a disruption budget, or that the policy takes only if there is no other way
  */
-public record VictimPrice(int lastResorts, int highestPriority, Loss loss) implements Comparable<VictimPrice> {
-  public static final VictimPrice FREE = new VictimPrice(0, Integer.MIN_VALUE, Loss.NONE);
+public record VictimPrice(int lastResorts, int highestPriority, EvictionHarm loss) implements Comparable<VictimPrice> {
+  public static final VictimPrice FREE = new VictimPrice(0, Integer.MIN_VALUE, EvictionHarm.NONE);
 
   private static final Comparator<VictimPrice> ORDER =
       Comparator.comparingInt(VictimPrice::lastResorts).thenComparingInt(VictimPrice::highestPriority).thenComparing(VictimPrice::loss);
@@ -17,7 +17,7 @@ public record VictimPrice(int lastResorts, int highestPriority, Loss loss) imple
     return new VictimPrice(lastResorts + other.lastResorts, Math.max(highestPriority, other.highestPriority), loss.plus(other.loss));
   }
 
-  public VictimPrice withLoss(Loss other) {
+  public VictimPrice withLoss(EvictionHarm other) {
     return new VictimPrice(lastResorts, highestPriority, other);
   }
 

@@ -22,10 +22,10 @@ import java.util.Set;
  *
  * @param group the job of the pods
  */
-public record VictimUnit(VictimGroup group, List<PodInfo> pods, Loss.Effect effect) {
+public record VictimUnit(VictimGroup group, List<PodInfo> pods, EvictionHarm.Effect effect) {
   /** Returns the unit of a pod that is a job by itself. */
   public static VictimUnit of(PodInfo pod) {
-    return new VictimUnit(new VictimGroup(pod.key(), List.of(pod), 1, 0), List.of(pod), Loss.Effect.ENDS_JOB);
+    return new VictimUnit(new VictimGroup(pod.key(), List.of(pod), 1, 0), List.of(pod), EvictionHarm.Effect.ENDS_JOB);
   }
 
   /** Returns the units of a group, the whole job first. */
@@ -33,10 +33,11 @@ public record VictimUnit(VictimGroup group, List<PodInfo> pods, Loss.Effect effe
     List<PodInfo> members = group.members();
     Set<PodInfo> youngest = new HashSet<>(members.subList(members.size() - group.surplus(), members.size()));
     List<VictimUnit> units = new ArrayList<>();
-    units.add(new VictimUnit(group, members, Loss.Effect.ENDS_JOB));
+    units.add(new VictimUnit(group, members, EvictionHarm.Effect.ENDS_JOB));
     for (List<PodInfo> part : parts(handle, group)) {
       if (!part.isEmpty() && part.size() < members.size()) {
-        units.add(new VictimUnit(group, part, youngest.containsAll(part) ? Loss.Effect.TAKES_YOUNGEST_SPARE : Loss.Effect.SHRINKS_JOB));
+        units.add(new VictimUnit(group, part,
+            youngest.containsAll(part) ? EvictionHarm.Effect.TAKES_YOUNGEST_SPARE : EvictionHarm.Effect.SHRINKS_JOB));
       }
     }
     return units;
@@ -70,6 +71,6 @@ public record VictimUnit(VictimGroup group, List<PodInfo> pods, Loss.Effect effe
   }
 
   public boolean endsJob() {
-    return effect == Loss.Effect.ENDS_JOB;
+    return effect == EvictionHarm.Effect.ENDS_JOB;
   }
 }

@@ -39,7 +39,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The winner's side of the {@link Brake}: stops a workload whose evictions were in vain from evicting more. It may still take free room.
+ * The winner's side of the {@link VictimBrake}: stops a workload whose evictions were in vain from evicting more. It may still take free room.
  *
  * <p>The pause is 30 minutes after the first such round, and doubles with each further one, up to four hours. The first pause is waived
  * unless a binding has failed twice, because another choice may well succeed. So a workload evicts at most twice in an hour. For example, a
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * dropped when the winner or its successor is bound, and does not apply to pods that their owner has {@linkplain #shapeOf edited}.
  */
 final class WinnerBrake {
-  private static final Logger LOG = LoggerFactory.getLogger(Brake.class);
+  private static final Logger LOG = LoggerFactory.getLogger(VictimBrake.class);
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(30);
   private static final int DOUBLINGS = 3;
   /** After a refused eviction, which has cost nothing, the pause only spares the API server. */

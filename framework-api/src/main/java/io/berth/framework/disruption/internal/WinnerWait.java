@@ -59,7 +59,7 @@ final class WinnerWait {
     }
     // In this order, a victim that begins to hang between the two steps is seen by both, instead of by neither.
     Optional<Instant> overdue = reservation.present().map(room::hangsAt).min(Comparator.naturalOrder());
-    if (reservation.blame.reportHangingVictim() && reservation.manager == Manager.POD) {
+    if (reservation.futility.reportHangingVictim() && reservation.managedBy == ManagedBy.POD) {
       handle.activator().activate(reservation.waitingWinners());
     }
     if (overdue.isPresent()) {

@@ -73,7 +73,7 @@ public final class SchedulerQueues implements QueueListener {
   private final ClaimAlternatives alternatives;
   private final JobRanks ranks;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
-  private final LostPods lost;
+  private final PodsOnUnreachableNodes lost;
   private final StartingNodes starting;
   private final UnreleasedPods ended;
   private final HeldRoom held;
@@ -98,7 +98,7 @@ public final class SchedulerQueues implements QueueListener {
     planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod) || lost().isDead(pod));
     planned.onChange(queue -> version++);
     Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
-    lost = new LostPods(handle, this);
+    lost = new PodsOnUnreachableNodes(handle, this);
     starting = new StartingNodes(handle, accounting);
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
@@ -198,7 +198,7 @@ public final class SchedulerQueues implements QueueListener {
     return new JobStandings(this);
   }
 
-  public LostPods lost() {
+  public PodsOnUnreachableNodes lost() {
     return lost;
   }
 

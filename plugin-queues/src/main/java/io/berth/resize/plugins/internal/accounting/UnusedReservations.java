@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.accounting;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ShortWaits;
+import io.berth.framework.internal.PendingPluginTimers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.framework.usage.Charge;
@@ -31,7 +31,7 @@ public final class UnusedReservations {
   private final Handle handle;
   private final GroupWarnings warnings;
   private final Batch toWarnOf;
-  private final ShortWaits shortWaits;
+  private final PendingPluginTimers pendingTimers;
   /** By GPU group. A reservation pod without a group has its own key as one. */
   private final Map<String, PodInfo> reservations = new TreeMap<>();
   private final Map<String, Integer> fractions = new HashMap<>();
@@ -50,7 +50,7 @@ public final class UnusedReservations {
   UnusedReservations(Handle handle) {
     this.handle = handle;
     warnings = new GroupWarnings(handle);
-    shortWaits = ShortWaits.of(handle);
+    pendingTimers = PendingPluginTimers.of(handle);
     toWarnOf = new Batch(handle, WARNING_DELAY, () -> unused, groups -> groups.stream().filter(unused::contains).forEach(this::warn));
     handle.usage(Part::of).addListener((before, after) -> {
       count(before, -1);
@@ -87,7 +87,7 @@ public final class UnusedReservations {
         unused.remove(group);
       } else if (unused.add(group) && !handle.planning().isInTrial()) {
         toWarnOf.add(group);
-        shortWaits.add(handle.timers().now().plus(WARNING_DELAY));
+        pendingTimers.add(handle.timers().now().plus(WARNING_DELAY));
       }
     }
   }

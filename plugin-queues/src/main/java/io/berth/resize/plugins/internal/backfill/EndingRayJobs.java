@@ -22,14 +22,14 @@ final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
       new ResourceKind<>("ray.io", "v1", "rayjobs", "RayJob", true, GenericKubernetesResource.class);
 
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final Runnable onChange;
   private final Set<ObjectKey> ending = new HashSet<>();
   private boolean watching;
 
   private record ObjectKey(String namespace, String name) {}
 
-  EndingRayJobs(Handle handle, OptionalQueues queues, Runnable onChange) {
+  EndingRayJobs(Handle handle, BackfillQueueView queues, Runnable onChange) {
     this.handle = handle;
     this.queues = queues;
     this.onChange = onChange;

@@ -19,7 +19,7 @@ final class HoldMetrics {
   private static final Duration AGE_INTERVAL = Duration.ofSeconds(15);
 
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final List<Turn> turns;
   private final Gauge gpus;
   private final Gauge count;
@@ -28,7 +28,7 @@ final class HoldMetrics {
   private final Map<RoomHold, BigDecimal> gpusByHold = new HashMap<>();
   private final Map<RoomHold.Kind, BigDecimal> gpusByKind = new EnumMap<>(RoomHold.Kind.class);
 
-  private HoldMetrics(Handle handle, OptionalQueues queues, List<Turn> turns) {
+  private HoldMetrics(Handle handle, BackfillQueueView queues, List<Turn> turns) {
     this.handle = handle;
     this.queues = queues;
     this.turns = turns;
@@ -39,7 +39,7 @@ final class HoldMetrics {
   }
 
   /** Follows the store of held room, and reads the list of turns whenever that store changes. */
-  static void publish(Handle handle, OptionalQueues queues, List<Turn> turns) {
+  static void publish(Handle handle, BackfillQueueView queues, List<Turn> turns) {
     if (!handle.metrics().equals(SchedulerMetrics.NONE)) {
       var metrics = new HoldMetrics(handle, queues, turns);
       List.of(RoomHold.Kind.values()).forEach(kind -> metrics.add(kind, BigDecimal.ZERO));

@@ -28,12 +28,12 @@ import java.util.TreeMap;
  */
 final class LaterPods {
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final MinResources minResources;
   /** The holds of the jobs that have started, each with its first pod. */
   private final Map<JobRoom, PodInfo> holds = new LinkedHashMap<>();
 
-  LaterPods(Handle handle, OptionalQueues queues) {
+  LaterPods(Handle handle, BackfillQueueView queues) {
     this.handle = handle;
     this.queues = queues;
     minResources = MinResources.of(handle);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class NewNodeRoom {
 
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final WaitingJob job;
   private final MemberPlaces places;
   private final Set<String> newNodes;
@@ -51,7 +51,7 @@ final class NewNodeRoom {
 
   NewNodeRoom(Handle handle, WaitingJob job, MemberPlaces places, Set<String> newNodes) {
     this.handle = handle;
-    this.queues = OptionalQueues.of(handle);
+    this.queues = BackfillQueueView.of(handle);
     this.job = job;
     this.places = places;
     this.newNodes = newNodes;

@@ -76,7 +76,7 @@ final class NewNodes {
 
   private final Turn.Parts parts;
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final SchedulerQueues accounts;
   private final WaitingOrder waiting;
   private final Predicate<PodInfo> hasTurn;
@@ -119,7 +119,7 @@ final class NewNodes {
   /** A broken gang keeps its survivors for the same reason for which a waiting gang keeps its first new node. */
   private boolean awaitsStartingNodes(IndexedGroup gang) {
     PodInfo missing = gang.missingCore().stream().findFirst().orElse(null);
-    return missing != null && parts.lostMembers().serves(missing) && queues.standingOf(missing).isWithinOwnQuota()
+    return missing != null && parts.memberHolds().serves(missing) && queues.standingOf(missing).isWithinOwnQuota()
         && new GangOutlook(accounts, handle, gang, handle.planning().currentSnapshot()).awaitsStartingNodes();
   }
 
@@ -314,7 +314,7 @@ final class NewNodes {
       if (queues.isOwnerAgainst(pod, () -> queues.standingOf(job.head()))) { // its team has used up the quota since
         return JobRoom.Access.LAST_RESORT;
       }
-      boolean goesFirst = queues.priority(pod) > priority || parts.lostMembers().isReplacement(pod) || parts.laterPods().isFor(pod);
+      boolean goesFirst = queues.priority(pod) > priority || parts.memberHolds().isReplacement(pod) || parts.laterPods().isFor(pod);
       return goesFirst && !standing.isOwnerAgainst(queues.standingOf(pod)) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
     };
   }

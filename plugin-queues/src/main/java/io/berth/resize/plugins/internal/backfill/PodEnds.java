@@ -11,7 +11,7 @@ import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.accounting.LostPods;
+import io.berth.resize.plugins.internal.accounting.PodsOnUnreachableNodes;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,7 +82,8 @@ final class PodEnds {
 
   /** A pod on a lost node frees nothing but its charge. */
   private Instant endOfTerminating(PodInfo pod) {
-    return OptionalQueues.of(handle).isLost(pod) ? LostPods.chargedUntil(pod) : LeavingPods.endOfGrace(pod).orElse(UNKNOWN);
+    return BackfillQueueView.of(handle).isLost(pod) ? PodsOnUnreachableNodes.chargedUntil(pod)
+        : LeavingPods.endOfGrace(pod).orElse(UNKNOWN);
   }
 
   /** Returns whether the pod has won room on the node that it names, and is not placed yet. */

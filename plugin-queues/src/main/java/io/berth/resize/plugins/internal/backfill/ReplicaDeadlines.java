@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.backfill;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.state.StoredState;
-import io.berth.resize.plugins.internal.accounting.LostPods;
+import io.berth.resize.plugins.internal.accounting.PodsOnUnreachableNodes;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
@@ -29,7 +29,7 @@ final class ReplicaDeadlines {
 
   private final Handle handle;
   private final Vacancies vacancies;
-  private final LostPods lost;
+  private final PodsOnUnreachableNodes lost;
   private final Duration period;
 
   ReplicaDeadlines(Handle handle, SchedulerQueues queues, Duration period) {
@@ -56,7 +56,7 @@ final class ReplicaDeadlines {
 
   /** Without its place, a pod on a lost node would count against the quota beside its replacement. */
   private boolean awaitsWriteOff(Vacancy place, Instant now) {
-    return !vacancies.isGone(place) && lost.isOnUnreachableNode(place.pod) && now.isBefore(LostPods.chargedUntil(place.pod));
+    return !vacancies.isGone(place) && lost.isOnUnreachableNode(place.pod) && now.isBefore(PodsOnUnreachableNodes.chargedUntil(place.pod));
   }
 
   private List<Instant> endsOfHeld(List<Vacancy> places) {

@@ -28,9 +28,9 @@ final class ReplicaHeirs {
   private final PodControllers controllers;
   private final Vacancies vacancies;
   private final ReplicaSizes sizes;
-  private final NeededPlaces needed;
+  private final VacancyMatcher needed;
 
-  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes, NeededPlaces needed) {
+  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes, VacancyMatcher needed) {
     this.handle = handle;
     this.controllers = PodControllers.of(handle);
     this.vacancies = vacancies;

@@ -41,7 +41,7 @@ final class ReplicaRoom {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
-  private final LostMembers lostMembers;
+  private final GangMemberHolds memberHolds;
   private final Map<String, Parts> partsByService = new HashMap<>();
   private final Map<String, JobRoom> byPart = new HashMap<>();
   private final Map<String, JobRoom> quotaByPart = new HashMap<>();
@@ -61,11 +61,11 @@ final class ReplicaRoom {
     }
   }
 
-  ReplicaRoom(Handle handle, SchedulerQueues queues, LostMembers lostMembers) {
+  ReplicaRoom(Handle handle, SchedulerQueues queues, GangMemberHolds memberHolds) {
     this.handle = handle;
     this.queues = queues;
     this.vacancies = queues.vacancies();
-    this.lostMembers = lostMembers;
+    this.memberHolds = memberHolds;
     changedParts = new Batch(handle, RETRY_DELAY, this::retryKeptOut);
   }
 
@@ -79,7 +79,7 @@ final class ReplicaRoom {
 
   /** The quota that a gang's hold keeps follows its places. What an heir has got stays with it when the place is removed. */
   private void recountHoldsOfGangs(Collection<Vacancy> places) {
-    places.stream().filter(each -> each.heir == null || vacancies.contains(each)).flatMap(each -> lostMembers.holdOf(each.pod).stream())
+    places.stream().filter(each -> each.heir == null || vacancies.contains(each)).flatMap(each -> memberHolds.holdOf(each.pod).stream())
         .distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
   }
 
@@ -114,7 +114,7 @@ final class ReplicaRoom {
     List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
-    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && lostMembers.holdOf(each.pod).isEmpty()).toList());
+    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && memberHolds.holdOf(each.pod).isEmpty()).toList());
   }
 
   /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */
@@ -130,7 +130,7 @@ final class ReplicaRoom {
       queues.holdInQueues(earlier, false);
     }
     if (!held.isEmpty()) {
-      JobRoom room = LostMembers.roomOf("a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held))
+      JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held))
           .withAudience(vacancies.audienceOf(held));
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
@@ -146,7 +146,7 @@ final class ReplicaRoom {
       HeldRoom.of(handle).end(earlier, whyEnded(earlier));
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
-      JobRoom room = LostMembers.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
+      JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
           .forReplicasWhile(() -> true).withAudience(vacancies.audienceOf(held));
       byPart.put(part, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {

@@ -7,7 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class SoonestRoom {
   private final Handle handle;
   private final PodEnds ends;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final WaitingJob job;
   private final Snapshot snapshot;
   private final Instant now;
@@ -82,7 +82,7 @@ final class SoonestRoom {
   record Room(List<PodInfo> placed, List<PodInfo> vacating, Map<String, List<AllocationResult>> devices) {}
 
   /** Prepares the search. The departed pods have just ended, and their devices and volumes count as free. */
-  SoonestRoom(Handle handle, PodEnds ends, OptionalQueues queues, WaitingJob job, List<PodInfo> departed) {
+  SoonestRoom(Handle handle, PodEnds ends, BackfillQueueView queues, WaitingJob job, List<PodInfo> departed) {
     this.departed = Stream.concat(departed.stream(), queues.endedPods().stream()).toList();
     this.handle = handle;
     this.ends = ends;
@@ -106,7 +106,7 @@ final class SoonestRoom {
    */
   @Nullable Room find(int likelyEnds) {
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
-    List<PodInfo> further = Prefixes.shortest(beyondBounds(order), likelyEnds,
+    List<PodInfo> further = VictimPrefixSearch.shortest(beyondBounds(order), likelyEnds,
         pods -> !byLength.computeIfAbsent(pods.size(), unused -> placeWithout(pods)).isEmpty());
     if (further == null) {
       return null;
@@ -236,7 +236,8 @@ final class SoonestRoom {
     List<PodInfo> needed = new ArrayList<>();
     near.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
         .forEach((node, pods) -> needed
-            .addAll(Prefixes.spareEach(beyondBounds(pods), pods, fewer -> confirm(requireNonNull(members.get(node)), fewer) != null)));
+            .addAll(VictimPrefixSearch.spareEach(beyondBounds(pods), pods,
+                fewer -> confirm(requireNonNull(members.get(node)), fewer) != null)));
     return needed;
   }
 
@@ -268,7 +269,7 @@ final class SoonestRoom {
     }
     List<Predicate<PodInfo>> bounds = queues.underBoundsOf(job.head());
     List<PodInfo> underAny = order.stream().filter(pod -> bounds.stream().anyMatch(bound -> bound.test(pod))).toList();
-    List<PodInfo> enough = Prefixes.shortest(underAny, pods -> !pods.isEmpty() && areEnough.test(pods));
+    List<PodInfo> enough = VictimPrefixSearch.shortest(underAny, pods -> !pods.isEmpty() && areEnough.test(pods));
     return enough == null ? null : bounds.stream().map(bound -> enough.stream().filter(bound).toList())
         .filter(fewer -> fewer.size() < enough.size() && areEnough.test(fewer)).findFirst().orElse(enough);
   }

@@ -73,7 +73,7 @@ final class Turn {
   private final Parts parts;
   private final Handle handle;
   private final PodEnds ends;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final Set<String> firstAwaited;
   /** The pods that are awaited and still there, by UID. */
   private final Map<String, PodInfo> awaited = new LinkedHashMap<>();
@@ -119,7 +119,8 @@ final class Turn {
   }
 
   /** The services that all turns of a scheduler share. */
-  record Parts(Handle handle, BackfillArgs args, PodEnds ends, OptionalQueues queues, TurnObstacles obstacles, LostMembers lostMembers,
+  record Parts(Handle handle, BackfillArgs args, PodEnds ends, BackfillQueueView queues, TurnObstacles obstacles,
+      GangMemberHolds memberHolds,
       LaterPods laterPods) {}
 
   /** The reason in words why a turn is given up, and the pause that follows. */
@@ -480,7 +481,7 @@ final class Turn {
     PodInfo lowest = Collections.min(existingPods(hold), Comparator.comparingInt(queues::priority));
     Instant start = hold.start();
     return pod -> {
-      if (own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.lostMembers.isReplacement(pod)
+      if (own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.memberHolds.isReplacement(pod)
           || parts.laterPods.isFor(pod) || (queues.priority(pod) == queues.priority(lowest) && yieldsTo(pod))
           || (start != null && requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start))) {
         return JobRoom.Access.OPEN;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TurnObstacles {
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final EmptyCluster emptyCluster;
   private final Duration holdAfter;
   private final Map<NodeNeeds, Watch> watches = new HashMap<>();
@@ -35,7 +35,7 @@ final class TurnObstacles {
     boolean hasMoreRoom;
   }
 
-  TurnObstacles(Handle handle, OptionalQueues queues, Duration holdAfter) {
+  TurnObstacles(Handle handle, BackfillQueueView queues, Duration holdAfter) {
     this.handle = handle;
     this.queues = queues;
     this.holdAfter = holdAfter;

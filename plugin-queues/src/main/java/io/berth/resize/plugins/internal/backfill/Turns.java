@@ -68,12 +68,12 @@ public final class Turns implements HeldRoom.TurnGiver {
   private final Handle handle;
   private final BackfillArgs args;
   private final Set<String> profiles = new HashSet<>();
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final PodEnds ends;
   private final WaitingOrder waiting;
   private final TurnObstacles obstacles;
-  private final LostMembers lostMembers;
-  private final @Nullable LostReplicas lostReplicas;
+  private final GangMemberHolds memberHolds;
+  private final @Nullable ReplicaHolds replicaHolds;
   private final @Nullable NewNodes newNodes;
   private final Usage<PodState> pods;
   private final Turn.Parts parts;
@@ -99,13 +99,13 @@ public final class Turns implements HeldRoom.TurnGiver {
     this.handle = handle;
     this.args = args;
     alarm = new Alarm(handle, this::review);
-    queues = OptionalQueues.of(handle);
+    queues = BackfillQueueView.of(handle);
     ends = new PodEnds(handle, args.progressDeadline(), new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
     waiting = new WaitingOrder(handle, queues, args.holdAfter());
     obstacles = new TurnObstacles(handle, queues, args.holdAfter());
-    lostMembers = new LostMembers(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
-    lostReplicas = args.replicaHold().isZero() ? null : new LostReplicas(handle, args.replicaHold(), lostMembers);
-    parts = new Turn.Parts(handle, args, ends, queues, obstacles, lostMembers, new LaterPods(handle, queues));
+    memberHolds = new GangMemberHolds(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
+    replicaHolds = args.replicaHold().isZero() ? null : new ReplicaHolds(handle, args.replicaHold(), memberHolds);
+    parts = new Turn.Parts(handle, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, queues));
     newNodes = args.newNodeHold().isZero() ? null : new NewNodes(parts, waiting, pod -> turnOf(pod) != null);
     HoldMetrics.publish(handle, queues, turns);
     HeldRoom.of(handle).setTurnGiver(this);
@@ -195,7 +195,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     } else if (after == null) {
       clusterChanged(); // later jobs may have waited behind it
     }
-    lostMembers.reviewLater();
+    memberHolds.reviewLater();
   }
 
   private void clusterChanged() {
@@ -250,7 +250,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** Holds admit a pod by its priority and its end, unless they are for its own job. A job is activated when its turn begins. */
   @Override
   public @Nullable Object admissionKey(PodInfo pod) {
-    boolean isUnique = turns.stream().anyMatch(turn -> turn.isFor(pod) || turn.yieldsTo(pod)) || lostMembers.isReplacement(pod)
+    boolean isUnique = turns.stream().anyMatch(turn -> turn.isFor(pod) || turn.yieldsTo(pod)) || memberHolds.isReplacement(pod)
         || parts.laterPods().isFor(pod) || queues.replacesReplica(pod) || noticeOfNewNodes(pod) != null;
     return isUnique ? null : ends.deadlinesOf(pod);
   }
@@ -276,9 +276,9 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public void takeOver() {
     leading = true;
-    lostMembers.takeOver();
-    if (lostReplicas != null) {
-      lostReplicas.takeOver();
+    memberHolds.takeOver();
+    if (replicaHolds != null) {
+      replicaHolds.takeOver();
     }
     queues.follow(this::queuesEdited, this::reviewPauses, pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {

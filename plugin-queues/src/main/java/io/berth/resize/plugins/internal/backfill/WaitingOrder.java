@@ -50,7 +50,7 @@ final class WaitingOrder {
   private static final Set<String> WITH_EQUAL_PODS = Set.of("Job", "ReplicaSet");
 
   private final Handle handle;
-  private final OptionalQueues queues;
+  private final BackfillQueueView queues;
   private final Duration holdAfter;
   private final Comparator<Waiter> order = Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST);
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
@@ -86,7 +86,7 @@ final class WaitingOrder {
     }
   }
 
-  WaitingOrder(Handle handle, OptionalQueues queues, Duration holdAfter) {
+  WaitingOrder(Handle handle, BackfillQueueView queues, Duration holdAfter) {
     this.handle = handle;
     this.queues = queues;
     this.holdAfter = holdAfter;

@@ -2,7 +2,7 @@ package io.berth.resize.plugins.internal.formats;
 
 import io.berth.framework.Handle;
 import io.berth.framework.internal.PodAges;
-import io.berth.framework.internal.ShortWaits;
+import io.berth.framework.internal.PendingPluginTimers;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +21,7 @@ public final class GrouperWaits {
 
   private final Handle handle;
   private final Consumer<String> onEnd;
-  private final ShortWaits shortWaits;
+  private final PendingPluginTimers pendingTimers;
   /** By UID, for pods that seem to be created in the future, until their wait is over by that date too. */
   private final Map<String, Instant> firstSeen = new HashMap<>();
   private final Set<Wakeup> wakeups = new HashSet<>();
@@ -33,7 +33,7 @@ public final class GrouperWaits {
   public GrouperWaits(Handle handle, Consumer<String> onEnd) {
     this.handle = handle;
     this.onEnd = onEnd;
-    shortWaits = ShortWaits.of(handle);
+    pendingTimers = PendingPluginTimers.of(handle);
   }
 
   /** Returns whether the pod still waits. If so, its group key is reported when the wait ends. */
@@ -44,7 +44,7 @@ public final class GrouperWaits {
     }
     var wakeup = new Wakeup(groupKey, end);
     if (wakeups.add(wakeup)) {
-      shortWaits.add(end);
+      pendingTimers.add(end);
       runAt(end, () -> {
         wakeups.remove(wakeup);
         onEnd.accept(groupKey);

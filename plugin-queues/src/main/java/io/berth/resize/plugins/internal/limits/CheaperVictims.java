@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.limits;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.PodAges;
@@ -59,7 +59,7 @@ public record CheaperVictims(Instant deadline) {
    */
   public @Nullable Refusal insteadOf(Choice choice, Function<Instant, Optional<Choice>> search) {
     VictimPrice now = choice.price();
-    Optional<Choice> later = isMuchLess(Loss.NONE, now.loss()) ? search.apply(deadline) : Optional.empty();
+    Optional<Choice> later = isMuchLess(EvictionHarm.NONE, now.loss()) ? search.apply(deadline) : Optional.empty();
     return later.filter(other -> !other.units().isEmpty() && other.price().isBelow(now) && isMuchLess(other.price().loss(), now.loss()))
         .map(other -> PreemptionRefusals.cheaperVictims(deadline)).orElse(null);
   }
@@ -91,13 +91,13 @@ public record CheaperVictims(Instant deadline) {
   }
 
   /** Returns what the wait costs the running members of a broken gang. */
-  private static Loss idleTimeOf(@Nullable PodGroupState gang, SchedulerQueues queues) {
+  private static EvictionHarm idleTimeOf(@Nullable PodGroupState gang, SchedulerQueues queues) {
     double gpus = gang == null || gang.hasMinimum() ? 0 : gang.placed().stream().mapToDouble(queues.gpus()::countOf).sum();
-    return new Loss(gpus * (double) LONGEST_WAIT.toSeconds(), 0, Loss.NONE.effect());
+    return new EvictionHarm(gpus * (double) LONGEST_WAIT.toSeconds(), 0, EvictionHarm.NONE.effect());
   }
 
   /** Returns whether the first loss is under half of the second, and the difference matters. */
-  public static boolean isMuchLess(Loss less, Loss more) {
+  public static boolean isMuchLess(EvictionHarm less, EvictionHarm more) {
     boolean losesGpus = more.gpuSeconds() > 0 || less.gpuSeconds() > 0;
     return losesGpus
         ? more.gpuSeconds() - less.gpuSeconds() > Math.max(less.gpuSeconds(), (double) GPU_SECONDS)

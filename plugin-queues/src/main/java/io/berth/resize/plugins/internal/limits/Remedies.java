@@ -100,7 +100,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     @Nullable LiftedReclaim lifted(WaitingJob job, StepBudget steps);
   }
 
-  /** The part of the {@link LiftedSearches} that reclaims. */
+  /** The part of the {@link SearchesWithoutRules} that reclaims. */
   public interface LiftedReclaim {
     /** As {@link EvictionOutlook.Searches#refusalAt}. */
     @Nullable Refusal refusalAt(Instant time);
@@ -410,7 +410,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Returns the searches that check the refusals of a pod which waits for room. */
   public Optional<EvictionOutlook.Searches> liftedSearches(PodInfo pod) {
-    return Optional.ofNullable(WaitingJob.of(pod, handle)).map(job -> new LiftedSearches(handle, this, reclaiming, job));
+    return Optional.ofNullable(WaitingJob.of(pod, handle)).map(job -> new SearchesWithoutRules(handle, this, reclaiming, job));
   }
 
   /** Returns the rule for a new job, if a minimum run time in its queue ends while it may wait. */

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.refusals.Refusal;
@@ -138,7 +138,8 @@ public final class EvictionOutlook {
   private static Instant firstTimeWithVictims(Searches searches, Instant tooEarly) {
     List<Boolean> seconds = Collections.nCopies((int) LONGEST_PROTECTION.toSeconds(), true);
     List<Boolean> wait =
-        Prefixes.shortest(seconds, some -> searches.hasGivenUp() || searches.refusalAt(tooEarly.plusSeconds(some.size())) == null);
+        VictimPrefixSearch.shortest(seconds,
+            some -> searches.hasGivenUp() || searches.refusalAt(tooEarly.plusSeconds(some.size())) == null);
     return tooEarly.plusSeconds(requireNonNullElse(wait, seconds).size());
   }
 

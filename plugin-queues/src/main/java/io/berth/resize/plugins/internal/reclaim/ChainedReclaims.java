@@ -2,7 +2,7 @@ package io.berth.resize.plugins.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -31,7 +31,7 @@ import java.util.function.Function;
  */
 final class ChainedReclaims {
   private final SharedFairShare shared;
-  private final Givers givers;
+  private final ReclaimableUnits givers;
   private final Map<QueueShare, List<PricedUnit>> offered;
   private final Map<Source, Optional<PricedUnit>> cheapest = new HashMap<>();
   /** The queues whose every unit has the addition in its price. */
@@ -39,7 +39,7 @@ final class ChainedReclaims {
 
   private record Source(QueueShare queue, boolean forLoan, QueueResource resource) {}
 
-  ChainedReclaims(SharedFairShare shared, Givers givers, Map<QueueShare, List<PricedUnit>> offered) {
+  ChainedReclaims(SharedFairShare shared, ReclaimableUnits givers, Map<QueueShare, List<PricedUnit>> offered) {
     this.shared = shared;
     this.givers = givers;
     this.offered = offered;
@@ -58,7 +58,7 @@ final class ChainedReclaims {
   }
 
   /** Returns the addition for the queues that only several victims together take so low that the smallest of them reclaims. */
-  Loss furtherLoss(VictimSet victims) {
+  EvictionHarm furtherLoss(VictimSet victims) {
     Map<String, PricedUnit> smallest = new LinkedHashMap<>();
     for (PricedUnit unit : victims.units()) {
       QueueShare queue = givers.shareOf(unit.queue());
@@ -67,7 +67,7 @@ final class ChainedReclaims {
       }
     }
     return smallest.values().stream().flatMap(unit -> nextVictimOf(unit, victims::takenFrom).map(next -> lossInTurn(unit, next)).stream())
-        .reduce(Loss.NONE, Loss::plus);
+        .reduce(EvictionHarm.NONE, EvictionHarm::plus);
   }
 
   private static QueueResource scarceOf(PricedUnit unit) {
@@ -75,9 +75,10 @@ final class ChainedReclaims {
   }
 
   /** A victim that is larger than the next one is taken to evict several of its kind. */
-  private static Loss lossInTurn(PricedUnit evicted, PricedUnit next) {
+  private static EvictionHarm lossInTurn(PricedUnit evicted, PricedUnit next) {
     QueueResource scarce = scarceOf(next);
-    return evicted.size(scarce) == 0 ? Loss.NONE : next.price().loss().dividedBy(Math.min(1, next.size(scarce) / evicted.size(scarce)));
+    return evicted.size(scarce) == 0 ? EvictionHarm.NONE
+        : next.price().loss().dividedBy(Math.min(1, next.size(scarce) / evicted.size(scarce)));
   }
 
   private Optional<PricedUnit> nextVictimOf(PricedUnit evicted, Function<String, QueueAmounts> taken) {

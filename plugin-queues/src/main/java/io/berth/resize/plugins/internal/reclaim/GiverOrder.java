@@ -26,7 +26,7 @@ final class GiverOrder {
       .thenComparing((a, b) -> Shares.comparePaths(b.path, a.path)).thenComparing(rank -> rank.queue.name());
 
   private final SharedFairShare shared;
-  private final Givers givers;
+  private final ReclaimableUnits givers;
   private final String own;
   private final ReclaimCheck check;
   private final Map<State, Rank> ranks = new HashMap<>();
@@ -36,7 +36,7 @@ final class GiverOrder {
   /** A leaf with the amounts that each level of its path has given. */
   private record State(QueueShare queue, List<QueueAmounts> given) {}
 
-  GiverOrder(SharedFairShare shared, Givers givers, String own, ReclaimCheck check) {
+  GiverOrder(SharedFairShare shared, ReclaimableUnits givers, String own, ReclaimCheck check) {
     this.shared = shared;
     this.givers = givers;
     this.own = own;

@@ -14,13 +14,13 @@ final class LiftedAttempts implements Remedies.LiftedReclaim {
   private final SharedFairShare shared;
   private final AskingJob job;
   private final StepBudget steps;
-  private final Givers givers;
+  private final ReclaimableUnits givers;
 
   LiftedAttempts(SharedFairShare shared, AskingJob job, StepBudget steps) {
     this.shared = shared;
     this.job = job;
     this.steps = steps;
-    givers = new Givers(job.handle(), shared, steps);
+    givers = new ReclaimableUnits(job.handle(), shared, steps);
   }
 
   private ReclaimAttempt attemptAt(Instant time) {

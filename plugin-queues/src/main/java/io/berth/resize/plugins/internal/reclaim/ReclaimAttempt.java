@@ -63,7 +63,7 @@ final class ReclaimAttempt {
 
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
-  private final Givers givers;
+  private final ReclaimableUnits givers;
   private final StartingJobs starting;
   private final AskingJob job;
   private final Lifted lifted;
@@ -108,7 +108,7 @@ final class ReclaimAttempt {
     }
   }
 
-  ReclaimAttempt(SharedFairShare shared, Givers givers, StartingJobs starting, AskingJob job, Lifted lifted, StepBudget steps) {
+  ReclaimAttempt(SharedFairShare shared, ReclaimableUnits givers, StartingJobs starting, AskingJob job, Lifted lifted, StepBudget steps) {
     this.shared = shared;
     this.queues = shared.queues;
     this.givers = givers;

@@ -1,6 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.internal.LongRunning;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
@@ -36,7 +36,7 @@ final class ReclaimOffer {
   private static final int FACTOR_OF_EARNED_PROTECTION = 2;
 
   private final SharedFairShare shared;
-  private final Givers givers;
+  private final ReclaimableUnits givers;
   private final AskingJob job;
   private final Instant horizon;
   private final boolean overridesProtection;
@@ -52,7 +52,7 @@ final class ReclaimOffer {
    * @param check the rules in the best case for the job
    * @param horizon a protection that ends by this time is ignored
    */
-  ReclaimOffer(SharedFairShare shared, Givers givers, AskingJob job, ReclaimCheck check, Instant horizon) {
+  ReclaimOffer(SharedFairShare shared, ReclaimableUnits givers, AskingJob job, ReclaimCheck check, Instant horizon) {
     this.shared = shared;
     this.givers = givers;
     this.job = job;
@@ -70,14 +70,14 @@ final class ReclaimOffer {
   private List<PricedUnit> unprotectedIn(QueueShare queue, ReclaimCheck check) {
     boolean visits = shared.strays.visitorsOf(job.queue()).test(queue);
     boolean forLoan = !visits && shared.args.savesWork() && check.isLoanFrom(queue);
-    Givers.Stock stock = givers.of(queue, forLoan);
+    ReclaimableUnits.Stock stock = givers.of(queue, forLoan);
     if (stock.hasLongRunning()) {
       obstacles.add(Obstacle.TOO_MUCH_WORK);
     }
     Duration ofQueue = minRuntimeIn(queue);
     RunningJobs running = givers.inventory.running();
     List<PricedUnit> units = new ArrayList<>();
-    for (Givers.Entry entry : stock.entries()) {
+    for (ReclaimableUnits.Entry entry : stock.entries()) {
       Instant endInQueue = running.protectedUntil(entry.started(), ofQueue, horizon);
       if (endInQueue != null && !endInQueue.isBefore(firstEnd)) {
         break; // the other jobs are younger still
@@ -93,7 +93,7 @@ final class ReclaimOffer {
     return units;
   }
 
-  private boolean isProtected(Givers.Entry entry, Duration ofQueue) {
+  private boolean isProtected(ReclaimableUnits.Entry entry, Duration ofQueue) {
     RunningJobs running = givers.inventory.running();
     Duration configured = entry.unit().queues().size() == 1 ? ofQueue
         : Collections.max(entry.unit().queues().stream().map(givers::shareOf).map(this::minRuntimeIn).toList());
@@ -115,10 +115,10 @@ final class ReclaimOffer {
     firstEnd = end.isBefore(firstEnd) ? end : firstEnd;
   }
 
-  private PricedUnit atPriceOfProtection(Givers.Entry entry) {
+  private PricedUnit atPriceOfProtection(ReclaimableUnits.Entry entry) {
     PricedUnit unit = entry.unit();
     Duration paying = Duration.between(entry.firstReclaim(), job.handle().timers().now());
-    Loss protection = LostWork.of(unit.charge(), paying.multipliedBy(FACTOR_OF_EARNED_PROTECTION), Loss.Effect.ENDS_JOB);
+    EvictionHarm protection = LostWork.of(unit.charge(), paying.multipliedBy(FACTOR_OF_EARNED_PROTECTION), EvictionHarm.Effect.ENDS_JOB);
     return unit.withLoss(Collections.max(List.of(unit.price().loss(), protection)));
   }
 
@@ -133,8 +133,8 @@ final class ReclaimOffer {
     return obstacles;
   }
 
-  Loss furtherLoss(VictimSet victims) {
-    return shared.args.savesWork() ? chains.furtherLoss(victims) : Loss.NONE;
+  EvictionHarm furtherLoss(VictimSet victims) {
+    return shared.args.savesWork() ? chains.furtherLoss(victims) : EvictionHarm.NONE;
   }
 
   boolean hasGivers() {

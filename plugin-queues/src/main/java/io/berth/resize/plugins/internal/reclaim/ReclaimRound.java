@@ -46,7 +46,7 @@ final class ReclaimRound {
   private final StartingJobs starting;
   private final StepBudget steps;
   /** By profile, since its plugins define the groups of victims. */
-  private final Map<String, Givers> givers = new HashMap<>();
+  private final Map<String, ReclaimableUnits> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
   private final Set<String> awaitedNodes = new HashSet<>();
@@ -192,8 +192,8 @@ final class ReclaimRound {
     return new ReclaimAttempt(shared, giversFor(job), starting, job, ReclaimAttempt.Lifted.NOTHING, steps.forNextJob());
   }
 
-  private Givers giversFor(AskingJob job) {
-    return givers.computeIfAbsent(job.handle().profileName(), unused -> new Givers(job.handle(), shared, steps));
+  private ReclaimableUnits giversFor(AskingJob job) {
+    return givers.computeIfAbsent(job.handle().profileName(), unused -> new ReclaimableUnits(job.handle(), shared, steps));
   }
 
   /** A follower that is no gang's member has the shape of its leader. */

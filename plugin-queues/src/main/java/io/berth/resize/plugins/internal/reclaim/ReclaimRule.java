@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueShare;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReclaimRule implements VictimRule {
   private final SharedFairShare shared;
-  private final Givers givers;
+  private final ReclaimableUnits givers;
   private final Entitlement entitlement;
   private final QueueShare own;
   private final ReclaimCheck atBest;
@@ -61,7 +61,7 @@ final class ReclaimRule implements VictimRule {
    *
    * @param atBest the check by which parts of a set are judged, since later victims may yet free quota
    */
-  ReclaimRule(SharedFairShare shared, Givers givers, Entitlement entitlement, ReclaimCheck atBest, ReclaimOffer offer,
+  ReclaimRule(SharedFairShare shared, ReclaimableUnits givers, Entitlement entitlement, ReclaimCheck atBest, ReclaimOffer offer,
       RefusingPlugins refusers,
       StepBudget steps) {
     this.shared = shared;
@@ -195,7 +195,7 @@ final class ReclaimRule implements VictimRule {
   }
 
   @Override
-  public Loss furtherLoss(VictimSet victims) {
+  public EvictionHarm furtherLoss(VictimSet victims) {
     return offer.furtherLoss(victims);
   }
 

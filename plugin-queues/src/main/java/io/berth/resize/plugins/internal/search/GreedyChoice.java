@@ -1,6 +1,6 @@
 package io.berth.resize.plugins.internal.search;
 
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.resize.queues.QueueResource;
 import java.util.ArrayList;
@@ -212,7 +212,7 @@ final class GreedyChoice {
   }
 
   private VictimPrice withPriorityFloor(VictimPrice price) {
-    return price.plus(new VictimPrice(0, preference.priorityFloor, Loss.NONE));
+    return price.plus(new VictimPrice(0, preference.priorityFloor, EvictionHarm.NONE));
   }
 
   /** Guesses the price of a node's next place as if units could be split, and as if the rule allowed any of them. */
@@ -225,8 +225,9 @@ final class GreedyChoice {
     QueueResource scarce = offer.needs.scarce();
     PricedUnit cheapest = Collections.min(units, PricedUnit.CHEAPEST_FIRST);
     double lacking = draft.table.lackingOn(node, kind);
-    Loss loss =
-        lacking == 0 ? cheapest.price().loss().dividedBy(cheapest.nodes().size()) : new Loss(0, 0, cheapest.price().loss().effect());
+    EvictionHarm loss =
+        lacking == 0 ? cheapest.price().loss().dividedBy(cheapest.nodes().size())
+            : new EvictionHarm(0, 0, cheapest.price().loss().effect());
     Comparator<PricedUnit> byLossForItsSize = Comparator.comparing(unit -> unit.priceForItsSize(scarce).loss());
     units.removeIf(unit -> unit.size(scarce) == 0);
     while (lacking > 0 && !units.isEmpty()) {

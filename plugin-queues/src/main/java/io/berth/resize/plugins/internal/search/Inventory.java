@@ -13,7 +13,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.Groups;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
@@ -161,12 +161,13 @@ public final class Inventory {
   }
 
   /** A leader is often the smallest pod of its job, and would otherwise be the cheapest victim. */
-  private Loss lossOfDependents(VictimUnit unit) {
+  private EvictionHarm lossOfDependents(VictimUnit unit) {
     Set<PodInfo> others = new LinkedHashSet<>();
     unit.pods().forEach(pod -> others.addAll(queues.dependents().of(pod)));
     Set<String> own = others.isEmpty() ? Set.of() : unit.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     return others.stream().filter(pod -> !own.contains(pod.uid()))
-        .map(pod -> LostWork.of(chargeOf(pod), lostTimeOf(pod), Loss.Effect.ENDS_JOB)).reduce(Loss.NONE, Loss::plus);
+        .map(pod -> LostWork.of(chargeOf(pod), lostTimeOf(pod), EvictionHarm.Effect.ENDS_JOB))
+        .reduce(EvictionHarm.NONE, EvictionHarm::plus);
   }
 
   private RunningPod read(PodInfo pod) {

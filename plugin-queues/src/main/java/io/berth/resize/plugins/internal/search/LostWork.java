@@ -1,7 +1,7 @@
 package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.disruption.internal.LeavingPods;
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
@@ -26,10 +26,10 @@ public final class LostWork {
 
   private LostWork() {}
 
-  public static Loss of(QueueAmounts charge, Duration time, Loss.Effect effect) {
+  public static EvictionHarm of(QueueAmounts charge, Duration time, EvictionHarm.Effect effect) {
     double seconds = (double) time.toSeconds();
     double cpus = charge.get(QueueResource.CPU).doubleValue() / 1000;
-    return new Loss(charge.get(QueueResource.GPU).doubleValue() * seconds, cpus * seconds, effect);
+    return new EvictionHarm(charge.get(QueueResource.GPU).doubleValue() * seconds, cpus * seconds, effect);
   }
 
   static Duration timeOf(PodInfo pod, RunningJobs running) {

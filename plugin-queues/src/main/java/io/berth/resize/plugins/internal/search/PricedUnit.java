@@ -2,7 +2,7 @@ package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.VictimGroup;
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.model.PodInfo;
@@ -68,13 +68,14 @@ public final class PricedUnit {
     return charges;
   }
 
-  public PricedUnit withLoss(Loss loss) {
+  public PricedUnit withLoss(EvictionHarm loss) {
     return new PricedUnit(unit, pods, leaders, price.withLoss(loss));
   }
 
   /** Returns the unit with this many further last resorts in its price. */
   public PricedUnit withLastResorts(int count) {
-    return count == 0 ? this : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, Loss.NONE)));
+    return count == 0 ? this
+        : new PricedUnit(unit, pods, leaders, price.plus(new VictimPrice(count, Integer.MIN_VALUE, EvictionHarm.NONE)));
   }
 
   public VictimUnit unit() {

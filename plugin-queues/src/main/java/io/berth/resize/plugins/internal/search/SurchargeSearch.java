@@ -1,6 +1,6 @@
 package io.berth.resize.plugins.internal.search;
 
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.model.PodInfo;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ final class SurchargeSearch {
     Function<List<PricedUnit>, Optional<Choice>> extended =
         some -> accepted(choice.placed(), Stream.concat(choice.units().stream(), some.stream()).toList());
     List<PricedUnit> enough =
-        further.isEmpty() ? null : Prefixes.shortest(further, some -> !steps.isSpent() && extended.apply(some).isPresent());
+        further.isEmpty() ? null : VictimPrefixSearch.shortest(further, some -> !steps.isSpent() && extended.apply(some).isPresent());
     return Optional.ofNullable(enough).flatMap(extended);
   }
 

@@ -1,6 +1,6 @@
 package io.berth.resize.plugins.internal.search;
 
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import java.util.Comparator;
 
 /**
@@ -31,8 +31,8 @@ public interface VictimRule {
   }
 
   /** Returns the loss that an allowed set causes beyond the prices of its units. */
-  default Loss furtherLoss(VictimSet victims) {
-    return Loss.NONE;
+  default EvictionHarm furtherLoss(VictimSet victims) {
+    return EvictionHarm.NONE;
   }
 
   /** Returns whether an allowed choice still holds once its victims have been replaced. This may take a trial. */

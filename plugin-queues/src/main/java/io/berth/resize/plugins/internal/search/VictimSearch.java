@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.search;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Snapshot;
-import io.berth.framework.disruption.internal.Prefixes;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.disruption.internal.RunningSearch;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.UndecidedNodes;
@@ -405,7 +405,7 @@ public final class VictimSearch {
     Draft draft = Draft.withoutTable(offer, steps);
     candidates.stream().sorted(order).forEach(draft::tryToAdd);
     Map<Integer, List<PodInfo>> byLength = new HashMap<>();
-    List<PricedUnit> enough = Prefixes.shortest(draft.victims.units(), some -> !steps.isSpent()
+    List<PricedUnit> enough = VictimPrefixSearch.shortest(draft.victims.units(), some -> !steps.isSpent()
         && !byLength.computeIfAbsent(some.size(), unused -> trials.confirmNear(placed, PricedUnit.podsOf(some))).isEmpty());
     if (enough == null) {
       gaveUp |= steps.isSpent();

@@ -2,7 +2,7 @@ package io.berth.resize.plugins.internal.search;
 
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.VictimGroup;
-import io.berth.framework.disruption.internal.Loss;
+import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.model.PodInfo;
@@ -201,7 +201,7 @@ public final class VictimSet {
   }
 
   static VictimPrice priceOf(Collection<PricedUnit> units, int podsOverBudget) {
-    var price = new VictimPrice(podsOverBudget, Integer.MIN_VALUE, Loss.NONE);
+    var price = new VictimPrice(podsOverBudget, Integer.MIN_VALUE, EvictionHarm.NONE);
     for (PricedUnit unit : units) {
       price = price.plus(unit.price());
     }

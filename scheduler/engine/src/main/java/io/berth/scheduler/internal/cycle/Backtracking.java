@@ -50,7 +50,7 @@ final class Backtracking {
   private static final int NODES_PER_STEP = 100;
 
   private final SearchTrial trial;
-  private final Seating seating;
+  private final MemberPlacer placer;
   private final PlacementRunner placements;
   private final int members;
   private final Map<PodGroupInfo, List<Kind>> kindsByLeaf = new HashMap<>();
@@ -79,7 +79,7 @@ final class Backtracking {
       this.leaf = leaf;
       this.pods = pods;
       this.possible = possible;
-      this.awaited = Seating.awaitedBy(pods.get(0));
+      this.awaited = MemberPlacer.awaitedBy(pods.get(0));
     }
 
     boolean dependsOnOrder() {
@@ -117,9 +117,9 @@ final class Backtracking {
     }
   }
 
-  Backtracking(SearchTrial trial, Seating seating, PlacementRunner placements, int members) {
+  Backtracking(SearchTrial trial, MemberPlacer placer, PlacementRunner placements, int members) {
     this.trial = trial;
-    this.seating = seating;
+    this.placer = placer;
     this.placements = placements;
     this.members = members;
     this.stepsPerLayout = STEPS_PER_LAYOUT + 2 * members;
@@ -144,7 +144,7 @@ final class Backtracking {
       return false;
     }
     findKinds(top, domain);
-    int mark = seating.size();
+    int mark = placer.size();
     boolean mayFit = !usesBounds || (bound.allows(List.of(demand(top, domain, fewestMissing(top))))
         && bound.allows(neededLeaves(top).map(leaf -> demand(leaf, domain, missing(leaf))).toList()));
     return mayFit && layWithin(top, domain, false, () -> seatLayout(top, mark));
@@ -155,11 +155,11 @@ final class Backtracking {
     Map<Integer, BitSet> possible = new HashMap<>();
     top.tree().forEach(leaf -> {
       Map<Integer, List<PodInfo>> byShape =
-          seating.waiting(leaf).stream().collect(Collectors.groupingBy(seating::shapeOf, TreeMap::new, Collectors.toList()));
+          placer.waiting(leaf).stream().collect(Collectors.groupingBy(placer::shapeOf, TreeMap::new, Collectors.toList()));
       byShape.forEach((shape, pods) -> {
-        Function<PodInfo, BitSet> nodesOf = pod -> seating.mayHaveOwnNodes(pod)
-            ? seating.possibleNodes(pod, domain)
-            : possible.computeIfAbsent(shape, unused -> seating.possibleNodes(pod, domain));
+        Function<PodInfo, BitSet> nodesOf = pod -> placer.mayHaveOwnNodes(pod)
+            ? placer.possibleNodes(pod, domain)
+            : possible.computeIfAbsent(shape, unused -> placer.possibleNodes(pod, domain));
         pods.stream().collect(Collectors.groupingBy(nodesOf, LinkedHashMap::new, Collectors.toList()))
             .forEach((nodes, equal) -> kindsByLeaf.computeIfAbsent(leaf, unused -> new ArrayList<>()).add(new Kind(leaf, equal, nodes)));
       });
@@ -168,8 +168,8 @@ final class Backtracking {
 
   /** Members with nodes of their own are filtered one by one. A gang that waits on a full cluster is spared that. */
   private boolean isTooFullToCompareMembers(PodGroupInfo top, Domain domain, RoomBound bound) {
-    List<PodInfo> members = top.tree().flatMap(leaf -> seating.waiting(leaf).stream()).toList();
-    if (members.stream().noneMatch(seating::mayHaveOwnNodes)) {
+    List<PodInfo> members = top.tree().flatMap(leaf -> placer.waiting(leaf).stream()).toList();
+    if (members.stream().noneMatch(placer::mayHaveOwnNodes)) {
       return false;
     }
     Map<Resources, Integer> requests = new LinkedHashMap<>();
@@ -182,7 +182,7 @@ final class Backtracking {
   }
 
   private int missing(PodGroupInfo node) {
-    return Math.max(0, node.minPods() - node.count(seating::countIn));
+    return Math.max(0, node.minPods() - node.count(placer::countIn));
   }
 
   /** Returns the number of further members without which the node cannot have its minimum. */
@@ -229,7 +229,7 @@ final class Backtracking {
         return spend(1 + domain.nodes.length / NODES_PER_STEP) && mayFit(domain) && rest.getAsBoolean();
       }
       boolean lacksPods = forAncestor || missing(node) > 0;
-      List<PodGroupInfo> open = node.children().stream().filter(child -> lacksPods || !child.hasMinimum(seating::countIn))
+      List<PodGroupInfo> open = node.children().stream().filter(child -> lacksPods || !child.hasMinimum(placer::countIn))
           .sorted(Comparator.comparingInt(this::fewestMissing).reversed()).toList();
       return layChildren(open, node.minChildren() - (node.children().size() - open.size()), domain, lacksPods, rest);
     } finally {
@@ -255,7 +255,7 @@ final class Backtracking {
           return true;
         }
       }
-      return layChildren(later, child.hasMinimum(seating::countIn) ? needed - 1 : needed, parent, lacksPods, rest);
+      return layChildren(later, child.hasMinimum(placer::countIn) ? needed - 1 : needed, parent, lacksPods, rest);
     } finally {
       depth--;
     }
@@ -263,7 +263,7 @@ final class Backtracking {
 
   private List<Domain> domainsOf(PodGroupInfo node, Domain parent) {
     List<Domain> all = placements.generate(node, 0, parent, trial.snapshot());
-    Set<String> taken = all.equals(List.of(parent)) ? Set.of() : seating.nodesOf(node);
+    Set<String> taken = all.equals(List.of(parent)) ? Set.of() : placer.nodesOf(node);
     return all.stream().filter(domain -> taken.stream().allMatch(domain::contains)).toList();
   }
 
@@ -283,7 +283,7 @@ final class Backtracking {
   private boolean seatLayout(PodGroupInfo top, int mark) {
     List<Kind> kinds = new ArrayList<>();
     layout.forEach((leaf, domain) -> kindsOf(leaf).forEach(kind -> {
-      kind.open = Arrays.stream(seating.order(domain)).filter(kind.possible::get).toArray();
+      kind.open = Arrays.stream(placer.order(domain)).filter(kind.possible::get).toArray();
       kinds.add(kind);
     }));
     Set<Selector> awaited = kinds.stream().flatMap(kind -> kind.awaited.stream()).collect(Collectors.toSet());
@@ -308,7 +308,7 @@ final class Backtracking {
       Set<PodGroupInfo> wanted =
           layout.keySet().stream().filter(node -> missing(node) > 0).flatMap(PodGroupInfo::tree).collect(Collectors.toSet());
       if (!wanted.isEmpty()) {
-        choices.push(new Choice(turns(kinds, wanted), seating.size()));
+        choices.push(new Choice(turns(kinds, wanted), placer.size()));
       } else if (accepted.getAsBoolean()) {
         return true;
       }
@@ -331,7 +331,7 @@ final class Backtracking {
     if (choice.node >= 0) {
       Kind kind = choice.turns.get(choice.turn);
       kind.seated--;
-      seating.rollBackTo(choice.mark);
+      placer.rollBackTo(choice.mark);
       kind.open = Arrays.stream(kind.open).filter(other -> other != choice.node).toArray();
     }
     for (; choice.turn < choice.turns.size(); choice.turn++) {
@@ -347,7 +347,7 @@ final class Backtracking {
 
   /** Returns the node of the kind's next member, or -1. The nodes that reject it are closed, unless another member may make them fit. */
   private int seatOneOf(Kind kind, List<Kind> kinds) {
-    int node = seating.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open, this::takeStep);
+    int node = placer.placeOnFirst(kind.pods.get(kind.seated), kind.leaf, kind.open, this::takeStep);
     boolean mayFitLater = kind.dependsOnOrder()
         && (node >= 0
             || kinds.stream().anyMatch(other -> !other.equals(kind) && other.candidates() > 0 && other.isSelectedBy(kind.awaited)));
@@ -371,6 +371,6 @@ final class Backtracking {
   /** Asks the plugins about the placements of the subgroups. The caller asks about that of the top. */
   private boolean isAccepted(PodGroupInfo top, int mark) {
     return layout.entrySet().stream().allMatch(entry -> entry.getKey().equals(top)
-        || placements.feasible(entry.getKey(), entry.getValue(), seating.podsBelow(entry.getKey(), mark)).isSuccess());
+        || placements.feasible(entry.getKey(), entry.getValue(), placer.podsBelow(entry.getKey(), mark)).isSuccess());
   }
 }

@@ -186,7 +186,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     String outcome = "scheduled";
     CycleFailure failure = result.failure();
     if (failure == null) {
-      List<Seating.Seat> seats = seatsToTake(group, result.seats());
+      List<MemberPlacer.Seat> seats = seatsToTake(group, result.seats());
       attempts.values().forEach(attempt -> result.keepDevices().accept(attempt.state()));
       parts.cycle.pinningSnapshot(() -> commit(group, seats, attempts, seats.size() < result.seats().size()));
     } else {
@@ -217,7 +217,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
    * Returns only the core if other pods wait for their turn. The elastic members then follow one at a time, after the minimums of the other
    * jobs. They have still had their say in the choice of the domain.
    */
-  private List<Seating.Seat> seatsToTake(IndexedGroup group, List<Seating.Seat> found) {
+  private List<MemberPlacer.Seat> seatsToTake(IndexedGroup group, List<MemberPlacer.Seat> found) {
     if (!group.root().putsCoreFirst() || group.hasMinimum() || !context.queue().view().hasPodsInLine()) {
       return found;
     }
@@ -230,14 +230,14 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   /** Returns whether a member would go to the node that is held for a sibling which is left without one, and would have to evict again. */
-  private boolean takesHeldRoom(List<Seating.Seat> seats, List<PodInfo> members, Map<String, String> nominated) {
+  private boolean takesHeldRoom(List<MemberPlacer.Seat> seats, List<PodInfo> members, Map<String, String> nominated) {
     if (nominated.isEmpty() || seats.size() == members.size()) {
       return false;
     }
     Set<String> seated = seats.stream().map(seat -> seat.pod().uid()).collect(Collectors.toSet());
     Set<String> held = members.stream().filter(member -> !seated.contains(member.uid()) && context.room().reservationOf(member) != null)
         .flatMap(member -> Stream.ofNullable(nominated.get(member.uid()))).collect(Collectors.toSet());
-    return seats.stream().map(Seating.Seat::pod)
+    return seats.stream().map(MemberPlacer.Seat::pod)
         .anyMatch(pod -> held.contains(pod.nodeName()) && !pod.nodeName().equals(nominated.get(pod.uid())));
   }
 
@@ -373,12 +373,12 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   /** Cycle states of the trial are stale after its rollback, so each member gets a new one. */
-  private void commit(IndexedGroup group, List<Seating.Seat> seats, Map<String, Attempt> attempts, boolean postpones) {
+  private void commit(IndexedGroup group, List<MemberPlacer.Seat> seats, Map<String, Attempt> attempts, boolean postpones) {
     // If the gang fails from here on, its own Unreserve wakes it. A broken one would be popped early, again and again.
     attempts.values().forEach(attempt -> attempt.queued().serveWholeBackoff());
     Set<String> uids = Set.copyOf(attempts.keySet());
-    List<Seating.Seat> reserved = new ArrayList<>();
-    for (Seating.Seat seat : seats) {
+    List<MemberPlacer.Seat> reserved = new ArrayList<>();
+    for (MemberPlacer.Seat seat : seats) {
       Attempt attempt = requireNonNull(attempts.get(seat.pod().uid()));
       CycleFailure failure = reserve(attempt, seat.pod().nodeName(), parts.trials.ignoring(uids, attempt.profile()));
       if (failure == null) {
@@ -419,7 +419,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
   }
 
   /** Unreserves these members, and ends all attempts that are left. */
-  private void takeBack(List<Seating.Seat> reserved, Map<String, Attempt> attempts, CycleFailure failure) {
+  private void takeBack(List<MemberPlacer.Seat> reserved, Map<String, Attempt> attempts, CycleFailure failure) {
     for (int i = reserved.size() - 1; i >= 0; i--) {
       PodInfo pod = reserved.get(i).pod();
       bindings.unreserveAndForget(requireNonNull(attempts.get(pod.uid())), pod);
@@ -427,11 +427,11 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     attempts.values().forEach(attempt -> bindings.failures.failed(attempt, failure, NominatingInfo.CLEAR));
   }
 
-  private void permit(IndexedGroup group, List<Seating.Seat> reserved, Map<String, Attempt> attempts, boolean postpones) {
+  private void permit(IndexedGroup group, List<MemberPlacer.Seat> reserved, Map<String, Attempt> attempts, boolean postpones) {
     boolean retriesMember = reserved.stream().map(seat -> requireNonNull(attempts.get(seat.pod().uid())))
         .anyMatch(attempt -> attempt.queued().attempts() > 1 && !wasLeftOver(attempt));
     BindBarrier barrier = barriers.computeIfAbsent(group.id(), id -> newBarrier(group));
-    reserved.stream().filter(Seating.Seat::core).forEach(seat -> barrier.await(seat.pod().uid()));
+    reserved.stream().filter(MemberPlacer.Seat::core).forEach(seat -> barrier.await(seat.pod().uid()));
     for (int i = 0; i < reserved.size(); i++) {
       PodInfo pod = reserved.get(i).pod();
       Attempt attempt = requireNonNull(attempts.remove(pod.uid()));

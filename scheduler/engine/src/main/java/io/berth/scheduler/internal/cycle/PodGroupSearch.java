@@ -57,7 +57,7 @@ final class PodGroupSearch {
   private final Settings settings;
   private final PlacementRunner placements;
   private final PlacementPreferences preferences;
-  private final Seating seating;
+  private final MemberPlacer placer;
   private final Backtracking backtracking;
   private final Set<String> placementPlugins = new TreeSet<>();
   private Pass pass = Pass.CORES_FIRST;
@@ -100,8 +100,8 @@ final class PodGroupSearch {
    * @param failure why the search failed, or {@code null}
    * @param keepDevices prepares the state in which a member is reserved, so that it gets the devices that were found together
    */
-  record Result(List<Seating.Seat> seats, String placement, @Nullable CycleFailure failure, Consumer<CycleState> keepDevices) {
-    Result(List<Seating.Seat> seats, String placement, @Nullable CycleFailure failure) {
+  record Result(List<MemberPlacer.Seat> seats, String placement, @Nullable CycleFailure failure, Consumer<CycleState> keepDevices) {
+    Result(List<MemberPlacer.Seat> seats, String placement, @Nullable CycleFailure failure) {
       this(seats, placement, failure, state -> {});
     }
 
@@ -111,7 +111,7 @@ final class PodGroupSearch {
   }
 
   /** A feasible placement, in which the members use a number of preferred domains. */
-  private record Candidate(Domain domain, List<Seating.Seat> seats, long spread, long score) {}
+  private record Candidate(Domain domain, List<MemberPlacer.Seat> seats, long spread, long score) {}
 
   PodGroupSearch(SearchTrial trial, IndexedGroup group, List<PodInfo> members, Settings settings) {
     if (members.isEmpty()) {
@@ -125,18 +125,18 @@ final class PodGroupSearch {
     this.placements = new PlacementRunner(trial.runnerOf(members.get(0)).plugins());
     this.preferences = new PlacementPreferences(trial);
     this.comparesPreferences = settings.nodeCost == null;
-    this.seating = new Seating(trial, group, members, settings);
-    this.backtracking = new Backtracking(trial, seating, placements, members.size());
+    this.placer = new MemberPlacer(trial, group, members, settings);
+    this.backtracking = new Backtracking(trial, placer, placements, members.size());
   }
 
   PodGroupSearch onPreferredNodesOnly() {
-    seating.pinned = true;
+    placer.pinned = true;
     return this;
   }
 
   /** Lets members join nodes from the first pass on. Otherwise a minimum that fits without that would leave the other members out. */
   PodGroupSearch joiningAtOnce() {
-    seating.joins = true;
+    placer.joins = true;
     return this;
   }
 
@@ -153,7 +153,7 @@ final class PodGroupSearch {
   }
 
   PodGroupSearch rankedBy(Function<Set<String>, Comparator<String>> ranking) {
-    seating.ranking = ranking;
+    placer.ranking = ranking;
     comparesPreferences = false;
     return this;
   }
@@ -161,15 +161,15 @@ final class PodGroupSearch {
   private Result search() {
     members.forEach(trial::remove); // the members must not keep each other out of the room that is held for them
     if (runForRevisions() || runWithJoins()) {
-      List<Seating.Seat> seats = seating.since(0);
-      return seats.stream().anyMatch(Seating.Seat::joined)
+      List<MemberPlacer.Seat> seats = placer.since(0);
+      return seats.stream().anyMatch(MemberPlacer.Seat::joined)
           ? new Result(seats, rootPlacement, null, trial.keepDevices())
           : new Result(seats, rootPlacement, null);
     }
-    if (seating.undecided != null) { // the group may fit with that node, so it must not preempt
-      return new Result(List.of(), "", CycleFailure.error(seating.undecided));
+    if (placer.undecided != null) { // the group may fit with that node, so it must not preempt
+      return new Result(List.of(), "", CycleFailure.error(placer.undecided));
     }
-    boolean gaveUp = backtracking.gaveUp() || seating.gaveUp || seating.hasJoinTimedOut();
+    boolean gaveUp = backtracking.gaveUp() || placer.gaveUp || placer.hasJoinTimedOut();
     if (!gaveUp && members.size() <= MOST_CHECKED_MEMBERS && trial.budget().equals(TrialBudget.UNLIMITED)) {
       trial.shortcutCheck().run(this::checkWithoutBounds);
     }
@@ -177,12 +177,12 @@ final class PodGroupSearch {
     CycleFailure failure = requireNonNull(best.failure);
     Rejection rejection = failure.rejection();
     if (rejection.isEmpty()) {
-      placementPlugins.addAll(seating.rejectors());
+      placementPlugins.addAll(placer.rejectors());
       rejection = new Rejection(placementPlugins.isEmpty() ? Set.of(PodGroupSource.GANG_SCHEDULING) : placementPlugins, Set.of(),
-          seating.resolvableRejectors());
+          placer.resolvableRejectors());
     }
     rejection.unschedulablePlugins().forEach(trial.kinds()::noteRefusal);
-    String limit = seating.hasJoinTimedOut() ? "timed out trying to allocate devices together" : "reached its limit of steps";
+    String limit = placer.hasJoinTimedOut() ? "timed out trying to allocate devices together" : "reached its limit of steps";
     String message = !gaveUp
         ? failure.message()
         : failure.message().replaceFirst("\\.$", "") + "; the search has " + limit + MAY_EXIST;
@@ -198,7 +198,7 @@ final class PodGroupSearch {
   private void checkWithoutBounds() {
     var own = new Settings(settings.cluster, settings.finder, new Random(0), settings.preferredNodes, node -> 0);
     var again = new PodGroupSearch(trial, group, members, own);
-    again.seating.pinned = seating.pinned;
+    again.placer.pinned = placer.pinned;
     again.backtracking.usesBounds = false;
     if (again.run().failure == null) {
       trial.shortcutCheck().fail("the search has ruled out " + root + ", but it fits");
@@ -208,28 +208,28 @@ final class PodGroupSearch {
   /** A Deployment's new revision first looks for a domain of its own, and then for room beside the other revisions. */
   private boolean runForRevisions() {
     Set<PodInfo> replaced = group.otherRevisions(members.get(0));
-    seating.countOnly(group.placed().stream().filter(pod -> !replaced.contains(pod)).toList());
+    placer.countOnly(group.placed().stream().filter(pod -> !replaced.contains(pod)).toList());
     boolean found = runPasses();
     if (!found && !replaced.isEmpty() && !group.hasMinimumWithout(replaced::contains)) {
-      seating.countOnly(group.placed());
+      placer.countOnly(group.placed());
       found = runPasses();
     }
     return found;
   }
 
   private boolean runWithJoins() {
-    if (seating.joins || !seating.mayGainByJoining()) {
+    if (placer.joins || !placer.mayGainByJoining()) {
       return false;
     }
-    seating.joins = true;
+    placer.joins = true;
     isRepeated = true;
     backtracking.startOver();
     return runForRevisions();
   }
 
   private boolean runPasses() {
-    seating.asUpstream = !root.putsCoreFirst() && !isRepeated;
-    if (seating.asUpstream && !root.children().isEmpty() && settings.nodeCost == null) {
+    placer.asUpstream = !root.putsCoreFirst() && !isRepeated;
+    if (placer.asUpstream && !root.children().isEmpty() && settings.nodeCost == null) {
       if (runPass(Pass.CHILD_BY_CHILD)) {
         return true;
       }
@@ -238,8 +238,8 @@ final class PodGroupSearch {
     if (runPass(Pass.CORES_FIRST)) {
       return true;
     }
-    seating.asUpstream = false;
-    return runByAffinity() || runWithLeastCharge() || ((seating.choicesMatter() || !backtracking.usesBounds) && runPass(Pass.BACKTRACKING));
+    placer.asUpstream = false;
+    return runByAffinity() || runWithLeastCharge() || ((placer.choicesMatter() || !backtracking.usesBounds) && runPass(Pass.BACKTRACKING));
   }
 
   private boolean runByAffinity() {
@@ -247,17 +247,17 @@ final class PodGroupSearch {
   }
 
   private boolean runWithLeastCharge() {
-    ToLongFunction<String> charge = seating.pinned ? null
-        : seating.rejectors().stream().flatMap(plugin -> trial.kinds().chargeByNode(plugin, members).stream()).findFirst().orElse(null);
+    ToLongFunction<String> charge = placer.pinned ? null
+        : placer.rejectors().stream().flatMap(plugin -> trial.kinds().chargeByNode(plugin, members).stream()).findFirst().orElse(null);
     if (charge == null) {
       return false;
     }
-    Function<Set<String>, Comparator<String>> given = seating.ranking;
+    Function<Set<String>, Comparator<String>> given = placer.ranking;
     ToLongFunction<String> cost = requireNonNullElse(settings.nodeCost, node -> 0);
-    seating.ranking =
+    placer.ranking =
         used -> Comparator.comparingLong(charge).thenComparing(given == null ? Comparator.comparingLong(cost) : given.apply(used));
     boolean found = runPass(Pass.CORES_FIRST) || runByAffinity();
-    seating.ranking = given;
+    placer.ranking = given;
     return found;
   }
 
@@ -266,12 +266,12 @@ final class PodGroupSearch {
     return reachMinimum(root, settings.cluster);
   }
 
-  private static List<PodInfo> pods(List<Seating.Seat> seats) {
-    return seats.stream().map(Seating.Seat::pod).toList();
+  private static List<PodInfo> pods(List<MemberPlacer.Seat> seats) {
+    return seats.stream().map(MemberPlacer.Seat::pod).toList();
   }
 
   private boolean hasMinimum(PodGroupInfo node) {
-    return node.hasMinimum(seating::countIn);
+    return node.hasMinimum(placer::countIn);
   }
 
   private boolean reachMinimum(PodGroupInfo node, Domain parent) {
@@ -281,11 +281,11 @@ final class PodGroupSearch {
   /** Runs the step in the node's placements, keeps its members in the best of them, and returns whether there was one. */
   private boolean inBestPlacement(PodGroupInfo node, Domain parent, Predicate<Domain> step) {
     placementPlugins.addAll(placements.generatorsOf(node));
-    List<String> ties = pass == Pass.BY_AFFINITY ? seating.affinityKeys(node) : List.of();
+    List<String> ties = pass == Pass.BY_AFFINITY ? placer.affinityKeys(node) : List.of();
     for (int level = node.preferredKeys().size(); level >= 0; level--) {
       List<Domain> all =
           placements.generate(node, level, parent, trial.snapshot()).stream().flatMap(domain -> domain.split(ties).stream()).toList();
-      Set<String> used = all.equals(List.of(parent)) ? Set.of() : seating.nodesOf(node);
+      Set<String> used = all.equals(List.of(parent)) ? Set.of() : placer.nodesOf(node);
       List<Domain> domains = all.stream().filter(domain -> used.stream().allMatch(domain::contains)).toList();
       if (domains.isEmpty() && level == 0) {
         String keys = String.join(" and ", node.requiredKeys());
@@ -307,16 +307,16 @@ final class PodGroupSearch {
 
   /** Returns the step, kept to as few of the node's preferred domains as it needs. Costs and held room come before that preference. */
   private Predicate<Domain> inFewestDomains(PodGroupInfo node, Predicate<Domain> step) {
-    if (settings.nodeCost != null || pass == Pass.BACKTRACKING || !seating.preferredNodesOf(node).isEmpty()) {
+    if (settings.nodeCost != null || pass == Pass.BACKTRACKING || !placer.preferredNodesOf(node).isEmpty()) {
       return step;
     }
-    int waiting = node.count(leaf -> seating.waiting(leaf).size());
-    return whole -> FewestDomains.within(whole, node.preferredKeys(), seating.nodesOf(node), waiting, part -> seating.room(node, part))
+    int waiting = node.count(leaf -> placer.waiting(leaf).size());
+    return whole -> FewestDomains.within(whole, node.preferredKeys(), placer.nodesOf(node), waiting, part -> placer.room(node, part))
         .stream().anyMatch(part -> attempt(node, part, step));
   }
 
   private long preferredDomainsInUse(PodGroupInfo node, Domain domain) {
-    Set<String> nodes = node.preferredKeys().isEmpty() ? Set.of() : seating.nodesOf(node);
+    Set<String> nodes = node.preferredKeys().isEmpty() ? Set.of() : placer.nodesOf(node);
     return domain.split(node.preferredKeys()).stream().filter(part -> nodes.stream().anyMatch(part::contains)).count();
   }
 
@@ -325,33 +325,33 @@ final class PodGroupSearch {
       return !domains.isEmpty() && attempt(node, domains.get(0), step);
     }
     boolean byCost = settings.nodeCost != null;
-    List<String> nominated = byCost ? List.of() : seating.preferredNodesOf(node);
+    List<String> nominated = byCost ? List.of() : placer.preferredNodesOf(node);
     if (!nominated.isEmpty()
         && domains.stream().anyMatch(domain -> nominated.stream().allMatch(domain::contains) && attempt(node, domain, step))) {
       return true;
     }
-    int mark = seating.size();
+    int mark = placer.size();
     int enough = byCost ? domains.size() : PlacementRunner.enough(domains);
     List<Domain> inOrder = new ArrayList<>(domains);
     if (enough < domains.size()) {
       Collections.rotate(inOrder, -settings.random.nextInt(domains.size()));
       if (comparesPreferences) {
-        preferences.sortBestFirst(inOrder, node.tree().flatMap(leaf -> seating.waiting(leaf).stream()).toList());
+        preferences.sortBestFirst(inOrder, node.tree().flatMap(leaf -> placer.waiting(leaf).stream()).toList());
       }
     }
     List<Candidate> feasible = new ArrayList<>();
     for (int i = 0; i < domains.size() && feasible.size() < enough; i++) {
       Domain domain = inOrder.get(i);
       if (attempt(node, domain, step)) {
-        List<Seating.Seat> seats = seating.since(mark);
+        List<MemberPlacer.Seat> seats = placer.since(mark);
         feasible.add(byCost
-            ? new Candidate(domain, seats, 0, -seating.costOf(seats))
+            ? new Candidate(domain, seats, 0, -placer.costOf(seats))
             : new Candidate(domain, seats, preferredDomainsInUse(node, domain),
                 placements.score(node, domain, pods(seats), trial.snapshot())));
-        seating.rollBackTo(mark);
+        placer.rollBackTo(mark);
       }
     }
-    long before = node.count(seating::countIn);
+    long before = node.count(placer::countIn);
     long most = before + feasible.stream().mapToLong(candidate -> candidate.seats.size()).max().orElse(0);
     ToLongFunction<Candidate> total =
         it -> it.score + (byCost || most == 0 ? 0 : PlacementRunner.MAX_SCORE * (before + it.seats.size()) / most);
@@ -359,13 +359,13 @@ final class PodGroupSearch {
     ToLongFunction<Candidate> preference = it -> comparesPreferences ? preferences.ofBest(fewest, pods(it.seats)) : 0;
     Comparator<Candidate> bestFirst = Comparator.comparingLong(Candidate::spread)
         .thenComparing(Comparator.comparingLong(preference).thenComparingLong(total).reversed());
-    return feasible.stream().sorted(bestFirst).anyMatch(best -> attempt(node, best.domain, domain -> seating.replay(best.seats)));
+    return feasible.stream().sorted(bestFirst).anyMatch(best -> attempt(node, best.domain, domain -> placer.replay(best.seats)));
   }
 
   private boolean attempt(PodGroupInfo node, Domain domain, Predicate<Domain> step) {
-    int mark = seating.size();
+    int mark = placer.size();
     if (!step.test(domain)) {
-      seating.rollBackTo(mark);
+      placer.rollBackTo(mark);
       return false;
     }
     rootPlacement = node.equals(root) ? domain.name : rootPlacement;
@@ -374,8 +374,8 @@ final class PodGroupSearch {
 
   /** Gives the node its minimum within the domain. Elastic members follow at the root, or in upstream's pass at each leaf. */
   private boolean fill(PodGroupInfo node, Domain domain) {
-    int mark = seating.size();
-    seating.obstacle = null;
+    int mark = placer.size();
+    placer.obstacle = null;
     boolean childByChild = pass == Pass.CHILD_BY_CHILD;
     if (pass == Pass.BACKTRACKING) {
       backtracking.reachMinimum(node, domain);
@@ -384,19 +384,19 @@ final class PodGroupSearch {
     } else {
       fillChildren(node, domain);
       if (node.children().stream().filter(this::hasMinimum).count() >= node.minChildren()) {
-        grow(node, domain, true, () -> node.count(seating::countIn) >= node.minPods());
+        grow(node, domain, true, () -> node.count(placer::countIn) >= node.minPods());
       }
     }
     if (!hasMinimum(node)) {
       return failed(node, domain, shortage(node));
     }
     if (childByChild ? node.children().isEmpty() : node.equals(root)) {
-      grow(node, domain, false, () -> settings.nodeCost != null && seating.size() > 0);
+      grow(node, domain, false, () -> settings.nodeCost != null && placer.size() > 0);
     }
-    if (node.equals(root) && seating.size() == 0) {
+    if (node.equals(root) && placer.size() == 0) {
       return failed(node, domain, "has its minimum, and no further member fits");
     }
-    Status status = placements.feasible(node, domain, pods(seating.since(mark)));
+    Status status = placements.feasible(node, domain, pods(placer.since(mark)));
     if (!status.isSuccess()) {
       placementPlugins.add(requireNonNull(status.plugin()));
       failed(domain, describe(node) + " is rejected" + in(domain) + ": " + status.message(), Rejection.NONE);
@@ -406,7 +406,7 @@ final class PodGroupSearch {
 
   private void fillChildren(PodGroupInfo node, Domain domain) {
     List<PodGroupInfo> lacking = node.children().stream().filter(child -> !hasMinimum(child))
-        .sorted(Comparator.comparing(child -> child.count(seating::countIn) == 0)).toList();
+        .sorted(Comparator.comparing(child -> child.count(placer::countIn) == 0)).toList();
     int missing = node.minChildren() - (node.children().size() - lacking.size());
     for (int i = 0; missing > 0 && lacking.size() - i >= missing; i++) {
       missing -= reachMinimum(lacking.get(i), domain) ? 1 : 0;
@@ -415,9 +415,9 @@ final class PodGroupSearch {
 
   /** Adds members and whole children to a node until the goal is reached, and returns whether it has added any. */
   private boolean grow(PodGroupInfo node, Domain domain, boolean core, BooleanSupplier done) {
-    int before = seating.size();
+    int before = placer.size();
     if (node.children().isEmpty()) {
-      seating.placeGreedily(node, domain, core, done);
+      placer.placeGreedily(node, domain, core, done);
     }
     for (PodGroupInfo child : node.children()) {
       if (!done.getAsBoolean() && !hasMinimum(child) && hasWaiting(child)) {
@@ -430,16 +430,16 @@ final class PodGroupSearch {
         more = inBestPlacement(child, domain, part -> grow(child, part, core, done)) && !child.preferredKeys().isEmpty();
       }
     }
-    return seating.size() > before;
+    return placer.size() > before;
   }
 
   private boolean hasWaiting(PodGroupInfo node) {
-    return node.tree().anyMatch(leaf -> !seating.waiting(leaf).isEmpty());
+    return node.tree().anyMatch(leaf -> !placer.waiting(leaf).isEmpty());
   }
 
   private String shortage(PodGroupInfo node) {
     long children = node.children().stream().filter(this::hasMinimum).count();
-    long fit = children < node.minChildren() ? children : node.count(seating::countIn);
+    long fit = children < node.minChildren() ? children : node.count(placer::countIn);
     int needed = children < node.minChildren() ? node.minChildren() : node.minPods();
     return "needs " + needed + (children < node.minChildren() ? " child group" : " pod") + (needed == 1 ? "" : "s") + ", but "
         + (fit == 0 ? "none fits" : "only " + fit + (fit == 1 ? " fits" : " fit"));
@@ -455,17 +455,17 @@ final class PodGroupSearch {
 
   /** A rejection by PreFilter, such as that of a quota, depends on no node, so only that plugin's events can help. */
   private boolean failed(PodGroupInfo node, Domain domain, String what) {
-    Seating.Obstacle next = seating.obstacle;
+    MemberPlacer.Obstacle next = placer.obstacle;
     String why = next == null ? "" : "; pod " + next.pod().name() + ": " + FitMessage.of(next.diagnosis(), next.nodes());
-    boolean byPreFilter = next != null && next.diagnosis().isRejectedByPreFilter() && !seating.hasUnequalMembers();
+    boolean byPreFilter = next != null && next.diagnosis().isRejectedByPreFilter() && !placer.hasUnequalMembers();
     failed(domain, describe(node) + " " + what + in(domain) + why,
         next != null && byPreFilter ? next.diagnosis().rejection() : Rejection.NONE);
     return false;
   }
 
   private void failed(Domain domain, String message, Rejection rejection) {
-    if (bestFailure == null || seating.size() > bestFailure.seats.size()) {
-      bestFailure = new Result(seating.since(0), domain.name, new CycleFailure(true, message, rejection, null));
+    if (bestFailure == null || placer.size() > bestFailure.seats.size()) {
+      bestFailure = new Result(placer.since(0), domain.name, new CycleFailure(true, message, rejection, null));
     }
   }
 }

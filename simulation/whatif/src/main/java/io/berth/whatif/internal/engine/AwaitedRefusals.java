@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
-import io.berth.framework.internal.ShortWaits;
+import io.berth.framework.internal.PendingPluginTimers;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a run going while a pending pod is refused its victims for a short time only. A longer wait is no answer to whether the pod
- * fits, so it is left to a warning. The run also waits for the plugins' {@link ShortWaits}.
+ * fits, so it is left to a warning. The run also waits for the plugins' {@link PendingPluginTimers}.
  */
 final class AwaitedRefusals implements SimulationFeature {
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
@@ -32,7 +32,7 @@ final class AwaitedRefusals implements SimulationFeature {
   private final Map<String, Timed> byPod = new HashMap<>();
   private final TreeSet<Timed> byEnd = new TreeSet<>(Comparator.comparing(Timed::until).thenComparing(each -> each.pod().key()));
   private boolean enabled;
-  private @Nullable ShortWaits shortWaits;
+  private @Nullable PendingPluginTimers pendingTimers;
 
   private record Timed(PodInfo pod, Instant until, String rule) {}
 
@@ -51,7 +51,7 @@ final class AwaitedRefusals implements SimulationFeature {
     profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
         .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
           Refusals.of(handle).addListener(this::changed);
-          shortWaits = ShortWaits.of(handle);
+          pendingTimers = PendingPluginTimers.of(handle);
           return plugin.factory().create(handle);
         }));
     return builder.build();
@@ -97,7 +97,7 @@ final class AwaitedRefusals implements SimulationFeature {
     Timed first = first();
     Instant now = assembly.time().now();
     boolean endsSoon = first != null && !first.until().isAfter(now.plus(LONGEST_WAIT));
-    return !loops.isActive() && (endsSoon || (enabled && shortWaits != null && shortWaits.lastBeyond(now)));
+    return !loops.isActive() && (endsSoon || (enabled && pendingTimers != null && pendingTimers.lastBeyond(now)));
   }
 
   /** Warns of the first refusal that the run has not waited for. */

@@ -52,18 +52,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Backfill's questions to the queues and to fair share, with the answers for a scheduler that lacks those plugins. */
-public final class OptionalQueues {
+public final class BackfillQueueView {
   private final Handle handle;
   private @Nullable SchedulerQueues queues;
   private @Nullable Limits limits;
   private @Nullable SharedFairShare fairShare;
 
-  private OptionalQueues(Handle handle) {
+  private BackfillQueueView(Handle handle) {
     this.handle = handle;
   }
 
-  public static OptionalQueues of(Handle handle) {
-    return handle.shared(OptionalQueues.class, () -> new OptionalQueues(handle));
+  public static BackfillQueueView of(Handle handle) {
+    return handle.shared(BackfillQueueView.class, () -> new BackfillQueueView(handle));
   }
 
   public void use(SchedulerQueues all, Limits bounds) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class PrefixesTest {
+class VictimPrefixSearchTest {
   private static final List<Integer> PODS = IntStream.range(0, 12).boxed().toList();
 
   @Test
@@ -15,16 +15,16 @@ class PrefixesTest {
     for (int likely = 0; likely <= PODS.size() + 1; likely++) {
       for (int length = 0; length <= PODS.size(); length++) {
         int needed = length;
-        assertThat(Prefixes.shortest(PODS, likely, prefix -> prefix.size() >= needed)).hasSize(needed);
+        assertThat(VictimPrefixSearch.shortest(PODS, likely, prefix -> prefix.size() >= needed)).hasSize(needed);
       }
-      assertThat(Prefixes.shortest(PODS, likely, prefix -> false)).isNull();
+      assertThat(VictimPrefixSearch.shortest(PODS, likely, prefix -> false)).isNull();
     }
   }
 
   @Test
   void aRightGuessTakesTwoProbes() {
     List<Integer> probes = new ArrayList<>();
-    Prefixes.shortest(PODS, 7, prefix -> probes.add(prefix.size()) && prefix.size() >= 7);
+    VictimPrefixSearch.shortest(PODS, 7, prefix -> probes.add(prefix.size()) && prefix.size() >= 7);
     assertThat(probes).containsExactly(7, 6);
   }
 }

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While {@link #joins} is set, a member that lacks devices may also {@linkplain SearchTrial#join join} the members on a node. Members
  * first take all the room that they have by themselves, so that few of them lose an alternative which they prefer.
  */
-final class Seating {
+final class MemberPlacer {
   /** Equal members fail to join each node once. Members that all differ could each fail on all nodes, which this limits. */
   private static final int FAILED_JOINS_PER_NODE = 8;
 
@@ -100,7 +100,7 @@ final class Seating {
   /** A member that fits on none of a number of nodes. */
   record Obstacle(PodInfo pod, Diagnosis diagnosis, int nodes) {}
 
-  Seating(SearchTrial trial, IndexedGroup group, List<PodInfo> members, PodGroupSearch.Settings settings) {
+  MemberPlacer(SearchTrial trial, IndexedGroup group, List<PodInfo> members, PodGroupSearch.Settings settings) {
     this.trial = trial;
     this.group = group;
     this.finder = settings.finder();
@@ -109,7 +109,7 @@ final class Seating {
     this.preferredNodes = settings.preferredNodes();
     this.pending = group.byLeaf(members.stream().sorted(Comparator.comparing(pod -> !preferredNodes.containsKey(pod.uid()))).toList());
     this.running = group.byLeaf(group.placed());
-    List<Selector> selectors = members.stream().flatMap(Seating::requiredSelectors).distinct().toList();
+    List<Selector> selectors = members.stream().flatMap(MemberPlacer::requiredSelectors).distinct().toList();
     Map<Object, Integer> numbers = new HashMap<>();
     members.forEach(pod -> shapes.put(pod.uid(), numbers.computeIfAbsent(shape(pod, selectors), unused -> numbers.size())));
   }

@@ -10,11 +10,12 @@ import java.util.Comparator;
  *
  * @param effect the worst effect on any of the pods' jobs
  */
-public record Loss(double gpuSeconds, double cpuSeconds, Effect effect) implements Comparable<Loss> {
-  public static final Loss NONE = new Loss(0, 0, Effect.TAKES_YOUNGEST_SPARE);
+public record EvictionHarm(double gpuSeconds, double cpuSeconds, Effect effect) implements Comparable<EvictionHarm> {
+  public static final EvictionHarm NONE = new EvictionHarm(0, 0, Effect.TAKES_YOUNGEST_SPARE);
 
-  private static final Comparator<Loss> ORDER =
-      Comparator.comparingDouble(Loss::gpuSeconds).thenComparingDouble(Loss::cpuSeconds).thenComparing(Loss::effect);
+  private static final Comparator<EvictionHarm> ORDER =
+      Comparator.comparingDouble(EvictionHarm::gpuSeconds).thenComparingDouble(EvictionHarm::cpuSeconds)
+          .thenComparing(EvictionHarm::effect);
 
   /** The effect of evictions on a job, from the mildest to the worst. */
   public enum Effect {
@@ -25,17 +26,17 @@ public record Loss(double gpuSeconds, double cpuSeconds, Effect effect) implemen
     ENDS_JOB
   }
 
-  public Loss plus(Loss other) {
-    return new Loss(gpuSeconds + other.gpuSeconds, cpuSeconds + other.cpuSeconds,
+  public EvictionHarm plus(EvictionHarm other) {
+    return new EvictionHarm(gpuSeconds + other.gpuSeconds, cpuSeconds + other.cpuSeconds,
         effect.compareTo(other.effect) > 0 ? effect : other.effect);
   }
 
-  public Loss dividedBy(double parts) {
-    return new Loss(gpuSeconds / parts, cpuSeconds / parts, effect);
+  public EvictionHarm dividedBy(double parts) {
+    return new EvictionHarm(gpuSeconds / parts, cpuSeconds / parts, effect);
   }
 
   @Override
-  public int compareTo(Loss other) {
+  public int compareTo(EvictionHarm other) {
     return ORDER.compare(this, other);
   }
 }

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * additions, so the prediction starts from the pod and takes over what the template says. If a difference can be either an addition or
  * an old version of the template, the prediction is the one that fits on fewer nodes.
  */
-final class Template {
+final class ReplacementPredictor {
   private static final Set<String> DEFAULT_TOLERATIONS = Set.of("node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable");
   private static final List<String> RESIZABLE = List.of("cpu", "memory");
 
@@ -56,7 +56,7 @@ final class Template {
   private final List<Consumer<PodSpec>> edits = new ArrayList<>();
 
   /** Pairs a pod with its template; {@code unchanged} means that the pod is known to be made from this version of the template. */
-  Template(PodInfo pod, PodTemplateSpec template, boolean unchanged) {
+  ReplacementPredictor(PodInfo pod, PodTemplateSpec template, boolean unchanged) {
     this.pod = pod;
     this.unchanged = unchanged;
     running = pod.pod().getSpec();

@@ -7,14 +7,14 @@ import java.time.Instant;
  * The end of the plugins' short timers that change an outcome, such as a wait for another controller. The scheduler is idle meanwhile, so a
  * simulation would otherwise end too early. For the scheduler's thread.
  */
-public final class ShortWaits {
+public final class PendingPluginTimers {
   private Instant lastEnd = Instant.MIN;
 
-  private ShortWaits() {}
+  private PendingPluginTimers() {}
 
   /** Returns the waits of the handle's scheduler. */
-  public static ShortWaits of(Handle handle) {
-    return handle.shared(ShortWaits.class, ShortWaits::new);
+  public static PendingPluginTimers of(Handle handle) {
+    return handle.shared(PendingPluginTimers.class, PendingPluginTimers::new);
   }
 
   /** Records a timer that ends at this time. */

@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The searches for how many, and which, of an ordered list of pods must leave. */
-public final class Prefixes {
-  private Prefixes() {}
+public final class VictimPrefixSearch {
+  private VictimPrefixSearch() {}
 
   /** Returns the shortest prefix that passes the test, or {@code null}. It doubles and then bisects, since long probes cost most. */
   public static <T> @Nullable List<T> shortest(List<T> pods, Predicate<List<T>> test) {

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * <p>Such a pod counts only against bounds, and never as {@link PlannedUsage}. Otherwise a queue at its quota would seem to borrow, and lose
  * the pod's replacement to a reclaim. With {@code leastLostWork}, that holds as soon as the node is lost; see {@link #isDead}.
  */
-public final class LostPods {
+public final class PodsOnUnreachableNodes {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Ticker ticker;
@@ -51,7 +51,7 @@ public final class LostPods {
 
   private record Ending(String node, Instant chargedUntil) {}
 
-  LostPods(Handle handle, SchedulerQueues queues) {
+  PodsOnUnreachableNodes(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
     this.ticker = new Ticker(handle, this::review);
@@ -145,7 +145,7 @@ public final class LostPods {
     }
     Map<String, String> notes = new TreeMap<>();
     byQueue.forEach((queue, pods) -> {
-      PodInfo first = Collections.min(pods, Comparator.comparing(LostPods::chargedUntil).thenComparing(PodInfo::key));
+      PodInfo first = Collections.min(pods, Comparator.comparing(PodsOnUnreachableNodes::chargedUntil).thenComparing(PodInfo::key));
       notes.put(queue, "; the terminating pod " + first.key() + " on the unreachable node " + first.nodeName() + " is charged until "
           + chargedUntil(first) + (pods.size() > 1 ? " (one of " + pods.size() + " such pods)" : ""));
     });

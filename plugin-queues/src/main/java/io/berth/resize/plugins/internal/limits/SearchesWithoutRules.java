@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The searches of the {@link EvictionOutlook}: a reclaim, and then a preemption in the job's queue. They run in a trial, to leave no trace. */
-final class LiftedSearches implements EvictionOutlook.Searches {
+final class SearchesWithoutRules implements EvictionOutlook.Searches {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Remedies remedies;
@@ -25,7 +25,7 @@ final class LiftedSearches implements EvictionOutlook.Searches {
   private final StepBudget steps;
   private final Remedies.@Nullable LiftedReclaim reclaim;
 
-  LiftedSearches(Handle handle, Remedies remedies, Remedies.@Nullable Reclaiming reclaiming, WaitingJob job) {
+  SearchesWithoutRules(Handle handle, Remedies remedies, Remedies.@Nullable Reclaiming reclaiming, WaitingJob job) {
     this.handle = handle;
     this.queues = SchedulerQueues.of(handle);
     this.remedies = remedies;

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * replica, so it gets neither their room nor their quota. For example, a rollout deletes one pod and creates two. If the second counted as a
  * replacement too, it would search for victims, only to take the place of the first.
  */
-final class NeededPlaces {
+final class VacancyMatcher {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Vacancies vacancies;
@@ -81,7 +81,7 @@ final class NeededPlaces {
   }
 
   /** {@code retry} is called, in a later task, with the keys of the pending pods whose rights have changed. */
-  NeededPlaces(Handle handle, SchedulerQueues queues, Usage<Replica> pods, ReplicaSizes sizes, Consumer<Set<String>> retry) {
+  VacancyMatcher(Handle handle, SchedulerQueues queues, Usage<Replica> pods, ReplicaSizes sizes, Consumer<Set<String>> retry) {
     this.handle = handle;
     this.queues = queues;
     this.vacancies = queues.vacancies();

@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The units that each queue might give, for one round. Most rounds refuse every job, so a queue's pods are read only when it may give. */
-final class Givers {
+final class ReclaimableUnits {
   /** With {@code leastLostWork}, a job is protected this long after its first reclaim, and four times as long after each further one. */
   private static final Duration FIRST_PROTECTION = Duration.ofMinutes(8);
   private static final Duration LONGEST_PROTECTION = Duration.ofHours(2);
@@ -55,7 +55,7 @@ final class Givers {
   record Entry(PricedUnit unit, Instant started, Duration earned, Instant firstReclaim) {}
 
   /** Creates the givers as the plugins of this profile see them. */
-  Givers(Handle profile, SharedFairShare shared, StepBudget steps) {
+  ReclaimableUnits(Handle profile, SharedFairShare shared, StepBudget steps) {
     this.shared = shared;
     this.queues = shared.queues;
     this.inventory = new Inventory(profile, profile.planning().currentSnapshot(), shared.budgets, shared.budgetPurpose(), steps);

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * Stops reclaims and plans that keep evicting one workload without a lasting gain. A request has no lasting gain if it is abandoned after
  * an eviction, or if one of its winners is evicted within ten minutes. Requests that were open at the same time count as one round.
  */
-final class Brake implements RoomListener {
-  private static final Logger LOG = LoggerFactory.getLogger(Brake.class);
+final class VictimBrake implements RoomListener {
+  private static final Logger LOG = LoggerFactory.getLogger(VictimBrake.class);
   private static final int ROUNDS = 3;
   private static final Duration LASTING = Duration.ofMinutes(10);
   private static final Duration MEMORY = Duration.ofHours(1);
@@ -93,7 +93,7 @@ final class Brake implements RoomListener {
     }
   }
 
-  Brake(RoomTracker room, StoredState state) {
+  VictimBrake(RoomTracker room, StoredState state) {
     this.room = room;
     this.state = state;
     this.gauge = new BrakeGauge(room::handle, EvictionGauges::brakedWorkloads, braked::keySet, RoomService::workloadOf);

@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>A replica that begins to terminate leaves a {@link Vacancy}, unless the scheduler has evicted it.
  *   <li>The next pod in its position that gets or wins a node {@linkplain ReplicaHeirs fills} it.
- *   <li>Of the other vacancies, as many are held as the service {@linkplain NeededPlaces lacks pods}. A pending pod for each of them
+ *   <li>Of the other vacancies, as many are held as the service {@linkplain VacancyMatcher lacks pods}. A pending pod for each of them
  *       waits, and evicts no pod. Pods of {@linkplain ReplicaSizes another size} may need more.
  *   <li>A review ends those that are above the quota or whose {@linkplain ReplicaDeadlines time} is up. One whose node is of no use keeps
  *       only its quota.
@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
  * <p>For example, a Deployment with {@code Recreate} goes from four replicas to three of a new version. All four pods terminate, and the
  * room of three is held. The first three steps run before any other pod has a cycle; the review follows within a second.
  */
-final class LostReplicas {
+final class ReplicaHolds {
   private static final Refusal COMING_FREE = WaitMessage.PREDECESSOR.refusal("replica");
   private static final Duration REVIEW_DELAY = Duration.ofSeconds(1);
   /** No event of a pod shows that a service has shrunk after its old pods have gone. */
@@ -77,7 +77,7 @@ final class LostReplicas {
 
   private final Handle handle;
   private final SchedulerQueues queues;
-  private final LostMembers lostMembers;
+  private final GangMemberHolds memberHolds;
   private final Vacancies vacancies;
   private final PodControllers controllers;
   private final ReplicaRoom room;
@@ -86,7 +86,7 @@ final class LostReplicas {
   private final ReplicaHeirs heirs;
   /** The pods of services that are not terminating. */
   private final Usage<Replica> pods;
-  private final NeededPlaces needed;
+  private final VacancyMatcher needed;
   private final Alarm alarm;
   private final List<StoredHeir> storedHeirs = new ArrayList<>();
   private final Set<GivenUpNode> givenUpNodes = new HashSet<>();
@@ -94,19 +94,19 @@ final class LostReplicas {
   /** Marks a {@link StoredVacancy} that keeps only its quota. Other pods may have got its room since. */
   record GivenUpNode(String oldUid) {}
 
-  LostReplicas(Handle handle, Duration period, LostMembers lostMembers) {
+  ReplicaHolds(Handle handle, Duration period, GangMemberHolds memberHolds) {
     this.handle = handle;
-    this.lostMembers = lostMembers;
-    queues = OptionalQueues.of(handle).requiredBy("replicaHold");
+    this.memberHolds = memberHolds;
+    queues = BackfillQueueView.of(handle).requiredBy("replicaHold");
     vacancies = queues.vacancies();
     controllers = PodControllers.of(handle);
     controllers.readDeployments();
-    room = new ReplicaRoom(handle, queues, lostMembers);
+    room = new ReplicaRoom(handle, queues, memberHolds);
     alarm = new Alarm(handle, this::review);
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
     deadlines = new ReplicaDeadlines(handle, queues, period);
     sizes = new ReplicaSizes(handle, queues, pods);
-    needed = new NeededPlaces(handle, queues, pods, sizes, this::retry);
+    needed = new VacancyMatcher(handle, queues, pods, sizes, this::retry);
     heirs = new ReplicaHeirs(handle, vacancies, sizes, needed);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
@@ -131,7 +131,7 @@ final class LostReplicas {
     Set<Vacancy> stored = vacancies.all().collect(Collectors.toSet());
     for (PodInfo old : queues.planned().leaving()) {
       Replica replica = controllers.replicaOf(old);
-      if (replica != null && old.terminating() && !Evictor.isMarked(old) && lostMembers.serves(old)) {
+      if (replica != null && old.terminating() && !Evictor.isMarked(old) && memberHolds.serves(old)) {
         lost(replica, old);
       }
     }
@@ -182,9 +182,9 @@ final class LostReplicas {
     Stream<PodInfo> placed = firstLossesAmong(vacancies.all()).values().stream()
         .flatMap(first -> pods.charges(first.replica).stream().filter(Charge::allocated).map(Charge::pod).filter(first::precedes))
         .filter(pod -> vacancies.openTo(pod).anyMatch(each -> each.precedes(pod)))
-        .sorted(Comparator.comparing(LostReplicas::creationOf).reversed());
+        .sorted(Comparator.comparing(ReplicaHolds::creationOf).reversed());
     Stream<PodInfo> winners = handle.room().reservations().stream().flatMap(request -> request.placements().stream())
-        .filter(LostReplicas::isPending).map(won -> won.pod().withNodeName(won.node()));
+        .filter(ReplicaHolds::isPending).map(won -> won.pod().withNodeName(won.node()));
     return Stream.concat(placed, winners).toList();
   }
 
@@ -222,7 +222,7 @@ final class LostReplicas {
   private void left(Replica replica, PodInfo pod) {
     PodInfo latest = RoomTracker.latest(handle, pod);
     PodInfo last = latest == null ? pod : latest.withNodeName(pod.nodeName());
-    if ((latest == null || latest.terminating()) && lostMembers.isAccident(last)) {
+    if ((latest == null || latest.terminating()) && memberHolds.isAccident(last)) {
       lost(replica, last);
     }
   }
@@ -266,7 +266,7 @@ final class LostReplicas {
         RemedyOrder.of(handle).beforePlans().startOver(pod);
       }
     }
-    OptionalQueues.of(handle).admissionChanged(waiting);
+    BackfillQueueView.of(handle).admissionChanged(waiting);
     handle.activator().activate(waiting);
   }
 

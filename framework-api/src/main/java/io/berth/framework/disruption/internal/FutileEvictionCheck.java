@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** Decides whether the evictions of one reservation were in vain, and tells the {@link WinnerBrake}. */
-final class Blame {
+final class FutileEvictionCheck {
   /** The preemption of the default profile, and the service itself, which resumes it after a restart. */
   private static final Set<String> PLUGINS_OF_UPSTREAMS_PREEMPTORS = Set.of("DefaultPreemption", Takeover.NAME);
 
@@ -31,7 +31,7 @@ final class Blame {
   private boolean reportedInVain;
   private boolean isExcused;
 
-  Blame(RoomTracker room, OpenReservation reservation, Handle handle) {
+  FutileEvictionCheck(RoomTracker room, OpenReservation reservation, Handle handle) {
     this.room = room;
     this.reservation = reservation;
     this.request = reservation.request();
@@ -69,12 +69,12 @@ final class Blame {
   }
 
   boolean hasBrake() {
-    return reservation.manager != Manager.PLUGIN && !isUpstreamsPreemptor();
+    return reservation.managedBy != ManagedBy.PLUGIN && !isUpstreamsPreemptor();
   }
 
   /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
   private boolean isUpstreamsPreemptor() {
-    return reservation.manager == Manager.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
+    return reservation.managedBy == ManagedBy.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
         && !room.avoidsHangingPods(request.placements().get(0).pod());
   }
 
