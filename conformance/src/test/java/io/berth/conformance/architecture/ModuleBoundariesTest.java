@@ -45,11 +45,12 @@ final class ModuleBoundariesTest {
           "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
           "conformance"),
       "io.berth.framework.podgroup.internal", Set.of(
-          "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-queues", "whatif", "testkit"),
+          "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "whatif", "testkit"),
       "io.berth.framework.internal.refusals", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app"),
       "io.berth.framework.internal.state", Set.of(
           "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "conformance"),
-      "io.berth.framework.internal.gpus", Set.of("plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif"),
+      "io.berth.framework.internal.gpus",
+      Set.of("plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif"),
       "io.berth.framework.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "whatif"),
       "io.berth.framework.internal.volumes", Set.of("plugins-default", "plugin-opsche", "api-defaults", "fit-check", "simulator", "whatif"),
       "io.berth.framework.internal", Set.of(

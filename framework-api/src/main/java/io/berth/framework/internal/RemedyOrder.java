@@ -3,6 +3,7 @@ package io.berth.framework.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class RemedyOrder {
   public static void attemptsBegin(Handle handle, List<PodInfo> pods) {
     Set<PodGroupState> gangs = new HashSet<>();
     for (PodInfo pod : pods) {
-      PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+      PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
       if (gang == null || gangs.add(gang)) {
         of(handle).attemptBegins(pod);
       }

@@ -1,5 +1,6 @@
 package io.berth.opsche.enforce;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -189,7 +190,7 @@ final class EarlyStarts {
 
   private @Nullable PodGroupState gangOf(List<Slot> job) {
     PodInfo first = podOf(job.get(0));
-    return handle.podGroups().canBePlacedAlone(first) ? null : handle.podGroups().of(first);
+    return GangLookup.gangOf(handle.podGroups(), first);
   }
 
   private List<PodInfo> podsOf(List<Slot> job) {

@@ -18,6 +18,7 @@ import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.internal.SubmittedPlan;
@@ -259,7 +260,7 @@ final class PlanMachine implements Enforcer {
       if (!job.stream().allMatch(pod -> byPlan(pod).equals(OTHER_NODES)) || !EnginePlanning.canBeginTrial(handle)) {
         return false;
       }
-      PodGroupState gang = handle.podGroups().canBePlacedAlone(job.get(0)) ? null : handle.podGroups().of(job.get(0));
+      PodGroupState gang = GangLookup.gangOf(handle.podGroups(), job.get(0));
       List<String> members = (gang == null ? job : gang.pending()).stream().map(PodInfo::uid).toList();
       guests.addAll(members);
       boolean fits = StartCheck.withoutVictims(handle, job, gang, TrialView.REAL.assuming(Assumption.ONLY_A_CHECK)).isSuccess();

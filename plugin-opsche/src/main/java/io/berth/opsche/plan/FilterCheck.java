@@ -1,5 +1,6 @@
 package io.berth.opsche.plan;
 
+import io.berth.opsche.internal.PlanChecks;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Code;
@@ -137,7 +138,7 @@ final class FilterCheck {
     }
     Map.Entry<Step, Status> first = rejected.entrySet().iterator().next();
     String reason = first.getValue().plugin() + " rejects pod " + first.getKey().pod() + " on node " + first.getKey().to();
-    return new Verdict.Rejected("Filter", reason + ": " + first.getValue().message(), cuts);
+    return new Verdict.Rejected(PlanChecks.FILTER, reason + ": " + first.getValue().message(), cuts);
   }
 
   /** Cuts all nodes on which the same plugin objects, or a large cluster would take one round per node. */

@@ -12,7 +12,9 @@ import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.internal.PlanChecks;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
@@ -44,9 +46,7 @@ import java.util.stream.Stream;
  */
 public final class Validator {
   /** The name of the check that asks the victim rules. */
-  public static final String VICTIM_RULES = "V9";
-
-  static final String ORDER = "Order";
+  public static final String VICTIM_RULES = PlanChecks.VICTIM_RULES;
 
   private final Handle handle;
   private final SnapshotReader reader;
@@ -67,10 +67,10 @@ public final class Validator {
   }
 
   private Verdict validate(Plan plan, Goal goal, Cancellation run, PlanSnapshot fresh) {
-    Optional<Verdict> stale = check("V0", noImprovement(plan, goal, fresh))
-        .or(() -> check("V1", plan.moves().stream().flatMap(step -> drift(step, fresh))))
-        .or(() -> check("V2", plan.placements().stream().flatMap(step -> drift(step, fresh))))
-        .or(() -> check("V3", plan.evictions().stream().flatMap(step -> drift(step, fresh))));
+    Optional<Verdict> stale = check(PlanChecks.IMPROVEMENT, noImprovement(plan, goal, fresh))
+        .or(() -> check(PlanChecks.MOVED_PODS_UNCHANGED, plan.moves().stream().flatMap(step -> drift(step, fresh))))
+        .or(() -> check(PlanChecks.PLACED_PODS_PENDING, plan.placements().stream().flatMap(step -> drift(step, fresh))))
+        .or(() -> check(PlanChecks.EVICTED_PODS_UNCHANGED, plan.evictions().stream().flatMap(step -> drift(step, fresh))));
     if (stale.isPresent()) {
       return stale.get();
     }
@@ -78,12 +78,12 @@ public final class Validator {
         .flatMap(step -> Stream.ofNullable(fresh.pod(step.pod().uid())).map(pod -> new Step(pod, step.to())))
         .toList());
     fitAlternatives(current);
-    return check("V4", current.steps().stream().flatMap(step -> unusableNode(step, goal, fresh)))
-        .or(() -> check("V5", overcommitments(current, fresh)))
-        .or(() -> check("V6", current.victims().stream().map(Step::pod).flatMap(Validator::pinned)))
+    return check(PlanChecks.USABLE_NODES, current.steps().stream().flatMap(step -> unusableNode(step, goal, fresh)))
+        .or(() -> check(PlanChecks.CAPACITY, overcommitments(current, fresh)))
+        .or(() -> check(PlanChecks.MOVABLE_VICTIMS, current.victims().stream().map(Step::pod).flatMap(Validator::pinned)))
         .or(() -> unorderedMoves(current, goal, fresh))
-        .or(() -> check("V7", Stream.ofNullable(run.reason()).map(reason -> "the run was cancelled: " + reason)))
-        .or(() -> check("V8", exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
+        .or(() -> check(PlanChecks.NOT_CANCELLED, Stream.ofNullable(run.reason()).map(reason -> "the run was cancelled: " + reason)))
+        .or(() -> check(PlanChecks.BUDGETS, exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
         .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
         .or(() -> objectionOfQueues(current, fresh))
         .or(() -> goal.emptiesNodes() ? Optional.empty() : new WaitCheck(handle, fresh, current).run())
@@ -107,7 +107,7 @@ public final class Validator {
       members.forEach(trial::remove);
       Status status = Objects.requireNonNull(handle.podGroups().of(members.get(0))).fits(trial, members);
       if (!status.isSuccess()) {
-        return new Verdict.Rejected("Gang", status.message(), List.of());
+        return new Verdict.Rejected(PlanChecks.GANG, status.message(), List.of());
       }
       members.forEach(pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
     }
@@ -129,7 +129,8 @@ public final class Validator {
       if (objection != null) {
         List<Cut> cuts =
             job.stream().flatMap(pod -> fresh.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
-        return Optional.of(new Verdict.Rejected(ORDER, "no pod is evicted for pod " + job.get(0).key() + ": " + objection, cuts));
+        String reason = "no pod is evicted for pod " + job.get(0).key() + ": " + objection;
+        return Optional.of(new Verdict.Rejected(PlanChecks.ORDER, reason, cuts));
       }
     }
     return Optional.empty();
@@ -141,7 +142,7 @@ public final class Validator {
       return false;
     }
     List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pending.get(0)) ? null : handle.podGroups().of(pending.get(0));
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pending.get(0));
     return Stream.of(List.<PodInfo>of(), UnreleasedPods.of(handle).all()).distinct()
         .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, TrialView.REAL.without(gone))));
   }
@@ -163,7 +164,8 @@ public final class Validator {
         .map(Step::pod)
         .toList();
     List<Cut> cuts = late.stream().flatMap(pod -> fresh.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
-    return late.stream().findFirst().map(pod -> new Verdict.Rejected("V6", "pod " + pod + " " + Pin.ORDERED_SET.description(), cuts));
+    return late.stream().findFirst()
+        .map(pod -> new Verdict.Rejected(PlanChecks.MOVABLE_VICTIMS, "pod " + pod + " " + Pin.ORDERED_SET.description(), cuts));
   }
 
   private static Optional<Verdict> check(String name, Stream<String> failures) {

@@ -7,6 +7,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.internal.PlanChecks;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
@@ -57,7 +58,7 @@ final class VictimCheck {
         refused.forEach(winner -> cuts.add(new Cut(winner.pod().uid(), winner.to(), List.of())));
       }
     }
-    return reasons.stream().findFirst().map(reason -> new Verdict.Rejected(Validator.VICTIM_RULES, reason, List.copyOf(cuts)));
+    return reasons.stream().findFirst().map(reason -> new Verdict.Rejected(PlanChecks.VICTIM_RULES, reason, List.copyOf(cuts)));
   }
 
   /** Returns whether these placements need the victim's room anyway, so that other pods only take what is left over. */

@@ -7,6 +7,8 @@ import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
+import io.berth.opsche.internal.PlanChecks;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import java.util.List;
 import java.util.Optional;
@@ -51,14 +53,14 @@ final class WaitCheck {
       List<Cut> cuts = membersOf(first)
           .flatMap(pod -> snapshot.nodes().stream().map(node -> new Cut(pod.uid(), node.name(), List.of()))).toList();
       String reason = "no pod is evicted for pod " + first.placed().get(0).key() + ": it waits for " + first.inWords();
-      return new Verdict.Rejected(Validator.ORDER, reason, cuts);
+      return new Verdict.Rejected(PlanChecks.ORDER, reason, cuts);
     });
   }
 
   /** The plan may have chosen other members of a gang than the forecast. */
   private Stream<PodInfo> membersOf(ComingRoom.Wait wait) {
     PodInfo first = wait.placed().get(0).withNodeName("");
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(first) ? null : handle.podGroups().of(first);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), first);
     return gang == null ? Stream.of(first) : gang.pending().stream();
   }
 
@@ -77,7 +79,7 @@ final class WaitCheck {
     List<Cut> cuts = plan.arrivals().stream().filter(step -> nodes.contains(step.to()))
         .map(step -> new Cut(step.pod().uid(), step.to(), List.of())).toList();
     return displaced.stream().findFirst().map(
-        pod -> new Verdict.Rejected(Validator.ORDER, "pod " + pod.key() + " waits for the room on node " + pod.nodeName(), cuts));
+        pod -> new Verdict.Rejected(PlanChecks.ORDER, "pod " + pod.key() + " waits for the room on node " + pod.nodeName(), cuts));
   }
 
   private static PodInfo arrived(Step step) {

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
+import io.berth.opsche.internal.PlanChecks;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
@@ -50,8 +51,6 @@ public final class Planner {
 
   /** A pod that is rejected this often is left as it is, so that the rest of the plan can succeed. */
   private static final int MAX_REJECTIONS_OF_POD = 4;
-
-  private static final String ORDER = "Order";
 
   private final Handle handle;
   private final Validator validator;
@@ -142,7 +141,8 @@ public final class Planner {
   private Verdict verdictOn(Plan plan, Goal goal, int maxMoves, Cancellation cancellation) {
     int moves = plan.victims().size();
     return moves > maxMoves
-        ? new Verdict.Rejected("V0", "the plan's number of moves is " + moves + ", and the limit is " + maxMoves, List.of())
+        ? new Verdict.Rejected(PlanChecks.IMPROVEMENT, "the plan's number of moves is " + moves + ", and the limit is " + maxMoves,
+            List.of())
         : validator.validate(plan, goal, cancellation);
   }
 
@@ -270,14 +270,14 @@ public final class Planner {
       onValidating.run();
       Verdict verdict = verdictOn(plan, problem.goal(), problem.maxMoves(), cancellation);
       if (verdict instanceof Verdict.Valid valid && isOvertaken(valid.plan(), problem)) {
-        end(Kind.REJECTED, ORDER + ": room has come free during the search, so no pod needs to be evicted");
+        end(Kind.REJECTED, PlanChecks.ORDER + ": room has come free during the search, so no pod needs to be evicted");
       } else if (verdict instanceof Verdict.Valid valid) {
         result.complete(new Result(Kind.VALID, withProofOf(plan, valid.plan()), "", rounds));
       } else if (verdict instanceof Verdict.Rejected rejected) {
         lastRejection = rejected.check() + ": " + rejected.reason();
         if (rounds == MAX_ROUNDS || new HashSet<>(problem.cuts()).containsAll(rejected.cuts())) {
           end(Kind.REJECTED, lastRejection);
-        } else if (rejected.check().equals(Validator.VICTIM_RULES)) {
+        } else if (rejected.check().equals(PlanChecks.VICTIM_RULES)) {
           boolean learned = refusals.learn(rejected.cuts(), problem.snapshot());
           solve(problem.withRefusals(refusals.list()).plusCuts(learned ? List.of() : widened(rejected.cuts(), plan, problem.snapshot())));
         } else {
@@ -289,7 +289,7 @@ public final class Planner {
     /** Leaves out all pods for which room is coming free, or each round could be spent on another. */
     private Problem withoutWaitingPods(Problem problem, Verdict.Rejected rejected) {
       PlanSnapshot snapshot = problem.snapshot();
-      if (!rejected.check().equals(ORDER) || !problem.goal().equals(Goal.PLACE_PENDING)) {
+      if (!rejected.check().equals(PlanChecks.ORDER) || !problem.goal().equals(Goal.PLACE_PENDING)) {
         return problem;
       }
       Set<String> nodes = snapshot.nodes().stream().map(SnapshotNode::name).collect(Collectors.toSet());

@@ -10,6 +10,7 @@ import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
@@ -99,7 +100,7 @@ final class FailureTrigger implements Trigger {
 
   /** No event shows that a pod is old enough for a plan. A gang waits for its youngest member. */
   private void retryAfterFirstWait(PodInfo pod) {
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     Optional<Instant> end = (gang == null ? List.of(pod) : gang.pending()).stream()
         .flatMap(member -> launcher.endOfFirstWait(member).stream()).max(Comparator.naturalOrder());
     if (end.isPresent() && young.add(pod.uid())) {

@@ -1,7 +1,5 @@
 package io.berth.opsche.trigger;
 
-import static java.util.Objects.requireNonNull;
-
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.internal.AwaitedEvents;
@@ -14,6 +12,7 @@ import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer;
 import io.berth.opsche.enforce.PlanEvent;
@@ -171,7 +170,7 @@ final class Launcher {
   }
 
   private Object jobOf(PodInfo pod) {
-    return handle.podGroups().canBePlacedAlone(pod) ? pod.uid() : requireNonNull(handle.podGroups().of(pod));
+    return GangLookup.jobKeyOf(handle.podGroups(), pod);
   }
 
   boolean isUnsolved(PlanSnapshot snapshot) {

@@ -1,7 +1,7 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
@@ -125,7 +125,7 @@ final class RoomForecast {
   private List<Job> inOrder() {
     Map<Object, List<PodInfo>> waiting = new LinkedHashMap<>();
     handle.podWaits().stream().filter(wait -> asked.containsKey(wait.pod().uid()) || competes(handle, wait)).map(PodWait::pod)
-        .forEach(pod -> waiting.computeIfAbsent(requireNonNullElse(gangOf(pod), pod.uid()), job -> new ArrayList<>()).add(pod));
+        .forEach(pod -> waiting.computeIfAbsent(GangLookup.jobKeyOf(handle.podGroups(), pod), job -> new ArrayList<>()).add(pod));
     Stream<Job> returns = comingBack.stream().map(pod -> new Job(Role.COMING_BACK, List.of(pod.withNodeName("")), null, pod.nodeName()));
     Map<Job, Instant> ages = new LinkedHashMap<>();
     Stream.concat(returns, waiting.values().stream().map(this::waitingJob)).filter(job -> job.head().priority() >= lowestPriority)
@@ -142,11 +142,7 @@ final class RoomForecast {
 
   private Job waitingJob(List<PodInfo> pods) {
     Role role = pods.stream().anyMatch(pod -> asked.containsKey(pod.uid())) ? Role.ASKED : Role.RIVAL;
-    return new Job(role, pods, gangOf(pods.get(0)), asked.getOrDefault(pods.get(0).uid(), ""));
-  }
-
-  private @Nullable PodGroupState gangOf(PodInfo pod) {
-    return handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    return new Job(role, pods, GangLookup.gangOf(handle.podGroups(), pods.get(0)), asked.getOrDefault(pods.get(0).uid(), ""));
   }
 
   /** The replicas of a workload follow the first that finds no room, so that they do not use up the number of rivals. */

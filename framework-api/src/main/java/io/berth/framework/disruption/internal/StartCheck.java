@@ -12,6 +12,7 @@ import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.framework.selector.Selector;
 import java.util.Collection;
 import java.util.List;
@@ -62,7 +63,7 @@ public final class StartCheck {
       if (!gate.isSuccess()) {
         return gate;
       }
-      PodGroupState gang = handle.podGroups().canBePlacedAlone(first) ? null : handle.podGroups().of(first);
+      PodGroupState gang = GangLookup.gangOf(handle.podGroups(), first);
       Status fit = gang != null ? gang.fits(trial, job) : all(job, pod -> trial.place(pod.withNodeName(""), pod.nodeName()));
       return fit.isRejected() && awaitsOnlyRelease(handle, trial, job, fit, view.gone()) ? Status.SUCCESS : fit;
     });

@@ -1,5 +1,6 @@
 package io.berth.framework.internal.refusals;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
@@ -218,7 +219,7 @@ public final class Refusals {
     if (!isWaiting.test(pod)) {
       return List.of();
     }
-    PodGroupState gang = remedy.isAskedByOneMember() && pod.nodeName().isEmpty() && !groups.canBePlacedAlone(pod) ? groups.of(pod) : null;
+    PodGroupState gang = remedy.isAskedByOneMember() && pod.nodeName().isEmpty() ? GangLookup.gangOf(groups, pod) : null;
     return gang == null || gang.pending().isEmpty() ? List.of(pod) : gang.pending();
   }
 

@@ -1,5 +1,6 @@
 package io.berth.opsche.enforce.internal;
 
+import io.berth.opsche.internal.PlanChecks;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -78,13 +79,14 @@ public final class TemporaryRefusals {
       return false;
     }
     return switch (rejected.check()) {
-      case "V4" -> lacksOnlyReadyTargets(plan, snapshot);
-      case "V5" -> plan.arrivals().stream().allMatch(step -> fitsEmptyNode(step, snapshot));
-      case "V6" -> victims.stream().anyMatch(pod -> pod.pin() != null); // otherwise it moves two members of an ordered set
-      case "V8" -> budgetsCanAllow(victims, snapshot);
-      case Validator.VICTIM_RULES -> plan.evictions().stream().anyMatch(step -> isProtectedForNow(step.pod(), plan, snapshot));
-      case "Order" -> true;
-      case "Filter" -> plan.arrivals().stream().allMatch(step -> needsOnlyDepartures(step, rejected));
+      case PlanChecks.USABLE_NODES -> lacksOnlyReadyTargets(plan, snapshot);
+      case PlanChecks.CAPACITY -> plan.arrivals().stream().allMatch(step -> fitsEmptyNode(step, snapshot));
+      // Without a pin, the plan moves two members of an ordered set.
+      case PlanChecks.MOVABLE_VICTIMS -> victims.stream().anyMatch(pod -> pod.pin() != null);
+      case PlanChecks.BUDGETS -> budgetsCanAllow(victims, snapshot);
+      case PlanChecks.VICTIM_RULES -> plan.evictions().stream().anyMatch(step -> isProtectedForNow(step.pod(), plan, snapshot));
+      case PlanChecks.ORDER -> true;
+      case PlanChecks.FILTER -> plan.arrivals().stream().allMatch(step -> needsOnlyDepartures(step, rejected));
       default -> false;
     };
   }

@@ -6,6 +6,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.resize.queues.QueuePod;
 import java.util.Collections;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ public final class PendingJobs {
       return null;
     }
     PodInfo latest = queues.info(counted);
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     Entry entry = byPodKey.get(pod.key());
     if (entry != null) {
       entry.noteVersion(latest);

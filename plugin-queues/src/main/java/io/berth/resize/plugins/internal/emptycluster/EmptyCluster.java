@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.emptycluster;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -188,7 +189,7 @@ public final class EmptyCluster {
 
   /** Returns the verdict on the missing core of the pod's gang, or on the pod if there is no such core. */
   public Verdict ofJob(PodInfo member) {
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(member) ? null : handle.podGroups().of(member);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), member);
     if (gang == null || gang.missingCore().isEmpty() || !member.nodeName().isEmpty()) {
       return ofPod(member);
     }

@@ -1,8 +1,8 @@
 package io.berth.resize.plugins.internal.formats;
 
 import io.berth.framework.Handle;
-import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.PendingPluginTimers;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.limits;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
@@ -250,7 +251,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   private List<PodInfo> membersOfJob(PodInfo pod) {
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     return gang == null || !pod.nodeName().isEmpty() ? List.of(pod) : gang.pending();
   }
 

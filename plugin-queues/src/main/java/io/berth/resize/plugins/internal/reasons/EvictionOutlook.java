@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -100,7 +101,7 @@ public final class EvictionOutlook {
   }
 
   private String jobOf(PodInfo pod) {
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     return gang != null ? gang.root().name() : requireNonNullElse(Followers.of(handle).leaderOf(pod), pod).uid();
   }
 

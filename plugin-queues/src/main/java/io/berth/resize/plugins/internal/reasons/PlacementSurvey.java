@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -294,7 +295,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       return false;
     }
     dropOutdated(snapshot);
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     boolean selectsItself = terms.stream().allMatch(term -> term.selector().matches(pod.labels()));
     boolean isUnmet = unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
         unused -> isMetNeitherByGangNorByCluster(pod, gang));
@@ -331,7 +332,7 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   private Finding find(PodInfo pod, Snapshot snapshot) {
     dropOutdated(snapshot);
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     List<PodInfo> core = gang == null ? List.of() : gang.missingCore();
     return core.isEmpty() ? find(List.of(pod), gang, snapshot) : gangs.computeIfAbsent(core, unused -> find(core, gang, snapshot));
   }

@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reclaim;
 
+import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
@@ -304,7 +305,7 @@ public final class Backlog implements Remedies.Reclaiming {
     Set<PodGroupState> gangs = new HashSet<>();
     for (Entry entry : entries) {
       kept.add(entry.pod.uid());
-      PodGroupState gang = handle.podGroups().canBePlacedAlone(entry.pod) ? null : handle.podGroups().of(entry.pod);
+      PodGroupState gang = GangLookup.gangOf(handle.podGroups(), entry.pod);
       if (gang != null && gangs.add(gang)) {
         gang.pending().forEach(member -> kept.add(member.uid()));
       }

@@ -1,7 +1,7 @@
 package io.berth.resize.plugins.internal.search;
 
-import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.EvictionHarm;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;

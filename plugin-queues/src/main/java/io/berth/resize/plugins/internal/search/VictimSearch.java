@@ -3,10 +3,10 @@ package io.berth.resize.plugins.internal.search;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Snapshot;
-import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.disruption.internal.RunningSearch;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;

@@ -8,6 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
@@ -34,7 +35,7 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
     if (!waitsForRoom(pod, handle)) {
       return null;
     }
-    PodGroupState gang = handle.podGroups().canBePlacedAlone(pod) ? null : handle.podGroups().of(pod);
+    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     if (gang == null) {
       return ofPod(pod);
     }
