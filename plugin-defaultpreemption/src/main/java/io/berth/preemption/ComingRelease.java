@@ -11,6 +11,7 @@ import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.internal.CustomReleases;
+import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
@@ -69,7 +70,7 @@ final class ComingRelease {
   List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
     PodInfo pod = attempt.preemptor;
     Set<PodInfo> ofAllPlugins = new LinkedHashSet<>(
-        pod.resizeDeferred() || room.followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims());
+        pod.resizeDeferred() || ExtendedRoomRules.of(handle).followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims());
     Map<String, List<PodInfo>> byNode = Stream.concat(ofAllPlugins.stream(), room.unreleased().ofCustomPlugins(handle).stream()).distinct()
         .filter(ended -> !pod.resizeDeferred() || ended.nodeName().equals(pod.nodeName()))
         .collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
@@ -97,7 +98,7 @@ final class ComingRelease {
     Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
     rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(RejectionKinds.of(handle)::isCustom)
         .forEach(plugins::add);
-    if (!room.followsUpstream(attempt.preemptor) && !room.unreleased().all().isEmpty()) {
+    if (!ExtendedRoomRules.of(handle).followsUpstream(attempt.preemptor) && !room.unreleased().all().isEmpty()) {
       List<Status> temporary = !room.unreleased().exceptVictims().isEmpty() ? rejections
           : rejections.stream().filter(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE).toList();
       handle.runner().victimExtensions().stream().map(Plugin::name)

@@ -27,6 +27,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.ComingRoom;
+import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.event.ActionType;
@@ -122,6 +123,7 @@ public final class Opsche
     this.handle = handle;
     this.parts = parts;
     this.enforcer = parts.enforcer();
+    ExtendedRoomRules.of(handle).enableFor(handle.profileName());
     Refusals.of(handle).enableFor(handle.profileName());
     Refusals.of(handle).explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
     StoredState.of(handle).enable();

@@ -25,6 +25,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RefusedNomination;
 import io.berth.framework.disruption.internal.RoomTracker;
@@ -500,7 +501,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
     List<String> settling = victimClaims.settling(nominatedNodeName).stream()
-        .filter(uid -> !(isKeptByHangingPod(uid) && RoomTracker.of(handle).avoidsHangingPods(pod))).toList();
+        .filter(uid -> !(isKeptByHangingPod(uid) && ExtendedRoomRules.of(handle).avoidsHangingPods(pod))).toList();
     if (settling.isEmpty() || !holds.needsDevices(pod, nominatedNodeName, devices.release())) {
       return PreemptionEligibility.ELIGIBLE;
     }

@@ -8,6 +8,7 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.RejectionKind;
@@ -38,6 +39,7 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
 
   private Backfill(Handle handle, BackfillArgs args) {
     handle.shared(Turns.class, () -> new Turns(handle, args)).addProfile(handle.profileName(), args);
+    ExtendedRoomRules.of(handle).enableFor(handle.profileName());
     PlacementSurvey.enableFor(handle);
   }
 

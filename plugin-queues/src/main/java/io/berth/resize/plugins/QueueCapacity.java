@@ -27,6 +27,7 @@ import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -156,6 +157,7 @@ public final class QueueCapacity
     limits = Limits.of(handle);
     BackfillQueueView.of(handle).use(queues, limits);
     EmptyCluster.of(handle).use(queues);
+    ExtendedRoomRules.of(handle).enableFor(handle.profileName());
     PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf, limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);
     if (args.preemptAtLimit) {

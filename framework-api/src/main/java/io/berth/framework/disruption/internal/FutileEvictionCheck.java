@@ -75,7 +75,7 @@ final class FutileEvictionCheck {
   /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
   private boolean isUpstreamsPreemptor() {
     return reservation.managedBy == ManagedBy.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
-        && !room.avoidsHangingPods(request.placements().get(0).pod());
+        && !room.extendedRules.avoidsHangingPods(request.placements().get(0).pod());
   }
 
   void noteNeighbours(Snapshot snapshot) {
@@ -104,7 +104,7 @@ final class FutileEvictionCheck {
 
   /** Returns whether a victim is found to hang for the first time. */
   boolean reportHangingVictim() {
-    Optional<PodInfo> hanging = reportedInVain || !room.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
+    Optional<PodInfo> hanging = reportedInVain || !room.extendedRules.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
         : reservation.leaving().stream().filter(reservation::evicts).flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
             .filter(room::hangs).findFirst();
     hanging.ifPresent(pod -> reportInVain("a victim hangs in Terminating on node " + pod.nodeName()));

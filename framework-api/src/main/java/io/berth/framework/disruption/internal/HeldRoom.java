@@ -7,7 +7,6 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one store of held room: for the winners of requests, for lost members, and for the jobs whose turn it is. Filter, devices, queues and
  * the solver read it. A hold also covers the topology domains in which another pod could keep its pods off their nodes, by a hard spread
- * constraint or a required anti-affinity. That of a preemptor does so only with queues, backfill or plans.
+ * constraint or a required anti-affinity. That of a preemptor does so only with the {@link ExtendedRoomRules}.
  *
  * <p>As upstream, a pod always leaves the room of a nominated pod of equal or higher priority alone. Beyond that, {@link #excludes} is the
  * one order of precedence between a pod and held room. The first rule that applies decides:
@@ -70,7 +69,7 @@ public final class HeldRoom {
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   /** The slots of preemptors whose victims have higher priorities than they. */
   private final Set<OpenReservation.Slot> raised = new HashSet<>();
-  /** The slots that hold topology domains: the exclusive ones, and those of preemptors whose profile has queues, backfill or plans. */
+  /** The slots that hold topology domains: the exclusive ones, and those of preemptors with the {@link ExtendedRoomRules}. */
   private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
@@ -219,7 +218,7 @@ public final class HeldRoom {
       } else if (slot.reservation.heldUpTo > slot.pod().priority()) {
         raised.add(slot);
       }
-      if (exclusive.contains(slot) || (!slot.isResize() && Refusals.of(room.handle()).isEnabledFor(slot.pod()))) {
+      if (exclusive.contains(slot) || (!slot.isResize() && room.extendedRules.applyTo(slot.pod()))) {
         holdingDomains.add(slot);
       }
     }

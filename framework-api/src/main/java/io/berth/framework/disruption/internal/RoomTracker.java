@@ -3,7 +3,6 @@ package io.berth.framework.disruption.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.CycleState;
-import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
@@ -67,6 +66,7 @@ public final class RoomTracker implements RoomService {
   private final LimitCheck limits = new LimitCheck(this);
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
+  final ExtendedRoomRules extendedRules = new ExtendedRoomRules(this);
   final LeavingPods victims = new LeavingPods(this::handle);
   final NomineeOrder nomineeOrder = new NomineeOrder(this);
   final VictimBrake brake;
@@ -157,16 +157,6 @@ public final class RoomTracker implements RoomService {
   /** Returns the record of the pods that are gone and still have resources. */
   public UnreleasedPods unreleased() {
     return unreleased;
-  }
-
-  /** Returns whether the pod preempts exactly as in kube-scheduler with its default gates, and so without the brake. */
-  public boolean followsUpstream(PodInfo pod) {
-    return !handle().featureGates().enabled(FeatureGates.DRA_PREEMPTION) && !avoidsHangingPods(pod);
-  }
-
-  /** Returns whether the pod is in a gang, or its profile has queues, backfill or plans. Any other waits for a hanging pod, as upstream. */
-  public boolean avoidsHangingPods(PodInfo pod) {
-    return Refusals.of(handle()).isEnabledFor(pod) || handle().podGroups().of(pod) != null;
   }
 
   /** Returns whether the brake keeps the pod from evicting. An equal pod of another workload may evict, so the two share no answer. */
@@ -599,7 +589,7 @@ public final class RoomTracker implements RoomService {
   private void noteUnreleased(PodInfo pod) {
     if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
       // The room of a victim whose winner has started elsewhere is coming free for all. Upstream's preemption does not count on it.
-      boolean isSpokenFor = Refusals.of(handle()).isEnabledFor(pod) ? victims.isAwaited(pod) : isVictim(pod);
+      boolean isSpokenFor = extendedRules.applyTo(pod) ? victims.isAwaited(pod) : isVictim(pod);
       unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
     }
   }

@@ -4,7 +4,6 @@ import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.internal.RejectionKinds;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
@@ -35,7 +34,7 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
     List<Selector> selectors =
         job.stream().flatMap(SpreadWinners::hardConstraints).map(SpreadConstraint::mergedSelector).distinct().toList();
     RoomTracker room = RoomTracker.of(handle);
-    if (selectors.isEmpty() || first.resizeDeferred() || !Refusals.of(handle).isEnabledFor(first)) {
+    if (selectors.isEmpty() || first.resizeDeferred() || !room.extendedRules.applyTo(first)) {
       return NONE;
     }
     OpenReservation.Slot own = room.slotOf(first);
@@ -59,7 +58,7 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
     OpenReservation.Slot other = own == null ? null : held.slotOf(nominated.uid());
     Handle handle = held.room.handle();
     if (own != null && other != null && other.reservation.number > own.reservation.number && nominated.priority() <= winner.priority()
-        && hardConstraints(winner).findAny().isPresent() && Refusals.of(handle).isEnabledFor(winner)) {
+        && hardConstraints(winner).findAny().isPresent() && held.room.extendedRules.applyTo(winner)) {
       RejectionKinds.of(handle).spreadPluginOf(winner).map(PreFilterPlugin::preFilterExtensions)
           .ifPresent(spread -> spread.removePod(state, winner, nominated, node));
     }

@@ -110,7 +110,10 @@ public final class Refusals {
     return handle.shared(Refusals.class, () -> new Refusals(pod -> true, handle.podGroups()));
   }
 
-  /** Has the messages of a profile's pods composed from this record. Other profiles keep upstream's messages. */
+  /**
+   * Has the messages and events of a profile's pods composed from this record. Other profiles keep upstream's messages. No decision may
+   * depend on this switch: {@code ExtendedRoomRules} is the one for decisions.
+   */
   public void enableFor(String profile) {
     profiles.add(profile);
   }

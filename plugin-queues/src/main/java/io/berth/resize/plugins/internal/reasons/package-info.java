@@ -1,4 +1,9 @@
-/** The sentences that tell users why a job waits. Nothing in this package decides where or when a pod runs. */
+/**
+ * The sentences that tell users why a job waits. Nothing in this package chooses a node or a victim.
+ *
+ * <p>It affects scheduling in one way: {@code PlacementSurvey} activates a pod that it has reported as unable ever to run, as soon as
+ * that report is no longer true. No event may wake such a pod otherwise.
+ */
 @NullMarked
 package io.berth.resize.plugins.internal.reasons;
 
