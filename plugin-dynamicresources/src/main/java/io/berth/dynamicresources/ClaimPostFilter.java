@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.ClaimCopies;
+import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.ClaimWrites;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.framework.NominatingInfo;
@@ -9,7 +10,6 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.internal.Plurals;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ final class ClaimPostFilter {
     BitSet unavailable = state.unavailable();
     for (int i = unavailable.nextSetBit(0); i >= 0 && i < state.userClaims(); i = unavailable.nextSetBit(i + 1)) {
       ClaimInfo claim = state.claim(i);
-      if (isUnusedByOthers(claim, Set.of(pod.uid()))) {
+      if (ClaimRelease.isUnusedByOthers(claim, Set.of(pod.uid()))) {
         preemption.claimsGivenUp(pod, () -> preFilter.afterGivingUp(pod, state.demand(), List.of(claim)));
         return deallocate(claim);
       }
@@ -71,7 +71,7 @@ final class ClaimPostFilter {
   PostFilterResult giveUpLeftovers(List<PodInfo> members) {
     Set<String> uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
     Set<ClaimInfo> idle = members.stream().flatMap(manager.release()::namedBy)
-        .filter(claim -> claim.isAllocated() && manager.claims().pending(claim.uid()) == null && isUnusedByOthers(claim, uids))
+        .filter(claim -> manager.release().isLeftOver(claim, uids))
         .collect(Collectors.toCollection(LinkedHashSet::new));
     List<ClaimInfo> special = members.stream().flatMap(member -> Stream.ofNullable(manager.specialClaims().of(member))).toList();
     if (idle.isEmpty() && special.isEmpty()) {
@@ -87,10 +87,6 @@ final class ClaimPostFilter {
     special.forEach(extendedResources::delete);
     return new PostFilterResult(Status.unresolvable("deallocating " + Plurals.count(idle.size() + special.size(), "ResourceClaim")),
         NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
-  }
-
-  private static boolean isUnusedByOthers(ClaimInfo claim, Set<String> podUids) {
-    return claim.reservedFor().stream().map(ResourceClaimConsumerReference::getUid).allMatch(podUids::contains);
   }
 
   private CompletionStage<PostFilterResult> deallocate(ClaimInfo claim) {

@@ -454,6 +454,16 @@ public final class DynamicResources
   }
 
   @Override
+  public List<String> leftoverClaims(PodInfo pod) {
+    return trial.leftoversOf(pod).stream().map(ClaimInfo::uid).toList();
+  }
+
+  @Override
+  public void giveUpLeftoversInTrial(PodInfo pod) {
+    trial.leftoversOf(pod).forEach(trial::deallocate);
+  }
+
+  @Override
   public void trialEnded() {
     trial.reset();
   }

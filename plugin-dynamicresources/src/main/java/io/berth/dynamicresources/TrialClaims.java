@@ -115,7 +115,14 @@ final class TrialClaims {
     }
   }
 
-  private void deallocate(ClaimInfo claim) {
+  /** Returns the allocated claims of a pending pod that no other pod uses, in the cluster or in the trial. */
+  List<ClaimInfo> leftoversOf(PodInfo pod) {
+    return manager.release().namedBy(pod)
+        .filter(claim -> booked().get(claim.uid()) != null && placedConsumers.getOrDefault(claim.uid(), 0) == 0)
+        .filter(claim -> manager.release().isLeftOver(claim, Set.of(pod.uid()))).toList();
+  }
+
+  void deallocate(ClaimInfo claim) {
     allocated = allocated().without(Objects.requireNonNull(booked().get(claim.uid())).taken());
     booked = booked().without(claim.uid());
     found.remove(claim.uid());

@@ -96,6 +96,16 @@ public final class ClaimRelease {
     return namedBy(pod).anyMatch(claim -> !claim.isAllocated());
   }
 
+  /** Returns whether the cluster shows an allocation for the claim, and no consumer except these pods. */
+  public boolean isLeftOver(ClaimInfo claim, Set<String> podUids) {
+    return claim.isAllocated() && tracker.pending(claim.uid()) == null && isUnusedByOthers(claim, podUids);
+  }
+
+  /** Returns whether the claim is reserved for no consumer except these pods. */
+  public static boolean isUnusedByOthers(ClaimInfo claim, Set<String> podUids) {
+    return claim.reservedFor().stream().map(ResourceClaimConsumerReference::getUid).allMatch(podUids::contains);
+  }
+
   /** Returns whether the cluster shows a node for the pod. */
   public boolean isBound(PodInfo pod) {
     PodInfo known = handle.pod(pod.key());

@@ -13,6 +13,8 @@ import static io.berth.fit.Samples.oneGpu;
 import static io.berth.fit.Samples.parse;
 import static io.berth.fit.Samples.replicas;
 import static io.berth.fit.Samples.template;
+import static io.berth.fit.Samples.unusedClaim;
+import static io.berth.fit.Samples.withClaim;
 import static io.berth.fit.Samples.withGpu;
 import static io.berth.testkit.Fixtures.matching;
 import static io.berth.testkit.Fixtures.pod;
@@ -29,6 +31,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.testkit.AffinityKind;
+import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -181,6 +184,21 @@ final class FitCheckTest {
       assertThat(check.ask(room).fitting()).isEqualTo(2);
       assertThat(check.ask(FitQuestion.ofHeadroom("other", template(withGpu(newPod("train", "1"))))).reason())
           .contains("ResourceClaimTemplate other/one-gpu does not exist");
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void anUnusedClaimIsAllocatedAgainOnlyIfItsNodeIsFull() throws InterruptedException {
+    List<HasMetadata> cluster = List.of(node("n1", "1"), node("n2", "8"), gpuClass(), gpus("n1", 1), gpus("n2", 1), oneGpu(),
+        unusedClaim("kept", "n1"));
+    try (var check = FitCheck.builder().profile(DefaultProfile.profile()).load(cluster)) {
+      PodFixture other = withGpu(newPod("other", "1"));
+
+      assertThat(nodes(check.ask(about(withClaim(newPod("small", "1"), "kept"))))).containsExactly("n1");
+      assertThat(nodes(check.ask(about(withClaim(newPod("large", "8"), "kept"), other)))).containsExactly("n2", "n1");
+      assertThat(nodes(check.ask(about(withClaim(newPod("huge", "9"), "kept"), other, withGpu(newPod("third", "1"))))))
+          .as("no node is refused for the claim, so it keeps its GPU").containsExactly("-", "n2", "-");
     }
   }
 

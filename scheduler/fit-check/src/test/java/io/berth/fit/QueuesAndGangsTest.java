@@ -11,6 +11,8 @@ import static io.berth.fit.Samples.node;
 import static io.berth.fit.Samples.nodes;
 import static io.berth.fit.Samples.parse;
 import static io.berth.fit.Samples.replicas;
+import static io.berth.fit.Samples.unusedClaim;
+import static io.berth.fit.Samples.withClaim;
 import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.priorityClass;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -126,6 +128,16 @@ final class QueuesAndGangsTest {
       assertThat(check.ask(gangWithAlternatives(2)).fitting()).isEqualTo(2);
       assertThat(check.ask(gangWithAlternatives(3)).fitting()).isEqualTo(3);
       assertThat(check.ask(gangWithAlternatives(4)).reason().orElseThrow()).contains("limit");
+    }
+  }
+
+  @Test
+  void aGangGivesUpAnUnusedClaimOnAFullNode() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "1"), node("n2", "8"), queue("a"), gpuClass(), gpus("n1", 1), gpus("n2", 1),
+        unusedClaim("kept", "n1"))) {
+      FitQuestion question = replicas(withClaim(member("worker", "2"), "kept"), 2).with(gang(2));
+
+      assertThat(nodes(check.ask(question))).containsExactly("n2", "n2");
     }
   }
 

@@ -95,6 +95,16 @@ final class Samples {
     return pod.podResourceClaims(new PodResourceClaimBuilder().withName("gpu").withResourceClaimTemplateName("one-gpu").build());
   }
 
+  static PodFixture withClaim(PodFixture pod, String claim) {
+    return pod.podResourceClaims(new PodResourceClaimBuilder().withName("gpu").withResourceClaimName(claim).build());
+  }
+
+  /** Returns a claim that has the first GPU of a node, and no consumer. */
+  static ResourceClaim unusedClaim(String name, String node) {
+    return ((ResourceClaim) gpuHolder(name, node, "gpu-0").get(1)).edit().withNewMetadata().withName(name).endMetadata().editStatus()
+        .withReservedFor(List.of()).endStatus().build();
+  }
+
   /** Returns a running pod, and its claim that holds a device. */
   static List<HasMetadata> gpuHolder(String name, String node, String device) {
     Pod pod = withGpu(Fixtures.pod(name).uid(name).on(node)).obj().edit().editOrNewStatus().addNewResourceClaimStatus("gpu", name + "-gpu")

@@ -133,10 +133,10 @@ final class MemberPlacer {
   }
 
   /** Returns a value that is equal for pods which the default plugins treat alike, given the selectors of all members. */
-  private static Object shape(PodInfo pod, List<Selector> selectors) {
+  private Object shape(PodInfo pod, List<Selector> selectors) {
     PodSpec spec = pod.pod().getSpec();
     return Arrays.asList(pod.resources().onNode(), pod.hostPorts(), spec.getNodeSelector(), spec.getAffinity(), spec.getTolerations(),
-        spec.getTopologySpreadConstraints(), spec.getResourceClaims(),
+        spec.getTopologySpreadConstraints(), spec.getResourceClaims(), trial.leftoverClaims(pod),
         volumes(pod).map(volume -> volume.getEphemeral() == null ? volume.getPersistentVolumeClaim() : volume.getEphemeral()).toList(),
         selectors.stream().filter(selector -> selector.matches(pod.labels())).toList());
   }

@@ -14,6 +14,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.FitCheckLink;
+import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -142,6 +143,10 @@ public final class Rehearsal {
       return held;
     }
     Outcome outcome = place(pod, null);
+    if (outcome instanceof Outcome.Unfit && hasLeftovers(pod) && isRejectedForDevices(pod)) {
+      trial.giveUpLeftovers(pod);
+      outcome = place(pod, null);
+    }
     if (!preempts || !(outcome instanceof Outcome.Unfit unfit) || trial.snapshot().nodes().isEmpty()) {
       return outcome;
     }
@@ -168,6 +173,10 @@ public final class Rehearsal {
   private Outcome placeGroup(IndexedGroup group, List<PodInfo> members) {
     var leftOver = new Outcome.Unfit("gang " + group.root().name() + " is placed without this elastic member");
     PodGroupFit fit = searchGroup(members);
+    if (!fit.status().isSuccess() && members.stream().anyMatch(this::hasLeftovers)) {
+      members.forEach(trial::giveUpLeftovers);
+      fit = searchGroup(members);
+    }
     if (fit.status().isSuccess()) {
       return requireNonNullElse(placeMembers(fit, List.of()), leftOver);
     }
@@ -185,6 +194,17 @@ public final class Rehearsal {
       trial.rollBackTo(mark);
     }
     return proposal.after(fit.status().message());
+  }
+
+  /** After a failed attempt, a scheduler frees the claims that are allocated but unused, and tries again. */
+  private boolean hasLeftovers(PodInfo pod) {
+    return !trial.leftoverClaims(pod).isEmpty();
+  }
+
+  /** A single pod gives up a claim only if that claim has kept it off a node. */
+  private boolean isRejectedForDevices(PodInfo pod) {
+    return finder.find(trial.runnerOf(pod), new CycleState(), pod, trial.snapshot()).diagnosis().rejection().unschedulablePlugins().stream()
+        .anyMatch(plugin -> trial.kinds().kindOf(plugin) == RejectionKind.DEVICES);
   }
 
   private PodGroupFit searchGroup(List<PodInfo> members) {

@@ -10,6 +10,7 @@ import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** A trial as the search for a pod group needs it: with a free choice of nodes, and with marks to roll back to. */
@@ -34,6 +35,12 @@ public interface SearchTrial extends StartCheck.EngineTrial {
 
   /** As {@link JointAllocator#keepDevices}. Only for a trial in which a pod has joined a node. */
   Consumer<CycleState> keepDevices();
+
+  /** As {@link JointAllocator#leftoverClaims}. */
+  List<String> leftoverClaims(PodInfo pod);
+
+  /** As {@link JointAllocator#giveUpLeftoversInTrial}. No rollback takes it back. */
+  void giveUpLeftovers(PodInfo pod);
 
   /** Returns the budget of the trial's view. The trial charges its own steps, and a search charges the filters that it runs itself. */
   TrialBudget budget();

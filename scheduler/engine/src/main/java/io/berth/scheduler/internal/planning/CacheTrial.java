@@ -51,7 +51,8 @@ final class CacheTrial implements SearchTrial {
   /** The pods that the trial has touched, by UID; a removed pod has no node name. */
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final List<Step> steps = new ArrayList<>();
-  private final List<PodInfo> released = new ArrayList<>();
+  /** The calls of the extensions for the changes that no rollback takes back. */
+  private final List<Consumer<TrialExtensions>> lasting = new ArrayList<>();
   private Runnable checkpoint = () -> {};
   private boolean over;
 
@@ -120,20 +121,33 @@ final class CacheTrial implements SearchTrial {
     checkOpen();
     if (placed(departed) == null) {
       budget().spend(TrialBudget.TO_REMOVE);
-      released.add(departed);
-      announceRelease(departed);
+      tellPluginsForGood(plugin -> {
+        if (plugin instanceof VictimExtensions) { // only the plugins whose resources outlast their pods still know the pod
+          plugin.removedInTrial(departed);
+        }
+      });
     } else {
       remove(departed);
     }
   }
 
-  /** Only the plugins whose resources outlast their pods still know the pod. */
-  private void announceRelease(PodInfo departed) {
-    tellPlugins(plugin -> {
-      if (plugin instanceof VictimExtensions) {
-        plugin.removedInTrial(departed);
+  @Override
+  public List<String> leftoverClaims(PodInfo pod) {
+    return devices == null ? List.of() : devices.leftoverClaims(pod);
+  }
+
+  @Override
+  public void giveUpLeftovers(PodInfo pod) {
+    tellPluginsForGood(plugin -> {
+      if (plugin instanceof JointAllocator allocator) {
+        allocator.giveUpLeftoversInTrial(pod);
       }
     });
+  }
+
+  private void tellPluginsForGood(Consumer<TrialExtensions> step) {
+    lasting.add(step);
+    tellPlugins(step);
   }
 
   /** Calls all plugins, and returns the first failure. */
@@ -284,9 +298,9 @@ final class CacheTrial implements SearchTrial {
         parts.usage().put(step.before);
       }
     }
-    budget().spend((long) steps.size() + released.size());
+    budget().spend((long) steps.size() + lasting.size());
     discardInPlugins();
-    released.forEach(this::announceRelease);
+    lasting.forEach(this::tellPlugins);
     steps.stream().map(Step::announce).filter(Objects::nonNull).forEach(this::tellPlugins);
   }
 
