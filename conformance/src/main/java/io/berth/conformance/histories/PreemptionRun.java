@@ -6,6 +6,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.EffectiveRequests;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.preemption.Candidate;
 import io.berth.preemption.DefaultPreemption;
@@ -261,7 +262,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   public void atRest(World here) {
     for (Pod pod : here.cluster().list(ResourceKind.PODS)) {
       Integer priority = pod.getSpec().getPriority();
-      if (waits(here, pod) && priority != null && !mayNotHear(here, pod)) {
+      if (waits(here, pod) && priority != null && !mayNotHear(here, pod) && !isNominatedByEarlierPlugin(pod)) {
         long tried = triedAt.getOrDefault(pod.getMetadata().getUid(), 0L);
         String node =
             fit.nodeWithoutLower(here, pod, priority, hearsNothingOf(here, pod), other -> placedAt.getOrDefault(other, 0L) > tried);
@@ -270,6 +271,12 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
         }
       }
     }
+  }
+
+  /** As upstream, the first PostFilter plugin that succeeds is the last one to run: {@code PostFilterScenarioTest.aSuccessEndsTheRound}. */
+  private static boolean isNominatedByEarlierPlugin(Pod pod) {
+    String node = pod.getStatus().getNominatedNodeName();
+    return node != null && SlowPlugins.nominates(PodInfo.of(pod, EffectiveRequests.upstream()), node);
   }
 
   /** As upstream, nobody whom others keep away hears that a new node, or a node's new labels, offer a place away from them. */

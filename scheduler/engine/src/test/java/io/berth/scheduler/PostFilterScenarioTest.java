@@ -135,6 +135,20 @@ class PostFilterScenarioTest {
     assertThat(harness.waiting("p").rejectedBy()).containsExactly("Cpu", "Devices", "Volumes");
   }
 
+  /** Source: pkg/scheduler/framework/runtime/framework.go (RunPostFilterPlugins), v1.38.0-rc.0. */
+  @Test
+  void aSuccessEndsTheRound() {
+    SchedulerHarness harness =
+        new SchedulerHarness(
+            withCpu()
+                .enable("A", handle -> postFilter("A", (pod, cancellation) -> now(PostFilterResult.nominate("n1"))))
+                .enable("B", handle -> postFilter("B", (pod, cancellation) -> now(PostFilterResult.nominate("n2"))))
+                .build());
+    harness.given(node("n1").cpu("1").obj(), node("n2").cpu("1").obj(), pod("p").cpu("2").obj());
+
+    assertThat(harness.cluster.pod("p").getStatus().getNominatedNodeName()).isEqualTo("n1");
+  }
+
   @Test
   void anUnresolvableAnswerEndsTheRound() {
     SchedulerHarness harness =
