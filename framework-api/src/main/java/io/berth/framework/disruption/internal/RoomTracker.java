@@ -471,6 +471,12 @@ public final class RoomTracker implements RoomService {
     return slot != null && slot.reservation.managedBy != ManagedBy.POD;
   }
 
+  /** Returns whether a new leader has found the pod nominated to a node on which the leaving pods free too little for it. */
+  public boolean isOverbooked(PodInfo pod) {
+    OpenReservation.Slot slot = slotOf(pod);
+    return slot != null && slot.isOverbooked;
+  }
+
   /** Returns whether the pod is being nominated for a new request of a search outside its cycle. No pod has been evicted for it yet. */
   public boolean isOpeningFor(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);

@@ -208,7 +208,13 @@ public final class Inventory {
   List<PodRoom> roomOfWinners(Reservation reservation) {
     return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
         .map(this::asItIsNow).filter(HeldRoom.of(handle)::needsItsRoom)
-        .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed)).map(this::roomOf).toList());
+        .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed))
+        .map(this::roomOfWinner).toList());
+  }
+
+  /** No devices are held for an overbooked winner, since none are coming free. Any job may get those that its own victims release. */
+  private PodRoom roomOfWinner(PodInfo winner) {
+    return RoomTracker.of(handle).isOverbooked(winner) ? new PodRoom(winner, List.of()) : roomOf(winner);
   }
 
   /** A pending pod can be resized after it has won its room. */

@@ -122,7 +122,14 @@ public final class PlanningTrials implements Trials {
       }
     });
     byNode.values().forEach(refusers::addFilter);
-    return node -> byNode.containsKey(node) && byNode.get(node).code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE;
+    return node -> byNode.containsKey(node) && mayYieldToEvictions(byNode.get(node), member, node);
+  }
+
+  /** On a pod's nominated node, DRA counts only on victims of lower priority. A reclaim may also evict the others. */
+  private boolean mayYieldToEvictions(Status status, PodInfo member, String node) {
+    return status.code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE
+        || (RejectionKinds.of(handle).kindOf(status) == RejectionKind.DEVICES
+            && node.equals(handle.nominator().nominatedNode(member.uid())));
   }
 
   @Override
