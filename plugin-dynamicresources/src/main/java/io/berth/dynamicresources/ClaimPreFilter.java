@@ -18,6 +18,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
+import io.berth.framework.disruption.internal.RoomRetries;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -53,6 +55,8 @@ final class ClaimPreFilter {
   private final Timers timers;
   private final PodGroups groups;
   private final HeldRoom jobHolds;
+  private final RoomPrecedence precedence;
+  private final RoomRetries retries;
   private final HeldDeviceSum heldDevices = new HeldDeviceSum();
   private final Options options;
   private final SlowSearches slowSearches;
@@ -82,6 +86,8 @@ final class ClaimPreFilter {
     this.timers = handle.timers();
     this.groups = handle.podGroups();
     this.jobHolds = HeldRoom.of(handle);
+    this.precedence = RoomPrecedence.of(handle);
+    this.retries = RoomRetries.of(handle);
     this.options = options;
     this.slowSearches = new SlowSearches(timers, options.searchLimit(), manager::deviceClass);
   }
@@ -105,7 +111,7 @@ final class ClaimPreFilter {
     List<WideHold> wide = isEmptyCluster ? List.of()
         : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
-    wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> jobHolds.retryAfter(holder, pod));
+    wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> retries.retryAfter(holder, pod));
     for (ClaimInfo claim : claims) {
       if (manager.preemption().awaitsNominatedPod(pod, claim)) {
         return Outcome.rejected(claim.isAllocated() ? ClaimFilter.PREEMPTED
@@ -140,7 +146,8 @@ final class ClaimPreFilter {
       blocked.set(claims.size());
     }
     DeviceSearch search = wanting.isEmpty() && !specialWants ? null : searchFor(pod);
-    KeptDevices kept = search == null ? KeptDevices.NONE : KeptDevices.from(pod, jobHolds, heldForOtherClaims(wide, claims));
+    KeptDevices kept = search == null ? KeptDevices.NONE
+        : KeptDevices.from(pod, jobHolds, precedence, retries, heldForOtherClaims(wide, claims));
     var demand = new PodDemand(claims, special, node -> trial.specialClaimOn(special, !claims.isEmpty(), pod, node), wanting, search,
         kept.addTo(allocated, heldDevices), booked);
     return new Outcome(new ClaimsState(demand, blocked, kept, joined), null);

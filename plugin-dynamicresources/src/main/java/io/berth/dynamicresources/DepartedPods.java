@@ -7,7 +7,7 @@ import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.DeviceState;
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -35,7 +35,7 @@ final class DepartedPods {
   /** Returns the names of the claims that are reserved for the pod, if it is gone. */
   List<String> unreleasedBy(PodInfo pod) {
     List<ClaimInfo> held = devices.release().heldBy(pod);
-    return held.isEmpty() || RoomTracker.latest(handle, pod) != null
+    return held.isEmpty() || LivePods.latest(handle, pod) != null
         ? List.of()
         : held.stream().map(claim -> "claim " + claim.key()).toList();
   }

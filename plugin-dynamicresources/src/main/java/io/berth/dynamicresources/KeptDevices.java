@@ -5,6 +5,8 @@ import io.berth.dynamicresources.allocator.TakenDevices;
 import io.berth.dynamicresources.internal.WideHold;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
+import io.berth.framework.disruption.internal.RoomRetries;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -26,16 +28,16 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode,
   static final KeptDevices NONE = new KeptDevices(List.of(), "", List.of(), List.of(), null);
 
   /** Returns the devices that are kept from the pod, and has it retried when they change. */
-  static KeptDevices from(PodInfo pod, HeldRoom all, List<TakenDevices> ofWinners) {
-    List<JobRoom> holds = all.jobsAgainst(pod).stream().filter(hold -> !hold.devices().isEmpty()).toList();
+  static KeptDevices from(PodInfo pod, HeldRoom all, RoomPrecedence precedence, RoomRetries retries, List<TakenDevices> ofWinners) {
+    List<JobRoom> holds = precedence.jobsAgainst(pod).stream().filter(hold -> !hold.devices().isEmpty()).toList();
     if (!all.view().assumes(Assumption.ONLY_A_CHECK)) {
-      all.retryAfterJobs(holds, pod);
+      retries.retryAfterJobs(holds, pod);
     }
     if (holds.isEmpty() && ofWinners.isEmpty()) {
       return NONE;
     }
     String ownNode = all.ownNode(pod);
-    return new KeptDevices(holds, ownNode, all.jobsOn(ownNode, pod), ofWinners, all);
+    return new KeptDevices(holds, ownNode, precedence.jobsOn(ownNode, pod), ofWinners, all);
   }
 
   AllocatedState addTo(AllocatedState allocated, HeldDeviceSum ofJobs) {

@@ -28,6 +28,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RefusedNomination;
+import io.berth.framework.disruption.internal.RoomRetries;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.NodeInfo;
@@ -328,7 +329,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle {
       return false; // two pods with holds of their own must not wait for each other
     }
     List<PodInfo> ahead = holders.stream().filter(holder -> handle.room().isHeldAgainst(holder, pod)).toList();
-    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> HeldRoom.of(handle).retryAfter(holder, pod));
+    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> RoomRetries.of(handle).retryAfter(holder, pod));
     return !ahead.isEmpty();
   }
 

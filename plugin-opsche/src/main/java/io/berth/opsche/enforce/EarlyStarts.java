@@ -1,5 +1,6 @@
 package io.berth.opsche.enforce;
 
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;

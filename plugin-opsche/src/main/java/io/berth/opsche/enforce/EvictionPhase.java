@@ -8,6 +8,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.Takeover;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.Hold;

@@ -9,6 +9,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.Takeover;
@@ -70,7 +71,7 @@ final class PlanMachine implements Enforcer {
     this.planner = planner;
     this.reporter = reporter;
     this.plannedFirst = new PlannedFirst(handle, this::slots);
-    HeldRoom.of(handle).openPlansWith(job -> current != null && current.openTo(job));
+    RoomPrecedence.of(handle).openPlansWith(job -> current != null && current.openTo(job));
   }
 
   private static Restriction held(String reason) {
@@ -116,7 +117,7 @@ final class PlanMachine implements Enforcer {
     Restriction restriction = byPlan(pod);
     String own = restriction.equals(NONE)
         ? null
-        : RoomTracker.of(handle).held().nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
+        : RoomPrecedence.of(handle).nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
     return own == null ? restriction : new Restriction.OneNode(own);
   }
 

@@ -7,6 +7,7 @@ import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UnreleasedPods;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.opsche.plan.Step;

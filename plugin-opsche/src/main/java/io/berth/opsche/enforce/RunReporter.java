@@ -3,6 +3,7 @@ package io.berth.opsche.enforce;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.Histogram;

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;

@@ -3,6 +3,7 @@ package io.berth.opsche.snapshot;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.resource.Resources;
 import java.util.HashMap;
 import java.util.List;
@@ -24,11 +25,13 @@ final class HeldNodes {
   private record Need(Set<JobRoom> holds, Resources requests, boolean devices, String ownNode) {}
 
   private final HeldRoom holds;
+  private final RoomPrecedence precedence;
   private final List<SnapshotNode> nodes;
   private final Map<Need, Set<String>> openByNeed = new HashMap<>();
 
-  HeldNodes(HeldRoom holds, List<SnapshotNode> nodes) {
+  HeldNodes(HeldRoom holds, RoomPrecedence precedence, List<SnapshotNode> nodes) {
     this.holds = holds;
+    this.precedence = precedence;
     this.nodes = nodes;
   }
 
@@ -49,8 +52,8 @@ final class HeldNodes {
 
   /** A running pod needs no last resort. If it moved into held room, a plan could give its old place to the pods that the hold keeps out. */
   private List<JobRoom> holdsAgainst(SnapshotPod pod) {
-    Supplier<List<JobRoom>> against = () -> holds.jobsAgainst(pod.arriving());
-    return pod.info().nodeName().isEmpty() ? against.get() : holds.withoutLastResort(against);
+    Supplier<List<JobRoom>> against = () -> precedence.jobsAgainst(pod.arriving());
+    return pod.info().nodeName().isEmpty() ? against.get() : precedence.withoutLastResort(against);
   }
 
   private boolean isOpen(SnapshotNode node, Need need) {

@@ -12,8 +12,9 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.SearchFailures;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.internal.PodAges;
@@ -136,7 +137,7 @@ public final class SnapshotReader {
 
   /** The scheduling queue keeps the old version of a pod during its cycle, which may last for a whole run of the solver. */
   private PodInfo latestWhilePending(PodInfo queued) {
-    PodInfo latest = RoomTracker.latest(handle, queued);
+    PodInfo latest = LivePods.latest(handle, queued);
     return latest != null && latest.nodeName().isEmpty() ? latest : queued;
   }
 
@@ -210,7 +211,7 @@ public final class SnapshotReader {
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
     attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
-    var held = new HeldNodes(HeldRoom.of(handle), nodes);
+    var held = new HeldNodes(HeldRoom.of(handle), RoomPrecedence.of(handle), nodes);
     var confined = new ConfinedNodes(NodeConfinement.of(handle), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();
     all.stream().filter(pod -> pod.pin() == null)

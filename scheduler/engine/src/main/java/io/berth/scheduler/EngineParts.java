@@ -168,7 +168,8 @@ record EngineParts(
   }
 
   RunnerServices runnerServices() {
-    return new RunnerServices(nominator, new RoomFilter(room.held(), cache::snapshot), waitingPods, thread, timers, metrics);
+    var roomFilter = new RoomFilter(room.held(), room.precedence(), cache::snapshot);
+    return new RunnerServices(nominator, roomFilter, waitingPods, thread, timers, metrics);
   }
 
   /** Returns services that measure nothing and leave no trace. */

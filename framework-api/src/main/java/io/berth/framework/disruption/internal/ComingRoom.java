@@ -2,6 +2,7 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
@@ -44,7 +45,7 @@ public final class ComingRoom {
   private final PodControllers controllers;
   private final WatchedJobs jobs;
   private final SharedForecast ofPreemptors;
-  private final Map<String, Waits> byUid = RoomTracker.boundedMap(REMEMBERED);
+  private final Map<String, Waits> byUid = BoundedMaps.keepingLast(REMEMBERED);
 
   /**
    * A job that starts without victims if it waits.
@@ -183,12 +184,12 @@ public final class ComingRoom {
   public Instant givesUpAt(Wait wait) {
     RoomTracker room = RoomTracker.of(handle);
     return wait.awaited.stream().map(pod -> {
-      PodInfo latest = RoomTracker.latest(handle, pod);
+      PodInfo latest = LivePods.latest(handle, pod);
       return latest == null ? room.unreleased().deadlineOf(pod) : room.isLeaving(latest) ? room.hangsAt(latest) : Instant.MIN;
     }).filter(Instant.MIN::isBefore).min(Comparator.naturalOrder()).orElse(Instant.MIN);
   }
 
   private boolean exists(PodInfo pod) {
-    return RoomTracker.latest(handle, pod) != null;
+    return LivePods.latest(handle, pod) != null;
   }
 }

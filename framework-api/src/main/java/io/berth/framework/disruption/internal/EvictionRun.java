@@ -2,6 +2,7 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -106,7 +107,7 @@ final class EvictionRun {
   private void attempt(List<Entry> wave) {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (Entry entry : wave) {
-      if (managedBy != ManagedBy.POD && RoomTracker.isGoing(handle, entry.victim.pod())) {
+      if (managedBy != ManagedBy.POD && LivePods.isGoing(handle, entry.victim.pod())) {
         answered(entry, new Eviction.AlreadyGone());
       } else if (isWanted(entry)) {
         entry.attempts++;
@@ -139,7 +140,7 @@ final class EvictionRun {
 
   private void answered(Entry entry, Eviction answer) {
     PodInfo pod = entry.victim.pod();
-    boolean leavesAnyway = answer instanceof Eviction.Refused && managedBy != ManagedBy.POD && RoomTracker.isGoing(handle, pod);
+    boolean leavesAnyway = answer instanceof Eviction.Refused && managedBy != ManagedBy.POD && LivePods.isGoing(handle, pod);
     Eviction outcome = leavesAnyway ? new Eviction.AlreadyGone() : answer;
     entry.outcome = outcome;
     if (outcome instanceof Eviction.Refused refused) {
@@ -212,7 +213,7 @@ final class EvictionRun {
   /** Returns whether the last victim's eviction has begun, and the watch shows it as terminating or gone. */
   boolean isLastGoing() {
     Entry last = entries.get(entries.size() - 1);
-    return last.attempts > 0 && RoomTracker.isGoing(handle, last.victim.pod());
+    return last.attempts > 0 && LivePods.isGoing(handle, last.victim.pod());
   }
 
   @Nullable Eviction lastOutcome() {

@@ -10,6 +10,7 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -78,7 +79,7 @@ public final class Evictor {
 
   /** Deletes the victim, with the given texts for its condition and for its event. */
   CompletionStage<Eviction> delete(PodInfo victim, @Nullable PodInfo preemptor, String cause, String note) {
-    PodInfo latest = RoomTracker.latest(handle, victim);
+    PodInfo latest = LivePods.latest(handle, victim);
     CompletionStage<Eviction> takenBack = latest != null && !latest.nodeName().isEmpty() ? null : takeBack(victim);
     if (takenBack != null) {
       tell(victim, preemptor, note + " (in kube-scheduler memory).");

@@ -6,6 +6,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.OpenReservation.Slot;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.Collection;
@@ -92,7 +93,7 @@ final class FutileEvictionCheck {
   /** Returns whether the node is gone, or a pod that outranks the winner has come to it or has won room there. */
   private boolean isExcusedOnNode(Slot slot) {
     NodeInfo node = handle.snapshot().node(slot.placement.node());
-    if (node == null || RoomTracker.isGoing(handle, slot.pod())) {
+    if (node == null || LivePods.isGoing(handle, slot.pod())) {
       return true;
     }
     VictimRules ranks = room.victimRules(EvictionCause.PREEMPTION, slot.current);
@@ -104,9 +105,10 @@ final class FutileEvictionCheck {
 
   /** Returns whether a victim is found to hang for the first time. */
   boolean reportHangingVictim() {
-    Optional<PodInfo> hanging = reportedInVain || !room.extendedRules.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
-        : reservation.leaving().stream().filter(reservation::evicts).flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
-            .filter(room::hangs).findFirst();
+    Optional<PodInfo> hanging =
+        reportedInVain || !room.extendedRules.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
+            : reservation.leaving().stream().filter(reservation::evicts).flatMap(pod -> Stream.ofNullable(LivePods.latest(handle, pod)))
+                .filter(room::hangs).findFirst();
     hanging.ifPresent(pod -> reportInVain("a victim hangs in Terminating on node " + pod.nodeName()));
     return hanging.isPresent();
   }

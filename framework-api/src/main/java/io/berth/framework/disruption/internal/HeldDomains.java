@@ -31,15 +31,17 @@ public final class HeldDomains {
    * @param ignored whether a trial has placed or removed the pod with this UID
    */
   public HeldDomains(HeldRoom held, PodInfo pod, Snapshot snapshot, Predicate<String> ignored) {
+    RoomPrecedence precedence = held.room.precedence();
     this.room = held.room;
     this.namespaces = NamespaceLabels.of(room.handle());
     this.pod = pod;
     this.snapshot = snapshot;
-    List<JobRoom> jobs = closingAmong(held.jobsClosingDomainsTo(pod));
+    List<JobRoom> jobs = closingAmong(precedence.jobsClosingDomainsTo(pod));
     if (held.shortcutCheck().isOn()) {
-      held.shortcutCheck().expectSame("the holds that close domains to pod " + pod.key(), jobs, () -> closingAmong(held.jobsAgainst(pod)));
+      held.shortcutCheck().expectSame("the holds that close domains to pod " + pod.key(), jobs,
+          () -> closingAmong(precedence.jobsAgainst(pod)));
     }
-    for (OpenReservation.Slot slot : held.winnersClosingDomainsTo(pod)) {
+    for (OpenReservation.Slot slot : precedence.winnersClosingDomainsTo(pod)) {
       if (!ignored.test(slot.pod().uid()) && appliesTo(slot, pod)) {
         closeForWinner(slot);
       }
@@ -57,7 +59,8 @@ public final class HeldDomains {
   private boolean appliesTo(OpenReservation.Slot slot, PodInfo other) {
     OpenReservation.Slot own = room.slotOf(other);
     boolean isExempt = other.isSystemCritical() || (own != null && own.reservation.equals(slot.reservation));
-    return slot.reservation.isExclusive() ? room.held().excludes(slot, other, false) : !isExempt && room.isHeldAgainst(slot.current, other);
+    return slot.reservation.isExclusive() ? room.precedence().excludes(slot, other, false)
+        : !isExempt && room.isHeldAgainst(slot.current, other);
   }
 
   /** Returns the hold of a domain that the node is in, or {@code null}. */

@@ -5,6 +5,7 @@ import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -66,7 +67,7 @@ final class KeptPlaces {
     uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
     alarm = new Alarm(handle, this::review);
     // A victim that was taken back before its binding still exists, but has left its node and will not end.
-    List<PodInfo> present = leaving.stream().filter(pod -> RoomTracker.latest(handle, pod) != null && room.isPlaced(pod)).toList();
+    List<PodInfo> present = leaving.stream().filter(pod -> LivePods.latest(handle, pod) != null && room.isPlaced(pod)).toList();
     Instant now = handle.timers().now();
     Stream<Instant> endsOfVictims = lacksMembers() ? present.stream().map(pod -> LeavingPods.dueAt(pod, now)) : Stream.empty();
     expiry = endsOfVictims.filter(now.plus(LONGEST_FOR_REPLACEMENT)::isAfter).reduce(now.plus(LONGEST),
@@ -117,7 +118,7 @@ final class KeptPlaces {
     if (members.stream().anyMatch(pod -> room.isPlaced(pod) || room.slotOf(pod) != null)) {
       return "the gang has found room again";
     }
-    if (members.stream().anyMatch(pod -> RoomTracker.isGoing(handle, pod))) {
+    if (members.stream().anyMatch(pod -> LivePods.isGoing(handle, pod))) {
       return "a member was deleted";
     }
     hasSearched &= !lacksMembers();

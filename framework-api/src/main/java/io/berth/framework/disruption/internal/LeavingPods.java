@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -177,7 +178,7 @@ public final class LeavingPods {
   }
 
   void add(PodInfo pod, OpenReservation reservation) {
-    if (RoomTracker.latest(handle.get(), pod) != null) {
+    if (LivePods.latest(handle.get(), pod) != null) {
       Entry entry = byUid.computeIfAbsent(pod.uid(), uid -> new Entry(pod));
       if (entry.reservations.add(reservation) && entry.reservations.size() == 1) {
         onChange.accept(pod);
@@ -246,7 +247,7 @@ public final class LeavingPods {
     entry.hangsAt = Collections.min(List.of(entry.hangsAt, hangsAtIfSeenNow(pod, entry))); // a second deletion may shorten the period
     entry.pod = pod.withNodeName(entry.pod.nodeName());
     entry.overdueAt = overdueAt(pod);
-    entry.state = RoomTracker.latest(handle.get(), pod) == null ? State.GONE : State.TERMINATING;
+    entry.state = LivePods.latest(handle.get(), pod) == null ? State.GONE : State.TERMINATING;
     if (entry.state == State.TERMINATING) {
       entry.reservations.forEach(OpenReservation::reviewLater);
       if (nextOverdue != null && !entry.isKnownToHang) {
@@ -288,6 +289,6 @@ public final class LeavingPods {
   }
 
   private boolean isGoing(PodInfo pod) {
-    return RoomTracker.isGoing(handle.get(), pod);
+    return LivePods.isGoing(handle.get(), pod);
   }
 }

@@ -27,7 +27,7 @@ final class LimitCheck {
   private final RoomTracker room;
   /** One time for each victim of the reclaims and plans that were opened within the window, oldest first. */
   private final Deque<Instant> recent = new ArrayDeque<>();
-  private final Map<String, Boolean> reported = RoomTracker.boundedMap(REMEMBERED_REPORTS);
+  private final Map<String, Boolean> reported = BoundedMaps.keepingLast(REMEMBERED_REPORTS);
 
   LimitCheck(RoomTracker room) {
     this.room = room;

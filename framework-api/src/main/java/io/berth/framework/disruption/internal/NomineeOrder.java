@@ -41,7 +41,7 @@ public final class NomineeOrder {
   public boolean ignores(PodInfo pod, PodInfo nominee, String node) {
     OpenReservation.Slot own = slotOn(node, pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(nominee);
-    if (own == null || later == null || later.isOverbooked || !HeldRoom.goesFirst(own, later)) {
+    if (own == null || later == null || later.isOverbooked || !RoomPrecedence.goesFirst(own, later)) {
       return false;
     }
     if (nominee.priority() > pod.priority()) {

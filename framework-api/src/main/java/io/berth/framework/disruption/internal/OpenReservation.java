@@ -8,6 +8,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.ResizeEvaluation;
@@ -170,7 +171,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether the watch has yet to show that one of this request's victims on the node is leaving. */
   boolean hasRunningVictimOn(String node) {
-    return leavingOn(node).anyMatch(pod -> evicts(pod) && room.isVictim(pod) && !RoomTracker.isGoing(handle, pod));
+    return leavingOn(node).anyMatch(pod -> evicts(pod) && room.isVictim(pod) && !LivePods.isGoing(handle, pod));
   }
 
   /** Gives up on the victim of another request, which stays after all. */
@@ -300,18 +301,18 @@ final class OpenReservation implements Reservation {
 
   /** Returns the pods that are gone, and whose release the request waits for if they have anything left. */
   List<PodInfo> departed() {
-    return leaving.values().stream().filter(pod -> RoomTracker.latest(handle, pod) == null && awaitsReleaseBy(pod)).toList();
+    return leaving.values().stream().filter(pod -> LivePods.latest(handle, pod) == null && awaitsReleaseBy(pod)).toList();
   }
 
   private boolean awaitsReleaseBy(PodInfo pod) {
-    PodInfo latest = RoomTracker.latest(handle, pod);
+    PodInfo latest = LivePods.latest(handle, pod);
     return latest == null ? hasEvicted() || evicts(pod) || !room.unreleased().isOverdue(pod) : !room.hangs(latest);
   }
 
   /** Returns the leaving pods that still have their node. Only a plan, which has its own time limit, waits for one that is overdue. */
   Stream<PodInfo> present() {
     Instant now = handle.timers().now();
-    return leaving.values().stream().flatMap(pod -> Stream.ofNullable(RoomTracker.latest(handle, pod)))
+    return leaving.values().stream().flatMap(pod -> Stream.ofNullable(LivePods.latest(handle, pod)))
         .filter(pod -> room.isVictim(pod) && (managedBy == ManagedBy.PLUGIN || room.hangsAt(pod).isAfter(now)));
   }
 
@@ -331,7 +332,7 @@ final class OpenReservation implements Reservation {
   @Override
   public Status nominate(PodInfo winner) {
     Slot slot = slots.get(winner.uid());
-    PodInfo pod = RoomTracker.latest(handle, winner);
+    PodInfo pod = LivePods.latest(handle, winner);
     if (slot == null || pod == null || pod.terminating() || room.isPlaced(pod)) {
       return Status.SUCCESS;
     }
@@ -418,7 +419,7 @@ final class OpenReservation implements Reservation {
   }
 
   void retryExcluded() {
-    room.retry(excluded);
+    room.retries.retry(excluded);
   }
 
   /** Ends a request that was refused before it was opened, so that no later review reports it to listeners. */
@@ -522,7 +523,7 @@ final class OpenReservation implements Reservation {
     reviewPosted = false;
     for (Slot slot : slots()) {
       if (isOpen() && !slot.placement.standIn()) {
-        review(slot, RoomTracker.latest(handle, slot.pod()));
+        review(slot, LivePods.latest(handle, slot.pod()));
       }
     }
     endIfEmpty();

@@ -8,6 +8,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.JobState;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.internal.refusals.Refusals;
@@ -76,7 +77,7 @@ public final class OwnerEvents implements RoomListener {
   /** Warns a Job of a pod that has just succeeded because of a disruption. Call it while the scheduler still has the running pod. */
   public static void podEnded(Handle handle, PodInfo pod) {
     if ("Succeeded".equals(pod.pod().getStatus().getPhase()) && Evictor.isDisrupted(pod) && !WatchedJobs.jobOf(pod).isEmpty()
-        && RoomTracker.latest(handle, pod) != null && handle.planning().isRunning() && countsAsDone(handle, pod)) {
+        && LivePods.latest(handle, pod) != null && handle.planning().isRunning() && countsAsDone(handle, pod)) {
       handle.eventRecorder().event(GroupWarnings.subjectOf(pod), EventNote.warning("EvictedPodSucceeded", "Scheduling",
           "an evicted pod has exited with 0, so its work counts as done and is not run again; exit with another code on SIGTERM",
           pod.schedulerName()));

@@ -25,7 +25,7 @@ public final class Preemptors {
 
   private final Map<String, Preemption> running = new HashMap<>();
   private final Set<String> awaitingWakeUp = new HashSet<>();
-  private final Map<String, Failures> failures = RoomTracker.boundedMap(REMEMBERED_FAILURES);
+  private final Map<String, Failures> failures = BoundedMaps.keepingLast(REMEMBERED_FAILURES);
 
   /** A pod's consecutive preemptions that have shown no effect. */
   private record Failures(Preemption last, int count) {}

@@ -23,8 +23,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.DecisionLog;
-import io.berth.framework.internal.Followers;
-import io.berth.framework.internal.NeedlessCycles;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.state.StoredState;
@@ -51,7 +50,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The open reservations of one scheduler. The engine reports changes of pods, and reads the holds. */
+/**
+ * The open requests for room of one scheduler, each an {@link OpenReservation}. The engine reports changes of pods and nodes.
+ *
+ * <p>A request has two entrances. A reclaim, a plan or a gang's preemption calls {@link #open}, which nominates the winners. A single
+ * preemptor calls {@link #preempt} inside its cycle, and the result of that cycle nominates it. Both put the winners' room into the
+ * {@link HeldRoom}, and evict in a later task.
+ */
 public final class RoomTracker implements RoomService {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
   private static final Status ONLY_REHEARSED = Status.unschedulable("the request was only rehearsed");
@@ -66,9 +71,10 @@ public final class RoomTracker implements RoomService {
   private final LimitCheck limits = new LimitCheck(this);
   private final Preemptors preemptors = new Preemptors();
   private final HeldRoom held = new HeldRoom(this);
+  private final RoomPrecedence precedence = new RoomPrecedence(this, held);
+  final RoomRetries retries = new RoomRetries(this, held, precedence);
   final ExtendedRoomRules extendedRules = new ExtendedRoomRules(this);
   final LeavingPods victims = new LeavingPods(this::handle);
-  final NomineeOrder nomineeOrder = new NomineeOrder(this);
   final VictimBrake brake;
   final WinnerBrake winnerBrake;
   final List<KeptPlaces> keptPlaces = new ArrayList<>();
@@ -76,7 +82,6 @@ public final class RoomTracker implements RoomService {
   private final UnreleasedPods unreleased = new UnreleasedPods(this);
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private final List<RoomRequest> rehearsed = new ArrayList<>();
-  private final List<List<PodInfo>> dueRetries = new ArrayList<>();
   private long nextNumber;
 
   /**
@@ -98,27 +103,6 @@ public final class RoomTracker implements RoomService {
   /** Returns the service of the handle's scheduler, and creates one for a handle without an engine. */
   public static RoomTracker of(Handle handle) {
     return handle.shared(RoomTracker.class, () -> new RoomTracker(name -> handle, uid -> false, StoredState.of(handle)));
-  }
-
-  /** Returns the pod as the watch shows it now, or {@code null} if it is gone. */
-  public static @Nullable PodInfo latest(Handle handle, PodInfo pod) {
-    PodInfo known = handle.pod(pod.key());
-    return known != null && known.uid().equals(pod.uid()) ? known : null;
-  }
-
-  /** Returns whether the watch shows the pod as terminating or gone. */
-  static boolean isGoing(Handle handle, PodInfo pod) {
-    PodInfo latest = latest(handle, pod);
-    return latest == null || latest.terminating();
-  }
-
-  static <V> Map<String, V> boundedMap(int size) {
-    return new LinkedHashMap<>() {
-      @Override
-      protected boolean removeEldestEntry(Map.Entry<String, V> eldest) {
-        return size() > size;
-      }
-    };
   }
 
   /** Returns a handle of any profile. */
@@ -152,6 +136,11 @@ public final class RoomTracker implements RoomService {
   /** Returns the store of held room. */
   public HeldRoom held() {
     return held;
+  }
+
+  /** Returns the rules that decide which held room applies to a pod. */
+  public RoomPrecedence precedence() {
+    return precedence;
   }
 
   /** Returns the record of the pods that are gone and still have resources. */
@@ -232,12 +221,12 @@ public final class RoomTracker implements RoomService {
       rehearsed.add(request);
       return new Opening.Refused(ONLY_REHEARSED, null);
     }
-    if (held.opensPlanInsteadOf(request)) {
+    if (precedence.opensPlanInsteadOf(request)) {
       return new Opening.Refused(FITS_BESIDE_PLAN, null);
     }
     RoomRequest.Placement first = request.placements().get(0);
     Handle handle = profiles.apply(first.pod().schedulerName());
-    long number = numberAfter(request.cause().isPreemption() ? nomineeOrder.resumedWaitOf(first.pod()) : null, first.node());
+    long number = numberAfter(request.cause().isPreemption() ? precedence.nomineeOrder().resumedWaitOf(first.pod()) : null, first.node());
     var reservation = new OpenReservation(this, request, listener, handle, managedBy, number);
     Snapshot snapshot = handle.planning().currentSnapshot();
     reservation.futility.noteNeighbours(snapshot);
@@ -287,7 +276,7 @@ public final class RoomTracker implements RoomService {
       rehearsed.add(request);
       return ONLY_REHEARSED;
     }
-    if (held.opensPlanInsteadOf(request)) {
+    if (precedence.opensPlanInsteadOf(request)) {
       return FITS_BESIDE_PLAN;
     }
     OpenReservation.Slot earlier = slotOf(pod);
@@ -428,33 +417,6 @@ public final class RoomTracker implements RoomService {
     listeners.forEach(listener -> PluginExceptions.run("", "a RoomListener", () -> call.accept(listener)));
   }
 
-  /** Retries and forgets the pods that a hold has kept out. It takes a later task, since the scheduling queue may be changing. */
-  void retry(Map<String, PodInfo> keptOut) {
-    retryWith(keptOut, pods -> handle().activator().activate(pods));
-  }
-
-  /** As {@link #retry}, for a hold that has closed nothing but these nodes. */
-  void retryOn(Set<String> nodes, Map<String, PodInfo> keptOut) {
-    retryWith(keptOut, pods -> NeedlessCycles.of(handle()).offer(pods, nodes, handle().activator()));
-  }
-
-  private void retryWith(Map<String, PodInfo> keptOut, Consumer<List<PodInfo>> wake) {
-    if (!keptOut.isEmpty()) {
-      List<PodInfo> pods = List.copyOf(keptOut.values());
-      keptOut.clear();
-      dueRetries.add(pods);
-      handle().schedulingExecutor().execute(() -> {
-        dueRetries.remove(pods);
-        wake.accept(Followers.of(handle()).orTheirLeaders(pods));
-      });
-    }
-  }
-
-  /** Returns whether a hold has ceased to keep out the pod, and a later task will retry it. */
-  public boolean isRetryDue(PodInfo pod) {
-    return dueRetries.stream().flatMap(List::stream).anyMatch(due -> due.uid().equals(pod.uid()));
-  }
-
   /** Returns whether the pod is bound or reserved. */
   public boolean isPlaced(PodInfo pod) {
     return placedUids.test(pod.uid());
@@ -557,7 +519,7 @@ public final class RoomTracker implements RoomService {
   public boolean isHeldAgainst(PodInfo holder, PodInfo other) {
     OpenReservation.Slot slot = slotOf(holder);
     return !holder.uid().equals(other.uid())
-        && (holder.priority() >= other.priority() || (slot != null && held.excludes(slot, other, false)));
+        && (holder.priority() >= other.priority() || (slot != null && precedence.excludes(slot, other, false)));
   }
 
   @Override
@@ -580,7 +542,7 @@ public final class RoomTracker implements RoomService {
     tellKeptPlaces(pod, false);
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null) {
-      slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(latest(handle(), pod), slot.current);
+      slot.current = slot.placement.standIn() ? slot.current : requireNonNullElse(LivePods.latest(handle(), pod), slot.current);
       slot.reservation.reviewLater();
     }
   }
@@ -593,7 +555,7 @@ public final class RoomTracker implements RoomService {
   }
 
   private void noteUnreleased(PodInfo pod) {
-    if (!pod.nodeName().isEmpty() && latest(handle(), pod) == null) {
+    if (!pod.nodeName().isEmpty() && LivePods.latest(handle(), pod) == null) {
       // The room of a victim whose winner has started elsewhere is coming free for all. Upstream's preemption does not count on it.
       boolean isSpokenFor = extendedRules.applyTo(pod) ? victims.isAwaited(pod) : isVictim(pod);
       unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
@@ -675,7 +637,7 @@ public final class RoomTracker implements RoomService {
 
   /** Reports that Permit, PreBind or Bind has failed for a pod, other than by the loss of its node or the failure of a sibling. */
   public void bindingFailed(PodInfo pod, String message) {
-    if (isVictim(pod) || isGoing(handle(), pod)) {
+    if (isVictim(pod) || LivePods.isGoing(handle(), pod)) {
       return;
     }
     String cause = "pod " + pod.name() + " could not be bound: " + message;
@@ -693,7 +655,7 @@ public final class RoomTracker implements RoomService {
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null && loss == NominationLoss.BOUND) {
       slot.wasAssumed = true;
-      if (held.shieldsPreemptor(slot)) {
+      if (precedence.shieldsPreemptor(slot)) {
         slot.reservation.retryExcluded();
       }
     } else {

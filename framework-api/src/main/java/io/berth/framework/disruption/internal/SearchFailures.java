@@ -17,7 +17,7 @@ public final class SearchFailures {
   private static final int REMEMBERED_PODS = 10_000;
 
   private final Timers timers;
-  private final Map<String, Entry> byUid = RoomTracker.boundedMap(REMEMBERED_PODS);
+  private final Map<String, Entry> byUid = BoundedMaps.keepingLast(REMEMBERED_PODS);
 
   private record Entry(String message, boolean inNomination, Instant until) {}
 

@@ -3,6 +3,7 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -101,7 +102,7 @@ final class SharedForecast {
     Map<String, PodInfo> added = new LinkedHashMap<>(2 * gone.size());
     gone.forEach(pod -> added.put(pod.uid(), pod));
     for (PodInfo earlier : countedOn) {
-      if (added.remove(earlier.uid()) == null && RoomTracker.latest(handle, earlier) != null) {
+      if (added.remove(earlier.uid()) == null && LivePods.latest(handle, earlier) != null) {
         return null;
       }
     }
@@ -153,7 +154,7 @@ final class SharedForecast {
   /** A pod that terminates has its seat because it comes back. */
   private boolean needsItsSeat(PodInfo pod) {
     PodWait wait = handle.podWait(pod.uid());
-    return wait == null ? pod.terminating() && RoomTracker.latest(handle, pod) != null : RoomForecast.competes(handle, wait);
+    return wait == null ? pod.terminating() && LivePods.latest(handle, pod) != null : RoomForecast.competes(handle, wait);
   }
 
   private Stream<PodInfo> before(PodInfo pod) {

@@ -29,8 +29,8 @@ final class SpareResources {
   /** Counts those of these winners that have no node yet. */
   SpareResources(Handle handle, Stream<OpenReservation.Slot> winners) {
     kinds = RejectionKinds.of(handle);
-    HeldRoom held = HeldRoom.of(handle);
-    winners.filter(slot -> !slot.isResize() && held.needsItsRoom(slot.pod()))
+    RoomPrecedence precedence = RoomPrecedence.of(handle);
+    winners.filter(slot -> !slot.isResize() && precedence.needsItsRoom(slot.pod()))
         .forEach(slot -> add(slot.current, slot.placement.node()));
   }
 

@@ -5,6 +5,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.VictimExtensions;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -148,7 +149,7 @@ public final class StartCheck {
   /** Takes the pods out of a trial, with the resources that outlast those which have left already. */
   public static void vacate(Handle handle, Trial trial, Collection<PodInfo> gone) {
     for (PodInfo pod : gone) {
-      if (RoomTracker.latest(handle, pod) == null && trial instanceof EngineTrial engine) {
+      if (LivePods.latest(handle, pod) == null && trial instanceof EngineTrial engine) {
         engine.release(pod);
       } else {
         trial.remove(pod);
@@ -159,7 +160,7 @@ public final class StartCheck {
   /** A plugin that takes no part in trials cannot free what departed pods still hold, so its rejection does not count then. */
   private static boolean awaitsOnlyRelease(Handle handle, Trial trial, List<PodInfo> job, Status fit, Collection<PodInfo> gone) {
     List<VictimExtensions> plugins = handle.runner().victimExtensions().stream().filter(it -> !(it instanceof TrialExtensions)).toList();
-    List<PodInfo> departed = plugins.isEmpty() ? List.of() : gone.stream().filter(pod -> RoomTracker.latest(handle, pod) == null).toList();
+    List<PodInfo> departed = plugins.isEmpty() ? List.of() : gone.stream().filter(pod -> LivePods.latest(handle, pod) == null).toList();
     if (departed.isEmpty()) {
       return false;
     }

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.NodeInfo;
@@ -103,9 +104,9 @@ public final class Takeover {
   public void keepWaiting(Reservation plan, Runnable endPlan) {
     List<RoomRequest.Placement> winners = plan.placements();
     List<PodInfo> victims = plan.request().victims().stream().map(RoomRequest.Victim::pod)
-        .filter(pod -> RoomTracker.latest(handle, pod) == null).toList();
+        .filter(pod -> LivePods.latest(handle, pod) == null).toList();
     endPlan.run();
-    List<PodInfo> pending = winners.stream().filter(each -> !RoomTracker.isGoing(handle, each.pod()) && !room.isPlaced(each.pod()))
+    List<PodInfo> pending = winners.stream().filter(each -> !LivePods.isGoing(handle, each.pod()) && !room.isPlaced(each.pod()))
         .map(each -> each.pod().withNodeName(each.node())).toList();
     for (List<PodInfo> job : byGang(pending, pod -> pod)) {
       List<PodInfo> awaited = isOnAwayNode(job) ? onNodesOf(job, victims) : awaitedForRelease(job);
@@ -173,7 +174,7 @@ public final class Takeover {
     victims.forEach(victim -> request.evict(victim, ""));
     boolean evictedByService = !victims.isEmpty() && (preempted.isEmpty() || rest.size() > 1);
     boolean gangWaits =
-        rest.size() > 1 && awaited.stream().anyMatch(pod -> RoomTracker.latest(handle, pod) == null || Evictor.isEvicted(pod));
+        rest.size() > 1 && awaited.stream().anyMatch(pod -> LivePods.latest(handle, pod) == null || Evictor.isEvicted(pod));
     boolean kept =
         fits && (evictedByService || gangWaits || (awaited.stream().anyMatch(Evictor::isEvicted) && wouldLoseNomination(placed)));
     (kept ? awaited : leaving).stream().distinct().forEach(request::await);
@@ -211,7 +212,8 @@ public final class Takeover {
 
   private List<Nominee> nominees(Collection<PodInfo> pods) {
     List<PodInfo> nominated = pods.stream().filter(this::isNominee)
-        .sorted(Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(room.nomineeOrder.afterRestart())).toList();
+        .sorted(Comparator.comparingInt(PodInfo::priority).reversed().thenComparing(room.precedence().nomineeOrder().afterRestart()))
+        .toList();
     var snapshot = handle.planning().currentSnapshot();
     return nominated.stream().flatMap(pod -> Stream.ofNullable(snapshot.node(pod.nominatedNodeName())).map(node -> new Nominee(pod, node,
         node.pods().stream().filter(other -> Evictor.isEvicted(other) || room.isLeaving(other)).toList(),

@@ -49,8 +49,8 @@ final class VictimBrake implements RoomListener {
   private final RoomTracker room;
   private final StoredState state;
   private final BrakeGauge gauge;
-  private final Map<String, Workload> workloads = RoomTracker.boundedMap(REMEMBERED);
-  private final Map<String, Attempt> byWinner = RoomTracker.boundedMap(REMEMBERED);
+  private final Map<String, Workload> workloads = BoundedMaps.keepingLast(REMEMBERED);
+  private final Map<String, Attempt> byWinner = BoundedMaps.keepingLast(REMEMBERED);
   private final Map<Reservation, Attempt> open = new HashMap<>();
   /** The end of the pause, by workload. */
   private final Map<String, Instant> braked = new HashMap<>();

@@ -64,7 +64,7 @@ final class WinnerBrake {
   private final RoomTracker room;
   private final StoredState state;
   private final BrakeGauge gauge;
-  private final Map<String, Failures> byWorkload = RoomTracker.boundedMap(REMEMBERED);
+  private final Map<String, Failures> byWorkload = BoundedMaps.keepingLast(REMEMBERED);
 
   /** The record of one workload. */
   private static final class Failures {

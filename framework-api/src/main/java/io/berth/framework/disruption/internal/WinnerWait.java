@@ -5,6 +5,7 @@ import io.berth.framework.Status;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -117,7 +118,7 @@ final class WinnerWait {
   Status wouldStartAfterRelease() {
     List<PodInfo> job = reservation.slots().stream().filter(reservation::isWaiting)
         .map(slot -> slot.current.withNodeName(slot.placement.node())).toList();
-    Stream<PodInfo> own = reservation.leaving().stream().filter(pod -> RoomTracker.latest(handle, pod) == null);
+    Stream<PodInfo> own = reservation.leaving().stream().filter(pod -> LivePods.latest(handle, pod) == null);
     List<PodInfo> gone = Stream.concat(own, room.unreleased().includingOverdue().stream()).toList();
     TrialView view = reservation.isExclusive() ? TrialView.REAL : TrialView.PREEMPTING;
     return StartCheck.wouldStartAfterLeaving(handle, job, view.without(gone), pod -> {});

@@ -5,7 +5,6 @@ import static io.berth.framework.disruption.internal.RoomBench.request;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -16,7 +15,7 @@ class HeldRoomTest {
   private static final int SYSTEM_CRITICAL = 2_000_000_000;
 
   private final RoomBench bench = new RoomBench();
-  private final HeldRoom held = bench.room.held();
+  private final RoomPrecedence precedence = bench.room.precedence();
 
   private static PodInfo newPod(int priority) {
     return pod("new").priority(priority).info();
@@ -35,7 +34,7 @@ class HeldRoomTest {
   }
 
   private List<String> winnersThatKeepOut(PodInfo pod) {
-    return names(held.requestsOn("n1", pod, false));
+    return names(precedence.requestsOn("n1", pod, false));
   }
 
   private static List<String> names(List<RoomHold> holds) {
@@ -65,7 +64,7 @@ class HeldRoomTest {
 
     assertThat(bench.room.isHeldAgainst(preemptor, newPod(10))).isTrue();
     assertThat(bench.room.isHeldAgainst(preemptor, newPod(11))).isFalse();
-    assertThat(names(held.requestsOn("n1", newPod(11), true))).containsExactly("preemptor");
+    assertThat(names(precedence.requestsOn("n1", newPod(11), true))).containsExactly("preemptor");
   }
 
   @Test
@@ -97,7 +96,7 @@ class HeldRoomTest {
   void aPodThatWasKeptOutIsRetriedWhenTheRoomIsGivenUp() {
     PodInfo winner = winnerOfReclaim();
     PodInfo keptOut = newPod(0);
-    held.requestsOn("n1", keptOut, false).forEach(hold -> hold.retryLater(keptOut));
+    precedence.requestsOn("n1", keptOut, false).forEach(hold -> hold.retryLater(keptOut));
 
     bench.remove(winner);
 

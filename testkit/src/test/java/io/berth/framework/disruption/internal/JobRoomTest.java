@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class JobRoomTest {
   private final RoomBench bench = new RoomBench();
   private final HeldRoom held = bench.room.held();
+  private final RoomPrecedence precedence = bench.room.precedence();
   private final PodInfo other = pod("other").info();
 
   private JobRoom holdWith(JobRoom.Access access) {
@@ -37,10 +38,10 @@ class JobRoomTest {
   void daemonSetsAndSystemCriticalPodsPassAHoldThatKeepsOthersOut() {
     JobRoom hold = holdWith(JobRoom.Access.CLOSED);
 
-    assertThat(held.jobsOn("n1", other)).containsExactly(hold);
-    assertThat(held.jobsOn("n2", other)).isEmpty();
-    assertThat(held.jobsOn("n1", pod("agent").ownerReference("apps/v1", "DaemonSet", "agent").info())).isEmpty();
-    assertThat(held.jobsOn("n1", pod("dns").priority(2_000_000_000).info())).isEmpty();
+    assertThat(precedence.jobsOn("n1", other)).containsExactly(hold);
+    assertThat(precedence.jobsOn("n2", other)).isEmpty();
+    assertThat(precedence.jobsOn("n1", pod("agent").ownerReference("apps/v1", "DaemonSet", "agent").info())).isEmpty();
+    assertThat(precedence.jobsOn("n1", pod("dns").priority(2_000_000_000).info())).isEmpty();
   }
 
   @Test
@@ -49,16 +50,16 @@ class JobRoomTest {
 
     holdWith(JobRoom.Access.CLOSED);
 
-    assertThat(held.jobsOn("n1", other)).isEmpty();
+    assertThat(precedence.jobsOn("n1", other)).isEmpty();
   }
 
   @Test
   void aLastResortIsClosedOnlyInTheFirstSearch() {
     JobRoom hold = holdWith(JobRoom.Access.LAST_RESORT);
 
-    assertThat(held.hasLastResort(other)).isTrue();
-    assertThat(held.withoutLastResort(() -> held.jobsAgainst(other))).containsExactly(hold);
-    assertThat(held.jobsAgainst(other)).isEmpty();
+    assertThat(precedence.hasLastResort(other)).isTrue();
+    assertThat(precedence.withoutLastResort(() -> precedence.jobsAgainst(other))).containsExactly(hold);
+    assertThat(precedence.jobsAgainst(other)).isEmpty();
   }
 
   @Test
@@ -69,7 +70,7 @@ class JobRoomTest {
     held.end(hold, "the job has started");
     bench.pass(0);
 
-    assertThat(held.jobsOn("n1", other)).isEmpty();
+    assertThat(precedence.jobsOn("n1", other)).isEmpty();
     assertThat(bench.handle.activated()).containsExactly(other);
   }
 
@@ -77,7 +78,7 @@ class JobRoomTest {
   void onlyTheHoldsThatARuleLinksToAPodMayCloseDomainsToIt() {
     PodInfo web = pod("web").label("app", "web").podAntiAffinityIn("app", "zone", REQUIRED, "db").info();
     JobRoom avoided = holdFor(pod("db").label("app", "db"), JobRoom.Access.CLOSED);
-    assertThat(held.jobsClosingDomainsTo(web)).containsExactly(avoided);
+    assertThat(precedence.jobsClosingDomainsTo(web)).containsExactly(avoided);
 
     JobRoom avoiding = holdFor(pod("a").podAntiAffinityIn("app", "zone", REQUIRED, "web"), JobRoom.Access.CLOSED);
     JobRoom avoidingAll = holdFor(pod("b").podAntiAffinityExists("app", "zone", REQUIRED), JobRoom.Access.CLOSED);
@@ -86,6 +87,6 @@ class JobRoomTest {
     holdFor(pod("open").label("app", "db"), JobRoom.Access.OPEN);
     held.end(avoided, "the job has started");
 
-    assertThat(held.jobsClosingDomainsTo(web)).containsExactly(avoiding, avoidingAll, spread);
+    assertThat(precedence.jobsClosingDomainsTo(web)).containsExactly(avoiding, avoidingAll, spread);
   }
 }

@@ -7,8 +7,9 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.HoldSamples;
 import io.berth.framework.disruption.internal.JobRoom;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
@@ -108,7 +109,7 @@ public final class JobRoomInQueues {
       } else if (vacancy != null) {
         add(demand, vacancy.membership, vacancy.room());
       } else if (accounting.rules().reads(member.pod().pod()) && !hasQuotaOfReplica(member)) {
-        PodInfo latest = member.standIn() ? null : RoomTracker.latest(handle, member.pod()); // its label may name another queue by now
+        PodInfo latest = member.standIn() ? null : LivePods.latest(handle, member.pod()); // its label may name another queue by now
         QueuePod pod = QueuePod.of(latest == null ? member.pod() : latest.withNodeName(member.pod().nodeName()));
         add(demand, accounting.membership(pod), accounting.demand(pod, member.node()).plus(toCome));
         toCome = QueueAmounts.ZERO;
@@ -193,7 +194,7 @@ public final class JobRoomInQueues {
   }
 
   private boolean isClosed(JobRoom hold, PodInfo pod) {
-    return HeldRoom.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED;
+    return RoomPrecedence.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED;
   }
 
   /** Returns whether this is a turn of replacements, whose amounts the hold for the lost members keeps from the pod already. */

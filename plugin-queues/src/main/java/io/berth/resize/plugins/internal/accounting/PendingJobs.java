@@ -1,7 +1,7 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
@@ -104,7 +104,7 @@ public final class PendingJobs {
     if (job != null && job.gang() != null) {
       return job.shape();
     }
-    Object admission = HeldRoom.of(handle).admissionOf(pod);
+    Object admission = RoomPrecedence.of(handle).admissionOf(pod);
     return job == null || admission == null ? pod.uid() : List.of(job.shape(), admission);
   }
 

@@ -8,6 +8,7 @@ import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -199,7 +200,7 @@ public final class Vacancies {
   }
 
   public boolean isGone(Vacancy vacancy) {
-    return RoomTracker.latest(handle, vacancy.pod) == null;
+    return LivePods.latest(handle, vacancy.pod) == null;
   }
 
   public boolean isEmpty() {

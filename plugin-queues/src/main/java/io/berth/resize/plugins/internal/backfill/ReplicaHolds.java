@@ -16,6 +16,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.FitCheckLink;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusal;
@@ -220,7 +221,7 @@ final class ReplicaHolds {
 
   /** A pod that its controller has released keeps running, and leaves no room. */
   private void left(Replica replica, PodInfo pod) {
-    PodInfo latest = RoomTracker.latest(handle, pod);
+    PodInfo latest = LivePods.latest(handle, pod);
     PodInfo last = latest == null ? pod : latest.withNodeName(pod.nodeName());
     if ((latest == null || latest.terminating()) && memberHolds.isAccident(last)) {
       lost(replica, last);

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.RoomRetries;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.disruption.internal.UndecidedNodes;
@@ -179,7 +180,7 @@ final class ReplicaRoom {
 
   /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
   private void retryKeptOut(Set<String> parts) {
-    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(HeldRoom.of(handle)::retryKeptOut);
+    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(RoomRetries.of(handle)::retryKeptOut);
   }
 
   /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */

@@ -14,6 +14,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.DecisionLog;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -399,7 +400,7 @@ final class Turn {
   }
 
   private Stream<PodInfo> latest(PodInfo pod) {
-    return Stream.ofNullable(RoomTracker.latest(handle, pod)).map(known -> known.withNodeName(pod.nodeName()));
+    return Stream.ofNullable(LivePods.latest(handle, pod)).map(known -> known.withNodeName(pod.nodeName()));
   }
 
   private static Set<String> uids(Collection<PodInfo> pods) {

@@ -1,7 +1,7 @@
 package io.berth.resize.plugins.internal.backfill;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
@@ -73,7 +73,7 @@ final class TurnObstacles {
 
   /** The test also passes once the pod is gone, since its equals may be paused with it. */
   private BooleanSupplier ofLatest(PodInfo pod, Predicate<PodInfo> test) {
-    return () -> Stream.ofNullable(RoomTracker.latest(handle, pod)).allMatch(test);
+    return () -> Stream.ofNullable(LivePods.latest(handle, pod)).allMatch(test);
   }
 
   /** Must be called when a pod gives up room that searches could not count on. */

@@ -6,8 +6,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
@@ -204,7 +204,7 @@ final class VacancyMatcher {
   }
 
   private boolean isComingFree(Vacancy place) {
-    PodInfo old = RoomTracker.latest(handle, place.pod);
+    PodInfo old = LivePods.latest(handle, place.pod);
     Instant now = handle.timers().now();
     if (old == null) {
       return queues.ended().deadlineOf(place.pod).isAfter(now);

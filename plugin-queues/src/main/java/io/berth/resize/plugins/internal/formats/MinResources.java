@@ -11,7 +11,7 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -306,7 +306,7 @@ public final class MinResources {
           return PreFilterDecision.SKIP;
         }
         retryAfterRelease(pod, start);
-        HeldRoom.of(handle).jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
+        RoomPrecedence.of(handle).jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
         String needs = format(name, needed.getExact(name)) + " " + name + (start.toCome.get(name) > 0 ? " for its minResources" : "");
         String beside = kept.get(name) > 0 ? " beside " + format(name, kept.getExact(name)) + " kept for groups that have started" : "";
         String left = format(name, free.subtract(kept.getExact(name)).max(BigInteger.ZERO));

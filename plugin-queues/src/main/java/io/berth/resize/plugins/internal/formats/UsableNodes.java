@@ -2,8 +2,8 @@ package io.berth.resize.plugins.internal.formats;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
-import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -28,13 +28,13 @@ import java.util.function.ToLongFunction;
  * the tainted GPU nodes count. They do not for a group without GPUs.
  */
 final class UsableNodes {
-  private final HeldRoom holds;
+  private final RoomPrecedence precedence;
   private final PodInfo first;
   private final List<NodeInfo> nodes;
 
   /** Chooses the nodes for a group with these existing pods. */
   UsableNodes(Handle handle, Snapshot snapshot, List<PodInfo> pods, Resources needed) {
-    holds = HeldRoom.of(handle);
+    precedence = RoomPrecedence.of(handle);
     first = pods.get(0);
     NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
     List<NodeNeeds> needs = pods.stream().map(NodeNeeds::of).distinct().toList();
@@ -82,7 +82,7 @@ final class UsableNodes {
   /** Room that is held for another job is taken, as far as the pods that this job awaits do not give it. */
   private long free(NodeInfo node, ResourceName name) {
     long free = node.allocatable(name) - node.requested(name);
-    for (JobRoom hold : holds.jobsOn(node.name(), first)) {
+    for (JobRoom hold : precedence.jobsOn(node.name(), first)) {
       long arriving = hold.arrivingOn(node.name()).stream().mapToLong(place -> place.pod().resources().onNode().get(name)).sum();
       long vacating = node.pods().stream().filter(hold::isVacating).mapToLong(pod -> pod.resources().onNode().get(name)).sum();
       free -= Math.max(0, arriving - vacating);

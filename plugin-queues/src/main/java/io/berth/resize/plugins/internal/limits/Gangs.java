@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
@@ -49,6 +50,7 @@ public final class Gangs {
   private final SchedulerQueues queues;
   private final MinResources minResources;
   private final HeldRoom held;
+  private final RoomPrecedence precedence;
   private final ShortcutCheck shortcuts;
   private final LimitPreemption preemption;
   private final Map<PodOnNode, Standing> standings = new HashMap<>();
@@ -75,6 +77,7 @@ public final class Gangs {
     this.queues = queues;
     minResources = MinResources.of(handle);
     held = HeldRoom.of(handle);
+    precedence = RoomPrecedence.of(handle);
     shortcuts = held.shortcutCheck();
   }
 
@@ -182,7 +185,7 @@ public final class Gangs {
 
   /** A winner has a place among the reservations, and a named claim may be shared with other pods. */
   private @Nullable Object inputsOf(PodInfo pod, @Nullable QueuePod counted) {
-    Object admission = held.admissionOf(pod);
+    Object admission = precedence.admissionOf(pod);
     if (counted == null || admission == null || handle.room().reservationOf(pod) != null || queues.planned().isReserved(counted)
         || (counted.hasClaims() && NodeNeeds.namedClaims(pod).findAny().isPresent())) {
       return null;

@@ -9,8 +9,8 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
-import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.disruption.internal.RoomRetries;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.refusals.Refusals;
@@ -132,7 +132,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, new RefusingPlugins(handle), steps);
     Optional<Choice> found = search(inventory, job, possible, trials, steps);
     if (found.isEmpty()) {
-      HeldRoom.of(handle).retryAfterFirmHolds(job.head());
+      RoomRetries.of(handle).retryAfterFirmHolds(job.head());
     }
     return found.map(choice -> {
       Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());

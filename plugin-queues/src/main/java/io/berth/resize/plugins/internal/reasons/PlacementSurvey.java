@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
@@ -380,12 +381,12 @@ public final class PlacementSurvey implements Refusals.Survey {
   }
 
   private Optional<Refusal> holdOn(String node, PodInfo pod) {
-    HeldRoom held = HeldRoom.of(handle);
+    RoomPrecedence precedence = RoomPrecedence.of(handle);
     Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
-    return held.requestsOn(node, pod, false).stream().findFirst()
+    return precedence.requestsOn(node, pod, false).stream().findFirst()
         .map(hold -> kinds.kindOf(hold.plugin()) == RejectionKind.PLAN ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(hold, pod))
         .or(() -> nominated.findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)))
-        .or(() -> held.jobsOn(node, pod).stream().findFirst().map(hold -> HeldRoomRefusals.of(hold, pod)));
+        .or(() -> precedence.jobsOn(node, pod).stream().findFirst().map(hold -> HeldRoomRefusals.of(hold, pod)));
   }
 }

@@ -8,7 +8,8 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.RoomPrecedence;
+import io.berth.framework.disruption.internal.RoomRetries;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
@@ -61,6 +62,8 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
   private final RejectionKinds kinds;
   private final DeviceClassResolver deviceClasses;
   private final HeldRoom held;
+  private final RoomPrecedence precedence;
+  private final RoomRetries retries;
   private final ShortcutCheck check;
   /** The slices whose devices more than one node can use. */
   private int sharedSlices;
@@ -72,6 +75,8 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     kinds = RejectionKinds.of(handle);
     deviceClasses = DeviceClassResolver.of(handle);
     held = HeldRoom.of(handle);
+    precedence = RoomPrecedence.of(handle);
+    retries = RoomRetries.of(handle);
     check = held.shortcutCheck();
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES),
         (before, after) -> sharedSlices += (isShared(after) ? 1 : 0) - (isShared(before) ? 1 : 0));
@@ -148,7 +153,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
    */
   private @Nullable PendingJob judgedJobOf(PodInfo pod, Set<String> nodes) {
     PendingJob job = EnginePlanning.canBeginTrial(handle) ? queues.pending().of(pod) : null;
-    if (job == null || (long) job.members().size() * nodes.size() > MOST_PAIRS_IN_A_COUNT || held.hasOpenedTo(job.members())) {
+    if (job == null || (long) job.members().size() * nodes.size() > MOST_PAIRS_IN_A_COUNT || retries.hasOpenedTo(job.members())) {
       return null;
     }
     for (PodInfo member : job.members()) {
@@ -259,7 +264,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     // The pod may need one of them as company. Or their end may bring its queue within its quota, which opens held room.
     TrialView withQuotas = TrialView.PREEMPTING.without(queues.ended().all()).without(gone);
     return fits.test(asInCycle.without(gone)) || fits.test(asInCycle)
-        || (held.hasJobsAgainst(members.get(0)) && fits.test(withQuotas));
+        || (precedence.hasJobsAgainst(members.get(0)) && fits.test(withQuotas));
   }
 
   private void checkGainsNothing(PendingJob pending, PodInfo pod, Set<String> nodes) {
@@ -268,7 +273,7 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
       return;
     }
     TrialView view = TrialView.PREEMPTING.assuming(Assumption.ONLY_A_CHECK);
-    if (!job.placeIn(handle, view).isEmpty() && job.pods().stream().noneMatch(RoomTracker.of(handle)::isRetryDue)) {
+    if (!job.placeIn(handle, view).isEmpty() && job.pods().stream().noneMatch(retries::isRetryDue)) {
       check.fail(job.name() + " is spared its cycle, but it fits");
     }
     List<PodInfo> lower = mayPreempt(pending) && job.isSingle() ? queues.ranks().lowerInQueueOf(pod) : List.of();

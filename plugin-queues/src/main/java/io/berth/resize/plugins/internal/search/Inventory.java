@@ -13,10 +13,11 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.Groups;
-import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -207,7 +208,7 @@ public final class Inventory {
   /** Returns the room of a request's winners that have no node yet. */
   List<PodRoom> roomOfWinners(Reservation reservation) {
     return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
-        .map(this::asItIsNow).filter(HeldRoom.of(handle)::needsItsRoom)
+        .map(this::asItIsNow).filter(RoomPrecedence.of(handle)::needsItsRoom)
         .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed))
         .map(this::roomOfWinner).toList());
   }
@@ -219,7 +220,7 @@ public final class Inventory {
 
   /** A pending pod can be resized after it has won its room. */
   private PodInfo asItIsNow(RoomRequest.Placement winner) {
-    PodInfo latest = winner.standIn() ? null : RoomTracker.latest(handle, winner.pod());
+    PodInfo latest = winner.standIn() ? null : LivePods.latest(handle, winner.pod());
     return (latest == null ? winner.pod() : latest).withNodeName(winner.node());
   }
 

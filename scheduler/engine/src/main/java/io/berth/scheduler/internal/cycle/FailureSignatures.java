@@ -73,7 +73,7 @@ final class FailureSignatures {
     List<@Nullable Object> parts = new ArrayList<>(List.of(profile.name(), pod.priority(), before));
     Object ofFilters = areSigners(profile, before) ? profile.signatureOfFilterPlugins(state, pod) : null;
     parts.add(ofFilters == null && context.queue().wantsUniqueSignatures() ? pod.uid() : ofFilters);
-    parts.add(context.room().held().signatureOf(pod));
+    parts.add(context.room().precedence().signatureOf(pod));
     for (FailureSigner plugin : signersOf(profile).values()) {
       parts.add(signatureBy(plugin, state, pod));
     }

@@ -11,7 +11,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.PostFilterResult;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.Reservation;
-import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.Counter;
@@ -180,8 +180,8 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
           ? new PodGroupSearch(trial, group, members, settings).onPreferredNodesOnly().run()
           : free;
     });
-    HeldRoom held = context.room().held();
-    PodGroupSearch.Result elsewhere = held.hasLastResort(members.get(0)) ? held.withoutLastResort(search) : null;
+    RoomPrecedence precedence = context.room().precedence();
+    PodGroupSearch.Result elsewhere = precedence.hasLastResort(members.get(0)) ? precedence.withoutLastResort(search) : null;
     PodGroupSearch.Result result = elsewhere != null && elsewhere.failure() == null ? elsewhere : search.get();
     String outcome = "scheduled";
     CycleFailure failure = result.failure();

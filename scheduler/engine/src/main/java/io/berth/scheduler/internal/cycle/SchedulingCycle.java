@@ -157,7 +157,7 @@ public final class SchedulingCycle {
       fail(attempt, CycleFailure.NO_NODES, NominatingInfo.CLEAR);
       return;
     }
-    if (context.room().held().hasLastResort(attempt.pod()) && placeOutsideHeldRoom(attempt, snapshot)) {
+    if (context.room().precedence().hasLastResort(attempt.pod()) && placeOutsideHeldRoom(attempt, snapshot)) {
       return;
     }
     NodeSearch search = finder.find(profile, attempt.state(), attempt.pod(), snapshot);
@@ -177,7 +177,8 @@ public final class SchedulingCycle {
   /** Searches with a state of its own, so that a failure leaves nothing for the search that may use the held room. */
   private boolean placeOutsideHeldRoom(Attempt attempt, ClusterSnapshot snapshot) {
     var first = new Attempt(attempt.queued(), attempt.pod(), attempt.profile(), new CycleState(), attempt.start());
-    NodeSearch search = context.room().held().withoutLastResort(() -> finder.find(first.profile(), first.state(), first.pod(), snapshot));
+    NodeSearch search =
+        context.room().precedence().withoutLastResort(() -> finder.find(first.profile(), first.state(), first.pod(), snapshot));
     boolean fits = search.status().isSuccess() && !search.feasible().isEmpty();
     if (fits) {
       pick(first, search);

@@ -179,7 +179,7 @@ final class FilterRunner {
 
   /** Returns whether room is kept for a job against the pod. */
   boolean hasJobHoldsAgainst(PodInfo pod) {
-    return room.held().hasJobsAgainst(pod);
+    return room.precedence().hasJobsAgainst(pod);
   }
 
   /** Completes a node's result from {@link #runWithNominatedPods} or from a cache with the room of jobs and with held domains. */

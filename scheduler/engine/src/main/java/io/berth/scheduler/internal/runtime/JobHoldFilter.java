@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodNominator nominator) {
   /** Returns what decides whether holds reject the pod, apart from the node. Empty if none can. */
   List<Object> signature(PodInfo pod) {
-    List<JobRoom> holds = room.held().jobsAgainst(pod);
+    List<JobRoom> holds = room.precedence().jobsAgainst(pod);
     return holds.isEmpty() ? List.of() : List.of(holds, room.held().ownNode(pod));
   }
 
@@ -29,7 +29,7 @@ record JobHoldFilter(RoomFilter room, PreFilterExtensionsRunner extensions, PodN
    * @param filters runs the Filter plugins on a changed state and node
    */
   Status test(CycleState state, PodInfo pod, NodeInfo node, BiFunction<CycleState, NodeInfo, Status> filters) {
-    List<JobRoom> holds = room.held().jobsOn(node.name(), pod);
+    List<JobRoom> holds = room.precedence().jobsOn(node.name(), pod);
     if (holds.isEmpty()) {
       return Status.SUCCESS;
     }

@@ -112,7 +112,7 @@ public final class PluginByPlugin {
       return List.of("the domain is held by the " + domain);
     }
     if (ask(plugin, state, pod, node).isSuccess()) {
-      List<JobRoom> holds = room.held().jobsOn(node.name(), pod);
+      List<JobRoom> holds = room.precedence().jobsOn(node.name(), pod);
       if (!holds.isEmpty()) {
         return holds.stream().map(entry -> "room is held for " + entry.view().job()).toList();
       }

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.internal.HeldDomains;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomHold;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -24,17 +25,20 @@ public final class RoomFilter {
   private static final StateKey.Immutable<HeldDomains> DOMAINS = StateKey.ofImmutable("ReservedDomains");
 
   private final HeldRoom held;
+  private final RoomPrecedence precedence;
   private final Supplier<Snapshot> snapshot;
   private final @Nullable Set<String> changedInTrial;
   private final boolean retries;
 
   /** Creates the view of scheduling cycles. */
-  public RoomFilter(HeldRoom held, Supplier<Snapshot> snapshot) {
-    this(held, snapshot, null, true);
+  public RoomFilter(HeldRoom held, RoomPrecedence precedence, Supplier<Snapshot> snapshot) {
+    this(held, precedence, snapshot, null, true);
   }
 
-  private RoomFilter(HeldRoom held, Supplier<Snapshot> snapshot, @Nullable Set<String> changedInTrial, boolean retries) {
+  private RoomFilter(HeldRoom held, RoomPrecedence precedence, Supplier<Snapshot> snapshot, @Nullable Set<String> changedInTrial,
+      boolean retries) {
     this.held = held;
+    this.precedence = precedence;
     this.snapshot = snapshot;
     this.changedInTrial = changedInTrial;
     this.retries = retries;
@@ -42,17 +46,17 @@ public final class RoomFilter {
 
   /** Returns a view whose rejections leave no trace. */
   public RoomFilter quiet() {
-    return new RoomFilter(held, snapshot, null, false);
+    return new RoomFilter(held, precedence, snapshot, null, false);
   }
 
   /** Returns the view of a trial, which ignores the room of the pods with these UIDs. The set is read live. */
   public RoomFilter inTrial(Set<String> changedUids) {
-    return new RoomFilter(held, snapshot, changedUids, false);
+    return new RoomFilter(held, precedence, snapshot, changedUids, false);
   }
 
   /** Returns the view of a group cycle: that of any cycle, without the room of the pods with these UIDs. The set is read live. */
   public RoomFilter ignoring(Set<String> uids) {
-    return new RoomFilter(held, snapshot, uids, true);
+    return new RoomFilter(held, precedence, snapshot, uids, true);
   }
 
   /** Returns whether this is the trial of a search for victims, which leaves more room alone than a cycle. */
@@ -67,12 +71,12 @@ public final class RoomFilter {
 
   /** Returns whether any request may hold more against the pod than its nominations do. */
   boolean isAnyHeld(PodInfo pod) {
-    return held.exceedsNominations() || held.mayCloseDomainsTo(pod);
+    return held.exceedsNominations() || precedence.mayCloseDomainsTo(pod);
   }
 
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
   List<RoomHold> beyond(List<PodInfo> counted, PodInfo pod, NodeInfo node) {
-    List<RoomHold> holds = isActive() ? held.requestsOn(node.name(), pod, isSearching()) : List.of();
+    List<RoomHold> holds = isActive() ? precedence.requestsOn(node.name(), pod, isSearching()) : List.of();
     if (holds.isEmpty() || (counted.isEmpty() && changedInTrial == null)) {
       return holds;
     }
@@ -84,26 +88,27 @@ public final class RoomFilter {
 
   /** Returns whether the pod's cycle may ignore a nomination, because it takes the room of its own predecessor, or has waited there first. */
   boolean passes(PodInfo nominated, PodInfo pod, NodeInfo node) {
-    return !isSearching() && (held.replacesBefore(nominated, pod, node.name()) || held.nomineeOrder().ignores(pod, nominated, node.name()));
+    return !isSearching()
+        && (precedence.replacesBefore(nominated, pod, node.name()) || precedence.nomineeOrder().ignores(pod, nominated, node.name()));
   }
 
   /** Returns the nominees of which the pod's cycle counts only the devices. */
   List<PodInfo> laterNominees(PodInfo pod, NodeInfo node) {
-    return held.isEmpty() || isSearching() ? List.of() : held.nomineeOrder().ignoredBy(pod, node.name());
+    return held.isEmpty() || isSearching() ? List.of() : precedence.nomineeOrder().ignoredBy(pod, node.name());
   }
 
   /** Adds the devices of the {@link #laterNominees} to the state, unless they are among the winners that count in full. */
   void countDevicesOfLaterNominees(List<PodInfo> winners, CycleState state, PodInfo pod, NodeInfo node) {
     for (PodInfo later : laterNominees(pod, node)) {
       if (!isIgnored(later.uid()) && winners.stream().noneMatch(winner -> winner.uid().equals(later.uid()))) {
-        held.nomineeOrder().countDevicesOf(later, state, pod, node);
+        precedence.nomineeOrder().countDevicesOf(later, state, pod, node);
       }
     }
   }
 
   /** Returns the pods of the node that the pod's cycle need not count together with these winners. */
   List<PodInfo> goneAtLastStart(List<PodInfo> winners, PodInfo pod, NodeInfo node) {
-    return isSearching() ? List.of() : held.nomineeOrder().goneAtLastStart(winners, pod, node);
+    return isSearching() ? List.of() : precedence.nomineeOrder().goneAtLastStart(winners, pod, node);
   }
 
   static PodInfo winnerOf(RoomHold request) {
@@ -114,13 +119,17 @@ public final class RoomFilter {
     return held;
   }
 
+  RoomPrecedence precedence() {
+    return precedence;
+  }
+
   boolean isIgnored(String uid) {
     return changedInTrial != null && changedInTrial.contains(uid);
   }
 
   /** Returns the hold of a topology domain that the node is in, or {@code null}. */
   @Nullable RoomHold domainHold(CycleState state, PodInfo pod, NodeInfo node) {
-    if (!held.mayCloseDomainsTo(pod)) {
+    if (!precedence.mayCloseDomainsTo(pod)) {
       return null;
     }
     HeldDomains domains = state.find(DOMAINS);

@@ -23,7 +23,8 @@ import java.util.List;
 final class RunnerFixture {
   final FakeTimers time = new FakeTimers();
   final SchedulingThread thread = new SchedulingThread(time);
-  final RoomFilter room = new RoomFilter(new RoomTracker(name -> null, uid -> false, new StoredState(() -> null)).held(), () -> null);
+  private final RoomTracker tracker = new RoomTracker(name -> null, uid -> false, new StoredState(() -> null));
+  final RoomFilter room = new RoomFilter(tracker.held(), tracker.precedence(), () -> null);
   final Nominator nominator = new Nominator(pod -> true, new NodeChanges());
   final WaitingPods waitingPods = new WaitingPods(time, thread);
   final CycleState state = new CycleState();
