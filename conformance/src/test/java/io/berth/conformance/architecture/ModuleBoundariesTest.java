@@ -9,6 +9,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -195,6 +196,16 @@ final class ModuleBoundariesTest {
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.berth.dynamicresources.nomination");
+
+  /** The indexes and sums of {@code Vacancies} would miss a change by another class of its package. */
+  @ArchTest
+  static void onlyVacanciesSeesTheMutableFieldsOfAVacancy(JavaClasses classes) {
+    Stream<String> users = classes.get("io.berth.resize.plugins.internal.accounting.Vacancy").getFields().stream()
+        .filter(field -> !field.getModifiers().containsAll(Set.of(JavaModifier.PUBLIC, JavaModifier.FINAL)))
+        .flatMap(field -> field.getAccessesToSelf().stream())
+        .map(access -> access.getOriginOwner().getSimpleName());
+    assertThat(users.distinct()).containsExactlyInAnyOrder("Vacancy", "Vacancies");
+  }
 
   private static ArchCondition<JavaClass> keepOutOfForeignInternals() {
     return new ArchCondition<>("keep out of other modules' internal packages") {

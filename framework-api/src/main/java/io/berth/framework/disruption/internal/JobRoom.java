@@ -36,6 +36,7 @@ public final class JobRoom implements RoomHold {
   final Set<String> closedNodes = new LinkedHashSet<>();
   InQueues inQueues;
   boolean isKeptAfterLoss;
+  private boolean isOfVacancies;
   private @Nullable Instant awaitsNodesUntil;
   private BooleanSupplier isForReplicas = () -> false;
   private Audience audience = new Audience(this, Set.of());
@@ -109,16 +110,22 @@ public final class JobRoom implements RoomHold {
     }
   }
 
-  /** Marks the hold as that of a service's replicas, which goes before the winners without victims on its nodes. */
+  /** Lets the hold go before the winners without victims on its nodes while it keeps a replica's room, as a gang's hold may too. */
   public JobRoom forReplicasWhile(BooleanSupplier condition) {
     isForReplicas = condition;
     return this;
   }
 
-  /** Sets the audience before the hold is in force. By default it is unique. */
-  public JobRoom withAudience(Audience shared) {
+  /** Marks the hold as that of a service's vacancies, before it is in force. Any other hold has an audience of its own. */
+  public JobRoom ofVacancies(Audience shared) {
+    isOfVacancies = true;
     audience = shared;
     return this;
+  }
+
+  /** Returns whether the hold keeps the places of a service's replicas, and not those of a gang. Both are {@code LOST_MEMBERS}. */
+  public boolean isOfVacancies() {
+    return isOfVacancies;
   }
 
   public Audience audience() {

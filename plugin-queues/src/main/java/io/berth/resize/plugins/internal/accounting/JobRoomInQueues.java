@@ -118,9 +118,9 @@ public final class JobRoomInQueues {
     return new Sums(demand, gone);
   }
 
-  /** The hold of a gang, which names no owners, keeps no quota that the replica's service keeps or that its heir has. */
+  /** The hold of a gang keeps no quota that the replica's service keeps or that its heir has. */
   private static boolean hasPassedOnQuota(JobRoom hold, Vacancy vacancy) {
-    return hold.audience().owners().isEmpty() && (vacancy.holdsOnlyQuota() || vacancy.heir != null);
+    return !hold.isOfVacancies() && (vacancy.holdsOnlyQuota() || vacancy.heir() != null);
   }
 
   /** The turn of a gang keeps room in its queues for all members, also for those that it holds new nodes for. */

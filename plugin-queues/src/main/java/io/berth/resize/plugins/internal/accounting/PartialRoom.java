@@ -33,15 +33,15 @@ final class PartialRoom {
   /** Returns a copy of the old pod that requests only the rest of its room. Its status must not show the former amounts either. */
   static PodInfo standInFor(Vacancy place, EffectiveRequests rule) {
     Map<String, Quantity> requests = new TreeMap<>();
-    for (ResourceName name : place.pod.resources().onNode().names()) {
+    for (ResourceName name : place.pod().resources().onNode().names()) {
       requests.put(name.name(), new Quantity(restOf(name, place).toPlainString() + (name.isMilli() ? "m" : "")));
     }
     Container container = new ContainerBuilder().withName("rest").withNewResources().withRequests(requests).endResources().build();
-    Pod copy = place.pod.pod().edit().editSpec().withContainers(container).withInitContainers(List.of()).withOverhead(Map.of())
+    Pod copy = place.pod().pod().edit().editSpec().withContainers(container).withInitContainers(List.of()).withOverhead(Map.of())
         .withResources(null).endSpec().editOrNewStatus().withAllocatedResources(Map.of()).withResources(null)
         .withContainerStatuses(List.of()).withInitContainerStatuses(List.of()).withConditions(List.of()).withResize(null).endStatus()
         .build();
-    return PodInfo.of(copy, rule).withNodeName(place.pod.nodeName());
+    return PodInfo.of(copy, rule).withNodeName(place.pod().nodeName());
   }
 
   /** Queues do not count the other resources by name, so those shrink in proportion. */
@@ -52,7 +52,7 @@ final class PartialRoom {
     if (name.equals(ResourceName.MEMORY)) {
       return place.room().get(QueueResource.MEMORY);
     }
-    return new BigDecimal(place.pod.resources().onNode().getExact(name)).multiply(place.room().get(place.measure()))
+    return new BigDecimal(place.pod().resources().onNode().getExact(name)).multiply(place.room().get(place.measure()))
         .divide(place.charge.get(place.measure()), 0, RoundingMode.CEILING);
   }
 }

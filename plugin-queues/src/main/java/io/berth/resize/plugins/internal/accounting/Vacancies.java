@@ -19,6 +19,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -36,7 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@linkplain Vacancy vacancies} of services, and their part in the sums of queues. A replica that is being replaced counts once:
- * neither twice while both pods exist, nor not at all while none does. Only limits count both pods. Backfill keeps the entries.
+ * neither twice while both pods exist, nor not at all while none does. Only limits count both pods.
+ *
+ * <p>Backfill's {@code ReplicaHolds} decides when a vacancy changes, and calls the transitions of this class, which alone changes it.
  *
  * <p>For example, four non-preemptible replicas fill a quota of four GPUs, and one terminates. Its replacement passes that quota at once,
  * and a notebook does not. Nor may the team's training job reclaim a GPU as if the queue used three.
@@ -106,6 +109,7 @@ public final class Vacancies {
     recount(vacancy);
   }
 
+  /** Ends a vacancy in any state. */
   public void remove(Vacancy vacancy) {
     queues.outdateAnswers();
     byUid.remove(vacancy.pod.uid());
@@ -123,8 +127,53 @@ public final class Vacancies {
     listener.accept(vacancy);
   }
 
-  /** Sets whether the place is held, and for which pod. */
-  public void assign(Vacancy vacancy, Vacancy.State state, @Nullable PodInfo claimant) {
+  /**
+   * Records the result of matching the service's places with the pods that it lacks. A place that is given up stays so.
+   *
+   * @param result {@code AWAITS_CREATION}, {@code AWAITS_START} or {@code NEEDLESS}
+   */
+  public void match(Vacancy vacancy, Vacancy.State result, @Nullable PodInfo claimant) {
+    assign(vacancy, vacancy.state == Vacancy.State.GIVEN_UP ? vacancy.state : result, claimant);
+  }
+
+  /** Holds a place that no missing pod has got, because the service's replicas change their size. */
+  public void holdForOtherSize(Vacancy vacancy) {
+    assign(vacancy, Vacancy.State.AWAITS_OTHER_SIZE, null);
+  }
+
+  /** Takes back {@link #holdForOtherSize}. */
+  public void release(Vacancy vacancy) {
+    assign(vacancy, Vacancy.State.NEEDLESS, null);
+  }
+
+  /** Ends the hold of the place's node, which the replacement cannot use. The quota stays held. */
+  public void giveUpNode(Vacancy vacancy) {
+    vacancy.isNodeGivenUp = true;
+  }
+
+  /** Ends the hold of both node and quota. */
+  public void giveUp(Vacancy vacancy) {
+    assign(vacancy, Vacancy.State.GIVEN_UP, vacancy.claimant);
+  }
+
+  /** Moves the time at which the replacement is {@linkplain Vacancy#due() due}. */
+  public void expectReplacementAt(Vacancy vacancy, Instant due) {
+    vacancy.due = due;
+  }
+
+  /** Notes that the controller cannot create the replacement yet, and that the place waits for it until this time at most. */
+  public void awaitControllerUntil(Vacancy vacancy, Instant latest) {
+    vacancy.creatable = latest;
+  }
+
+  /** Notes that nothing holds the controller up. The earliest such time counts. */
+  public void markCreatable(Vacancy vacancy, Instant now) {
+    if (now.isBefore(vacancy.creatable)) {
+      vacancy.creatable = now;
+    }
+  }
+
+  private void assign(Vacancy vacancy, Vacancy.State state, @Nullable PodInfo claimant) {
     if (vacancy.claimant != null) {
       byClaimantUid.remove(vacancy.claimant.uid(), vacancy);
     }
@@ -181,6 +230,7 @@ public final class Vacancies {
     Optional.ofNullable(leftBy(heir)).ifPresent(this::findPredecessors); // after a restart, an heir may have left a vacancy already
   }
 
+  /** Takes back {@link #fill} for a pod that has lost its room. */
   public void reopen(Vacancy vacancy, PodInfo formerHeir) {
     vacancy.parts.remove(formerHeir.uid());
     SetMaps.remove(byHeirUid, formerHeir.uid(), vacancy);
@@ -267,7 +317,7 @@ public final class Vacancies {
     Optional.ofNullable(claimedBy(claimant)).ifPresent(place -> place.isOnlyRoom = true);
   }
 
-  /** Returns the place whose {@link Vacancy#claimant} the pod is. */
+  /** Returns the place whose {@link Vacancy#claimant()} the pod is. */
   public @Nullable Vacancy claimedBy(PodInfo pod) {
     Vacancy place = byClaimantUid.get(pod.uid());
     return place != null && place.membership.queue().equals(queues.job(pod).membership().queue()) ? place : null;
@@ -467,7 +517,7 @@ public final class Vacancies {
           ? usage.allocated().minus(below.computeIfAbsent(each.priority, priority -> queues.placed().chargesBelow(name, priority)))
           : usage.allocatedNonPreemptible();
       if (queue == null || QuotaStanding.borrowedBy(queue, ShareAmounts.of(used), ShareAmounts.of(each.room())) != null) {
-        assign(each, Vacancy.State.GIVEN_UP, each.claimant);
+        giveUp(each);
         usage = usage.minus(each.usage());
       }
     }

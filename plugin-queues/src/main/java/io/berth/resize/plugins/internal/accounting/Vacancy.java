@@ -14,11 +14,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The place of a replica that is terminating or has just gone. It keeps the pod's charge, since its claims and PodGroup may not last. */
+/**
+ * The place of a replica that is terminating or has just gone. It keeps the pod's charge, since its claims and PodGroup may not last. Only
+ * {@link Vacancies} changes it; the {@linkplain io.berth.resize.plugins.internal.accounting package} has a diagram of its states.
+ */
 public final class Vacancy {
   public static final Comparator<Vacancy> OLDEST_FIRST = Comparator.comparingLong(each -> each.number);
 
@@ -26,24 +28,19 @@ public final class Vacancy {
   public final Membership membership;
   public final int priority;
   public final QueueAmounts charge;
-  /** The old pod, with the node of the place. */
-  public PodInfo pod;
-  public List<AllocationResult> devices;
-  /** When the replacement is due: at the end of the grace period, or as soon as all old pods of the service have gone. */
-  public Instant due;
-  /** When the controller could create the replacement. While it cannot, this is the latest time for which the place waits. */
-  public Instant creatable;
-  /** The replacement that has filled the place up, with the node that it has or has won. Set it with {@link Vacancies#fill}. */
-  public @Nullable PodInfo heir;
-  /** The pending replacement that waits for the old pod to make room, and needs no other remedy. See {@link Vacancies#assign}. */
-  public @Nullable PodInfo claimant;
-  public State state = State.NEEDLESS;
-  /** Set if the replacement cannot use the node. It still needs the quota, to start elsewhere. */
-  public boolean isNodeGivenUp;
-  /** Set once a claimant has found no other node, until the place has no claimant of that revision. */
-  public boolean isOnlyRoom;
-  /** The position in the order of addition. */
-  public long number;
+
+  // Only Vacancies writes the fields below, since its indexes and sums depend on them.
+  PodInfo pod;
+  List<AllocationResult> devices;
+  Instant due;
+  Instant creatable;
+  @Nullable PodInfo heir;
+  @Nullable PodInfo claimant;
+  State state = State.NEEDLESS;
+  boolean isNodeGivenUp;
+  boolean isOnlyRoom;
+  long number;
+
   /** The earlier pods of this replica that still had vacancies when this one began. */
   List<PodInfo> predecessors = List.of();
 
@@ -69,8 +66,9 @@ public final class Vacancy {
     GIVEN_UP
   }
 
+  /** Creates a place that is not held yet. */
   public Vacancy(Replica replica, PodInfo pod, Membership membership, int priority, QueueAmounts charge, List<AllocationResult> devices,
-      Instant due) {
+      Instant creatable, Instant due) {
     this.replica = replica;
     this.pod = pod;
     this.membership = membership;
@@ -78,8 +76,56 @@ public final class Vacancy {
     this.charge = charge;
     this.devices = devices;
     this.due = due;
-    this.creatable = due;
+    this.creatable = creatable;
     this.firstDue = due;
+  }
+
+  /** Returns the old pod, with the node of the place. */
+  public PodInfo pod() {
+    return pod;
+  }
+
+  public List<AllocationResult> devices() {
+    return devices;
+  }
+
+  /** Returns when the replacement is due: at the end of the grace period, or as soon as all old pods of the service have gone. */
+  public Instant due() {
+    return due;
+  }
+
+  /** Returns when the controller could create the replacement. While it cannot, this is the latest time for which the place waits. */
+  public Instant creatable() {
+    return creatable;
+  }
+
+  /** Returns the replacement that has filled the place up, with the node that it has or has won. */
+  public @Nullable PodInfo heir() {
+    return heir;
+  }
+
+  /** Returns the pending replacement that waits for the old pod to make room, and needs no other remedy. */
+  public @Nullable PodInfo claimant() {
+    return claimant;
+  }
+
+  public State state() {
+    return state;
+  }
+
+  /** Returns whether the replacement cannot use the node. It still needs the quota, to start elsewhere. */
+  public boolean isNodeGivenUp() {
+    return isNodeGivenUp;
+  }
+
+  /** Returns whether a claimant has found no other node. That lasts until the place has no claimant of that revision. */
+  public boolean isOnlyRoom() {
+    return isOnlyRoom;
+  }
+
+  /** Returns the position in the order of addition. */
+  public long number() {
+    return number;
   }
 
   public boolean isHeld() {

@@ -146,7 +146,7 @@ public final class BackfillQueueView {
   /** Returns the node of the place that the pod has claimed, if that has come free and no other node had room; or the empty string. */
   String nodeOfPredecessor(PodInfo pod) {
     Vacancy place = queues == null ? null : queues.vacancies().claimedBy(pod);
-    return place != null && place.isOnlyRoom && requireNonNull(queues).vacancies().isGone(place) ? place.pod.nodeName() : "";
+    return place != null && place.isOnlyRoom() && requireNonNull(queues).vacancies().isGone(place) ? place.pod().nodeName() : "";
   }
 
   boolean replacesReplica(PodInfo pod) {
@@ -156,7 +156,7 @@ public final class BackfillQueueView {
   /** Returns whether the pod replaces a replica whose room has not been given up. */
   boolean hasRoomOfReplica(PodInfo pod) {
     return replacesReplica(pod) && requireNonNull(queues).vacancies().openTo(pod)
-        .anyMatch(each -> each.state != Vacancy.State.GIVEN_UP && !each.isNodeGivenUp);
+        .anyMatch(each -> each.state() != Vacancy.State.GIVEN_UP && !each.isNodeGivenUp());
   }
 
   /** Returns the vacancies of these lost pods whose nodes are held for a service. */

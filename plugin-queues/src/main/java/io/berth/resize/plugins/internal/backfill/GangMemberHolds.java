@@ -66,13 +66,13 @@ final class GangMemberHolds {
   private final Alarm alarm;
   private final IdleAllowance allowance = new IdleAllowance();
   /** By the ID of the gang. */
-  private final Map<String, EvictionHarm> losses = new LinkedHashMap<>();
+  private final Map<String, Loss> losses = new LinkedHashMap<>();
   /** The IDs of the gangs whose holds had the rules of replicas at the last review. */
   private final Set<String> withReplicas = new HashSet<>();
   private boolean leading;
 
   /** The lost members of one gang, and when the first and the last of them are gone. */
-  private record EvictionHarm(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone,
+  private record Loss(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone,
       Predicate<PodInfo> olderEquals) {}
 
   /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
@@ -109,7 +109,7 @@ final class GangMemberHolds {
   }
 
   private void lost(IndexedGroup gang, PodInfo pod) {
-    EvictionHarm earlier = losses.get(gang.id());
+    Loss earlier = losses.get(gang.id());
     boolean isHeld = earlier != null && earlier.entry.isVacating(pod);
     if (isHeld || (gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete()))) {
       return;
@@ -123,8 +123,8 @@ final class GangMemberHolds {
     Instant now = handle.timers().now();
     Instant gone = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
     hold(earlier == null
-        ? new EvictionHarm(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
-        : new EvictionHarm(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));
+        ? new Loss(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
+        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));
   }
 
   private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
@@ -142,11 +142,11 @@ final class GangMemberHolds {
 
   /** Returns the hold that keeps the room of a lost pod for its gang. */
   Optional<JobRoom> holdOf(PodInfo lost) {
-    return losses.values().stream().map(EvictionHarm::entry).filter(hold -> hold.isVacating(lost)).findFirst();
+    return losses.values().stream().map(Loss::entry).filter(hold -> hold.isVacating(lost)).findFirst();
   }
 
-  private void hold(EvictionHarm loss) {
-    EvictionHarm earlier = losses.put(loss.gang.id(), loss);
+  private void hold(Loss loss) {
+    Loss earlier = losses.put(loss.gang.id(), loss);
     HeldRoom.of(handle).put(earlier == null ? null : earlier.entry, loss.entry);
     if (earlier == null) {
       DecisionLog.at(Level.INFO, LOG, handle.timers())
@@ -167,10 +167,10 @@ final class GangMemberHolds {
     for (IndexedGroup declared : index().declaredFor(lost.get(0))) {
       if (declared.id().equals(stored.gang()) && isServed.test(lost.get(0))) {
         IndexedGroup gang = index().current(declared);
-        EvictionHarm seen = losses.get(gang.id());
+        Loss seen = losses.get(gang.id());
         Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
         Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
-        hold(new EvictionHarm(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone,
+        hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone,
             queues.olderEqualsOf(gang.stranded().isEmpty() ? lost : gang.stranded())));
         Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
       }
@@ -179,7 +179,7 @@ final class GangMemberHolds {
 
   /** Holds the room of the members that have begun to terminate before this scheduler could see it. Call it before the first cycle. */
   void takeOver() {
-    queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(EvictionHarm::entry));
+    queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(Loss::entry));
     if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
       for (IndexedGroup gang : index.brokenGroups()) {
         List<PodInfo> leaving = gang.leaving().stream().filter(pod -> !pod.nodeName().isEmpty() && handle.room().isLeaving(pod)).toList();
@@ -204,7 +204,7 @@ final class GangMemberHolds {
     if (queues.priority(pod) > priority) {
       return JobRoom.Access.OPEN;
     }
-    EvictionHarm loss = losses.get(gang);
+    Loss loss = losses.get(gang);
     if (loss != null && queues.priority(pod) == priority && yieldsTo(loss, pod)) {
       return JobRoom.Access.OPEN;
     }
@@ -214,7 +214,7 @@ final class GangMemberHolds {
   }
 
   /** A gang without survivors has no work left to lose. It comes after a gang that has some, and after an older, equal job. */
-  private boolean yieldsTo(EvictionHarm loss, PodInfo pod) {
+  private boolean yieldsTo(Loss loss, PodInfo pod) {
     return !loss.gang.isBroken()
         && (loss.olderEquals.test(pod) || (handle.podGroups().of(pod) instanceof IndexedGroup other && other.isBroken()));
   }
@@ -239,7 +239,7 @@ final class GangMemberHolds {
     Instant now = handle.timers().now();
     for (String id : List.copyOf(losses.keySet())) {
       IndexedGroup gang = index().current(requireNonNull(losses.get(id)).gang);
-      EvictionHarm loss = requireNonNull(losses.get(id)); // reading the gang may have shown a further loss
+      Loss loss = requireNonNull(losses.get(id)); // reading the gang may have shown a further loss
       Instant due = jobs.afterBackoff(loss.lost.stream().map(WatchedJobs::jobOf).toList(), loss.lastGone).plus(period);
       Instant limit = allowance.spentAt(id, loss.firstGone).plus(period);
       String reason = whyNeedless(gang, loss);
@@ -257,7 +257,7 @@ final class GangMemberHolds {
   }
 
   /** The hold then admits more pods, which no event shows. */
-  private void retryIfReplicasAreGivenUp(EvictionHarm loss) {
+  private void retryIfReplicasAreGivenUp(Loss loss) {
     if (!queues.heldReplicasAmong(loss.lost).isEmpty()) {
       withReplicas.add(loss.gang.id());
     } else if (withReplicas.remove(loss.gang.id())) {
@@ -270,7 +270,7 @@ final class GangMemberHolds {
     return (PodGroupIndex) handle.podGroups();
   }
 
-  private @Nullable String whyNeedless(IndexedGroup gang, EvictionHarm loss) {
+  private @Nullable String whyNeedless(IndexedGroup gang, Loss loss) {
     if (gang.wasEvicted() || loss.gang.wasEvicted()) {
       return "the gang was evicted";
     }
@@ -310,7 +310,7 @@ final class GangMemberHolds {
         && (crashed || Evictor.isDisrupted(pod)) && index().isDeclared(pod));
   }
 
-  private void end(EvictionHarm loss, String reason) {
+  private void end(Loss loss, String reason) {
     losses.remove(loss.gang.id());
     withReplicas.remove(loss.gang.id());
     StoredState.of(handle).changed();

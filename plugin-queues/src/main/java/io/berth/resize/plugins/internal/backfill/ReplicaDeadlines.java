@@ -45,8 +45,11 @@ final class ReplicaDeadlines {
     List<Instant> before = endsOfHeld(places);
     updateDueTimes(places, now);
     for (Vacancy each : places) {
-      boolean isExtended = vacancies.isGone(each) && isControllerHeldUp.test(each);
-      each.creatable = isExtended ? each.due.plus(LONGEST_EXTENSION) : Collections.min(List.of(each.creatable, now));
+      if (vacancies.isGone(each) && isControllerHeldUp.test(each)) {
+        vacancies.awaitControllerUntil(each, each.due().plus(LONGEST_EXTENSION));
+      } else {
+        vacancies.markCreatable(each, now);
+      }
     }
     if (!endsOfHeld(places).equals(before)) {
       StoredState.of(handle).changed();
@@ -56,7 +59,8 @@ final class ReplicaDeadlines {
 
   /** Without its place, a pod on a lost node would count against the quota beside its replacement. */
   private boolean awaitsWriteOff(Vacancy place, Instant now) {
-    return !vacancies.isGone(place) && lost.isOnUnreachableNode(place.pod) && now.isBefore(PodsOnUnreachableNodes.chargedUntil(place.pod));
+    return !vacancies.isGone(place) && lost.isOnUnreachableNode(place.pod())
+        && now.isBefore(PodsOnUnreachableNodes.chargedUntil(place.pod()));
   }
 
   private List<Instant> endsOfHeld(List<Vacancy> places) {
@@ -64,8 +68,8 @@ final class ReplicaDeadlines {
   }
 
   private Instant endOf(Vacancy place) {
-    Instant extended = Collections.min(List.of(place.creatable.plus(period), place.due.plus(LONGEST_EXTENSION)));
-    return Collections.max(List.of(place.due.plus(period), extended));
+    Instant extended = Collections.min(List.of(place.creatable().plus(period), place.due().plus(LONGEST_EXTENSION)));
+    return Collections.max(List.of(place.due().plus(period), extended));
   }
 
   /** The workers of a LeaderWorkerSet begin to terminate when their leader has gone, and a gang cannot start before the last has ended. */
@@ -73,22 +77,24 @@ final class ReplicaDeadlines {
     Map<String, List<Vacancy>> byGroup = new HashMap<>();
     boolean areAllGone = places.stream().allMatch(vacancies::isGone);
     for (Vacancy each : places) {
-      each.due = areAllGone && now.isBefore(each.due) ? now : each.due;
-      String group = PodControllers.groupIndexOf(each.pod);
+      if (areAllGone && now.isBefore(each.due())) {
+        vacancies.expectReplacementAt(each, now);
+      }
+      String group = PodControllers.groupIndexOf(each.pod());
       if (group != null) {
         byGroup.computeIfAbsent(group, unused -> new ArrayList<>()).add(each);
       }
     }
     for (List<Vacancy> group : byGroup.values()) {
-      group.stream().filter(each -> each.isHeld() && now.isBefore(each.due.plus(period))).forEach(each -> awaitLastOf(group, each));
+      group.stream().filter(each -> each.isHeld() && now.isBefore(each.due().plus(period))).forEach(each -> awaitLastOf(group, each));
     }
   }
 
   /** The pods that were created after the loss do not count, or a leader that keeps crashing would renew its workers' hold for ever. */
-  private static void awaitLastOf(List<Vacancy> group, Vacancy place) {
+  private void awaitLastOf(List<Vacancy> group, Vacancy place) {
     for (Vacancy other : group) {
-      if (other.due.isAfter(place.due) && !place.precedes(other.pod)) {
-        place.due = other.due;
+      if (other.due().isAfter(place.due()) && !place.precedes(other.pod())) {
+        vacancies.expectReplacementAt(place, other.due());
       }
     }
   }

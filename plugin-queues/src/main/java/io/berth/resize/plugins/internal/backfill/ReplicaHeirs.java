@@ -130,17 +130,17 @@ final class ReplicaHeirs {
   private @Nullable Vacancy bestOf(List<Vacancy> places, PodInfo heir) {
     Comparator<Vacancy> bestLast = Comparator.comparing((Vacancy each) -> occupies(heir, each)).thenComparing(vacancies::isGone)
         .thenComparing(each -> !each.holdsNode()).thenComparing(Vacancy::isPartlyFilled);
-    return places.stream().filter(each -> each.heir == null && !each.hasHeir(heir)).max(bestLast).orElse(null);
+    return places.stream().filter(each -> each.heir() == null && !each.hasHeir(heir)).max(bestLast).orElse(null);
   }
 
   private boolean occupies(PodInfo heir, Vacancy place) {
-    return place.pod.nodeName().equals(heir.nodeName()) && (!RoomTracker.of(handle).isPlaced(heir) || vacancies.isGone(place));
+    return place.pod().nodeName().equals(heir.nodeName()) && (!RoomTracker.of(handle).isPlaced(heir) || vacancies.isGone(place));
   }
 
   /** A leader may start on its worker's node, and the worker then needs the leader's. */
   private void moveToNodeOf(PodInfo heir, Vacancy own) {
     if (vacancies.isGone(own) && !occupies(heir, own)) {
-      vacancies.of(own.replica.service()).stream().filter(other -> other.heir == null && other.holdsNode() && vacancies.isGone(other))
+      vacancies.of(own.replica.service()).stream().filter(other -> other.heir() == null && other.holdsNode() && vacancies.isGone(other))
           .filter(other -> occupies(heir, other) && other.room().equals(own.room())).findFirst()
           .ifPresent(other -> vacancies.swap(own, other));
     }

@@ -112,7 +112,8 @@ final class ReplicaHolds {
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("givenUpNodes", GivenUpNode.class,
-        () -> vacancies.all().filter(Vacancy::holdsOnlyQuota).map(each -> new GivenUpNode(each.pod.uid())).toList(), givenUpNodes::addAll);
+        () -> vacancies.all().filter(Vacancy::holdsOnlyQuota).map(each -> new GivenUpNode(each.pod().uid())).toList(),
+        givenUpNodes::addAll);
     StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
         () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
         entries -> entries.forEach(this::restore));
@@ -123,7 +124,9 @@ final class ReplicaHolds {
   /** Needs the given-up nodes first. A vacancy that this scheduler has already keeps the result of its own reviews, which is newer. */
   private void restore(StoredVacancy entry) {
     Vacancy place = entry.restore(handle);
-    place.isNodeGivenUp = givenUpNodes.remove(new GivenUpNode(place.pod.uid()));
+    if (givenUpNodes.remove(new GivenUpNode(place.pod().uid()))) {
+      vacancies.giveUpNode(place);
+    }
     add(place);
   }
 
@@ -149,10 +152,10 @@ final class ReplicaHolds {
   private void fillWithLostHeirs(Predicate<Vacancy> isEligible) {
     Map<Replica, Vacancy> firstLosses = firstLossesAmong(vacancies.all().filter(isEligible));
     List<Vacancy> ofHeirs = vacancies.all()
-        .filter(place -> Stream.ofNullable(firstLosses.get(place.replica)).anyMatch(first -> first.precedes(place.pod)))
-        .sorted(Comparator.comparing(place -> creationOf(place.pod))).toList();
+        .filter(place -> Stream.ofNullable(firstLosses.get(place.replica)).anyMatch(first -> first.precedes(place.pod())))
+        .sorted(Comparator.comparing(place -> creationOf(place.pod()))).toList();
     for (Vacancy later : ofHeirs) {
-      heirs.fillWithRest(later.pod, place -> isEligible.test(place) && place.precedes(later.pod) && !later.precedes(place.pod));
+      heirs.fillWithRest(later.pod(), place -> isEligible.test(place) && place.precedes(later.pod()) && !later.precedes(place.pod()));
     }
   }
 
@@ -166,11 +169,11 @@ final class ReplicaHolds {
   }
 
   private void restoreHeirs() {
-    Map<String, Vacancy> byOldUid = vacancies.all().collect(Collectors.toMap(place -> place.pod.uid(), place -> place));
+    Map<String, Vacancy> byOldUid = vacancies.all().collect(Collectors.toMap(place -> place.pod().uid(), place -> place));
     for (StoredHeir entry : storedHeirs) {
       Vacancy place = byOldUid.get(entry.oldUid());
       Optional<PodInfo> heir = Optional.ofNullable(pods.charge(entry.uid())).map(Charge::pod).filter(sizes::hasRoom)
-          .or(() -> Optional.ofNullable(byOldUid.get(entry.uid())).map(ofLostHeir -> ofLostHeir.pod));
+          .or(() -> Optional.ofNullable(byOldUid.get(entry.uid())).map(ofLostHeir -> ofLostHeir.pod()));
       if (place != null && heir.isPresent()) {
         vacancies.fill(place, heir.get(), entry.part());
       }
@@ -235,7 +238,7 @@ final class ReplicaHolds {
     if (!job.membership().queue().isEmpty()) {
       add(newVacancy(replica, pod, job.membership(), job.priority()));
     } else if (group != null) {
-      vacancies.of(replica.service()).stream().filter(each -> group.equals(PodControllers.groupIndexOf(each.pod))).findFirst()
+      vacancies.of(replica.service()).stream().filter(each -> group.equals(PodControllers.groupIndexOf(each.pod()))).findFirst()
           .ifPresent(leader -> add(newVacancy(replica, pod, leader.membership, leader.priority)));
     }
   }
@@ -244,7 +247,8 @@ final class ReplicaHolds {
     QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
     List<AllocationResult> devices = HeldRoom.of(handle).devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
     Instant now = handle.timers().now();
-    return new Vacancy(replica, pod, membership, priority, charge, devices, LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now));
+    Instant due = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
+    return new Vacancy(replica, pod, membership, priority, charge, devices, due, due);
   }
 
   private void add(Vacancy vacancy) {
@@ -274,7 +278,7 @@ final class ReplicaHolds {
   /** A winner's request holds its room, so the vacancy must not hold it a second time. Nor must it beside the hold of a gang. */
   private void holdChanged(RoomHold hold, boolean inForce) {
     RoomRequest.Placement first = hold.arriving().get(0);
-    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && hold instanceof JobRoom job && job.audience().owners().isEmpty()) { // that of a gang
+    if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && hold instanceof JobRoom job && !job.isOfVacancies()) {
       room.update(hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).toList());
     } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !RoomTracker.of(handle).isPlaced(first.pod())) {
       requestChanged(first, inForce);
@@ -338,8 +342,8 @@ final class ReplicaHolds {
 
   private void removeExpired(String service) {
     Map<Replica, Boolean> lacksClaim = new HashMap<>();
-    List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state) {
-      case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod);
+    List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state()) {
+      case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod());
       case AWAITS_START ->
           lacksClaim.computeIfAbsent(place.replica, key -> needed.waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
       case AWAITS_OTHER_SIZE -> true; // the rollout has yet to reach the pod that needs it
@@ -365,8 +369,8 @@ final class ReplicaHolds {
     while (!doubtful.isEmpty() && EnginePlanning.canBeginTrial(handle)) {
       List<Vacancy> useless = toGiveUp(doubtful, room.uselessAmong(doubtful, samplesFor));
       Map<String, String> latestByNode = new LinkedHashMap<>();
-      useless.forEach(place -> latestByNode.put(place.pod.nodeName(), place.replica.service()));
-      useless.stream().filter(place -> place.replica.service().equals(latestByNode.get(place.pod.nodeName())))
+      useless.forEach(place -> latestByNode.put(place.pod().nodeName(), place.replica.service()));
+      useless.stream().filter(place -> place.replica.service().equals(latestByNode.get(place.pod().nodeName())))
           .forEach(place -> giveUpNode(place, samplesFor.apply(place)));
       room.update(useless);
       doubtful = useless.stream().filter(Vacancy::holdsNode).toList();
@@ -375,8 +379,8 @@ final class ReplicaHolds {
 
   /** Returns the position whose pending pods would use the place. A StatefulSet's larger pods use the places of other ordinals. */
   private Replica usersOf(Vacancy place) {
-    return place.state != Vacancy.State.AWAITS_OTHER_SIZE ? place.replica : vacancies.of(place.replica.service()).stream()
-        .filter(each -> each.state == Vacancy.State.AWAITS_START).findFirst().orElse(place).replica;
+    return place.state() != Vacancy.State.AWAITS_OTHER_SIZE ? place.replica : vacancies.of(place.replica.service()).stream()
+        .filter(each -> each.state() == Vacancy.State.AWAITS_START).findFirst().orElse(place).replica;
   }
 
   /** A place that is too small for a larger pod grows when its neighbours are replaced. It is kept while the rollout goes on elsewhere. */
@@ -387,9 +391,9 @@ final class ReplicaHolds {
   }
 
   private void giveUpNode(Vacancy place, List<PodInfo> waiting) {
-    place.isNodeGivenUp = true;
+    vacancies.giveUpNode(place);
     if (waiting.stream().noneMatch(vacancies::isReplacement)) { // no pod needs its quota either
-      vacancies.assign(place, Vacancy.State.GIVEN_UP, place.claimant);
+      vacancies.giveUp(place);
     }
   }
 

@@ -63,7 +63,7 @@ final class ReplicaPosition {
       spare.remove(earlier);
     }
     if (isOpen) {
-      var rank = new Rank(place.isPartlyFilled(), place.isNodeGivenUp, place.number);
+      var rank = new Rank(place.isPartlyFilled(), place.isNodeGivenUp(), place.number());
       ranks.put(place, rank);
       spare.put(rank, place);
     }

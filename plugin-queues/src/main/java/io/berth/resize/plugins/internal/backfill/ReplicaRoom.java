@@ -80,7 +80,7 @@ final class ReplicaRoom {
 
   /** The quota that a gang's hold keeps follows its places. What an heir has got stays with it when the place is removed. */
   private void recountHoldsOfGangs(Collection<Vacancy> places) {
-    places.stream().filter(each -> each.heir == null || vacancies.contains(each)).flatMap(each -> memberHolds.holdOf(each.pod).stream())
+    places.stream().filter(each -> each.heir() == null || vacancies.contains(each)).flatMap(each -> memberHolds.holdOf(each.pod()).stream())
         .distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
   }
 
@@ -100,7 +100,7 @@ final class ReplicaRoom {
   private Part partOf(Vacancy place) {
     String service = place.replica.service();
     Parts parts = partsByService.computeIfAbsent(service, unused -> new Parts(new HashMap<>(), new ArrayList<>()));
-    return parts.byNode.computeIfAbsent(place.pod.nodeName(), node -> {
+    return parts.byNode.computeIfAbsent(place.pod().nodeName(), node -> {
       if (parts.byNode.size() == NODES_IN_A_PART * parts.all.size()) {
         parts.all.add(new Part(service, parts.all.size() + 1));
       }
@@ -115,7 +115,7 @@ final class ReplicaRoom {
     List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
     List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
     holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
-    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && memberHolds.holdOf(each.pod).isEmpty()).toList());
+    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && memberHolds.holdOf(each.pod()).isEmpty()).toList());
   }
 
   /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */
@@ -132,7 +132,7 @@ final class ReplicaRoom {
     }
     if (!held.isEmpty()) {
       JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held))
-          .withAudience(vacancies.audienceOf(held));
+          .ofVacancies(vacancies.audienceOf(held));
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
@@ -148,7 +148,7 @@ final class ReplicaRoom {
       StoredState.of(handle).changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
       JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
-          .forReplicasWhile(() -> true).withAudience(vacancies.audienceOf(held));
+          .forReplicasWhile(() -> true).ofVacancies(vacancies.audienceOf(held));
       byPart.put(part, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
         HeldRoom.of(handle).putWithoutRetry(earlier, room);
@@ -169,13 +169,13 @@ final class ReplicaRoom {
     if (place == null) {
       return "no replacement has taken it in time";
     }
-    if (place.heir != null) {
-      return place.heir.nodeName().equals(old.nodeName()) ? "its replacement has taken it" : "its replacement has found another node";
+    if (place.heir() != null) {
+      return place.heir().nodeName().equals(old.nodeName()) ? "its replacement has taken it" : "its replacement has found another node";
     }
     if (place.isHeld()) {
-      return place.isNodeGivenUp ? "its replacement cannot use the node" : "it is now part of another reservation";
+      return place.isNodeGivenUp() ? "its replacement cannot use the node" : "it is now part of another reservation";
     }
-    return place.state == Vacancy.State.GIVEN_UP ? "the queue's quota does not cover its replacement" : "the workload no longer needs it";
+    return place.state() == Vacancy.State.GIVEN_UP ? "the queue's quota does not cover its replacement" : "the workload no longer needs it";
   }
 
   /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
@@ -186,10 +186,10 @@ final class ReplicaRoom {
   /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
   private boolean staysTaken(PodInfo old) {
     Vacancy place = vacancies.leftBy(old);
-    if (place == null || !place.pod.nodeName().equals(old.nodeName())) {
+    if (place == null || !place.pod().nodeName().equals(old.nodeName())) {
       return false;
     }
-    PodInfo heir = place.heir;
+    PodInfo heir = place.heir();
     if (heir == null) {
       return place.holdsNode();
     }
@@ -198,13 +198,13 @@ final class ReplicaRoom {
 
   /** An heir may have taken the devices of any place on its node. So those of its own stay held as long as another place there does. */
   private Map<String, List<AllocationResult>> devicesOf(List<Vacancy> all, List<Vacancy> held) {
-    Set<String> nodes = held.stream().map(each -> each.pod.nodeName()).collect(Collectors.toSet());
+    Set<String> nodes = held.stream().map(each -> each.pod().nodeName()).collect(Collectors.toSet());
     Map<String, List<AllocationResult>> devices = new TreeMap<>();
     for (Vacancy each : all) {
-      String node = each.pod.nodeName();
-      boolean hasHeirThere = each.heir != null && each.heir.nodeName().equals(node);
-      if (!each.devices.isEmpty() && nodes.contains(node) && (each.holdsNode() || hasHeirThere)) {
-        devices.merge(node, each.devices, (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList());
+      String node = each.pod().nodeName();
+      boolean hasHeirThere = each.heir() != null && each.heir().nodeName().equals(node);
+      if (!each.devices().isEmpty() && nodes.contains(node) && (each.holdsNode() || hasHeirThere)) {
+        devices.merge(node, each.devices(), (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList());
       }
     }
     return devices;
@@ -221,11 +221,11 @@ final class ReplicaRoom {
   }
 
   private Stream<Vacancy> uselessTo(List<PodInfo> replacements, List<Vacancy> places, Trial trial) {
-    List<String> nodes = places.stream().map(each -> each.pod.nodeName()).distinct().toList();
+    List<String> nodes = places.stream().map(each -> each.pod().nodeName()).distinct().toList();
     Set<String> usable = replacements.stream().filter(vacancies::isReplacement).flatMap(pod -> trial.fits(pod, nodes).entrySet().stream())
         .filter(node -> trial.snapshot().node(node.getKey()) != null && mayFit(node.getValue())).map(Map.Entry::getKey)
         .collect(Collectors.toSet());
-    return places.stream().filter(each -> !usable.contains(each.pod.nodeName()));
+    return places.stream().filter(each -> !usable.contains(each.pod().nodeName()));
   }
 
   /** A spread constraint or an affinity may admit the pod once its siblings run. */

@@ -80,7 +80,7 @@ final class ReplicaSizes {
   }
 
   private Tally tallyBeside(Vacancy old) {
-    long wanted = controllers.wantedBeside(old.replica, old.pod).count();
+    long wanted = controllers.wantedBeside(old.replica, old.pod()).count();
     return byService.compute(old.replica.service(), (unused, kept) -> kept != null && kept.wanted == wanted ? kept : newTally(old, wanted));
   }
 
@@ -102,16 +102,16 @@ final class ReplicaSizes {
   /** Returns whether the tally for the service of a place has missed a change. */
   boolean isMiscounted(Vacancy old) {
     Tally kept = byService.get(old.replica.service());
-    if (kept == null || controllers.nextPodOf(old.replica, old.pod) == null) {
+    if (kept == null || controllers.nextPodOf(old.replica, old.pod()) == null) {
       return false;
     }
-    Tally fresh = newTally(old, controllers.wantedBeside(old.replica, old.pod).count());
+    Tally fresh = newTally(old, controllers.wantedBeside(old.replica, old.pod()).count());
     return kept.wanted == fresh.wanted && !(kept.sum.equals(fresh.sum) && kept.uidsByClaims.equals(fresh.uidsByClaims));
   }
 
   /** Returns the room that the service of a place will need beyond that of its pods, or zero if its size does not change. */
   BigDecimal neededBeside(Vacancy old) {
-    PodSpec next = controllers.nextPodOf(old.replica, old.pod);
+    PodSpec next = controllers.nextPodOf(old.replica, old.pod());
     if (next == null) {
       return BigDecimal.ZERO;
     }
@@ -122,7 +122,7 @@ final class ReplicaSizes {
   /** A scheduler may not read the templates of claims. Until a new pod shows their size, it may need the room of all old pods. */
   private BigDecimal sizeOf(PodSpec next, Vacancy old, Tally tally) {
     List<PodResourceClaim> claims = next.getResourceClaims();
-    if (claims.isEmpty() || claims.equals(claimsOf(old.pod))) {
+    if (claims.isEmpty() || claims.equals(claimsOf(old.pod()))) {
       var draft = new Pod();
       draft.setSpec(next);
       return queues.accounting().amountsOf(handle.effectiveRequests().of(draft).incoming()).get(old.measure());
@@ -137,7 +137,8 @@ final class ReplicaSizes {
   }
 
   private Stream<PodInfo> podsBeside(Vacancy old) {
-    return controllers.wantedBeside(old.replica, old.pod).distinct().flatMap(position -> pods.charges(position).stream()).map(Charge::pod);
+    return controllers.wantedBeside(old.replica, old.pod()).distinct().flatMap(position -> pods.charges(position).stream())
+        .map(Charge::pod);
   }
 
   /** Returns whether the open places are enough for a new pod and all later ones. Without a new template, those have its size. */
@@ -148,13 +149,13 @@ final class ReplicaSizes {
     }
     Vacancy old = places.get(0);
     BigDecimal size = demandOf(pod).get(old.measure());
-    if (controllers.nextPodOf(old.replica, old.pod) != null) {
-      BigDecimal open = queues.vacancies().of(old.replica.service()).stream().filter(each -> each.heir == null)
+    if (controllers.nextPodOf(old.replica, old.pod()) != null) {
+      BigDecimal open = queues.vacancies().of(old.replica.service()).stream().filter(each -> each.heir() == null)
           .map(each -> each.room().get(old.measure())).reduce(BigDecimal.ZERO, BigDecimal::add);
       return open.compareTo(neededBeside(old).add(size)) >= 0;
     }
     long present = pods.charges(old.replica).stream().map(Charge::pod).filter(this::hasRoom).count();
-    long missing = controllers.wantedIn(old.replica, old.pod) - present;
+    long missing = controllers.wantedIn(old.replica, old.pod()) - present;
     BigDecimal room = places.stream().map(each -> each.room().get(old.measure())).reduce(BigDecimal.ZERO, BigDecimal::add);
     return missing <= 0 || room.compareTo(size.multiply(BigDecimal.valueOf(missing + 1))) >= 0;
   }

@@ -12,7 +12,7 @@ record StoredHeir(String oldUid, String uid, long milliCpus, long bytes, BigDeci
   static Stream<StoredHeir> allOf(Vacancy place) {
     return place.uidsOfHeirs().map(uid -> {
       QueueAmounts part = place.partOf(uid);
-      return new StoredHeir(place.pod.uid(), uid, part.get(QueueResource.CPU).longValue(), part.get(QueueResource.MEMORY).longValue(),
+      return new StoredHeir(place.pod().uid(), uid, part.get(QueueResource.CPU).longValue(), part.get(QueueResource.MEMORY).longValue(),
           part.get(QueueResource.GPU));
     });
   }

@@ -21,11 +21,12 @@ import java.util.Map;
 record StoredVacancy(StoredLoss loss, String position, String node, String queue, String podGroup, boolean preemptible, int priority,
     long milliCpus, long bytes, BigDecimal gpus) {
   static StoredVacancy of(Vacancy vacancy, boolean isGone) {
-    String node = vacancy.pod.nodeName();
+    String node = vacancy.pod().nodeName();
     Membership member = vacancy.membership;
     QueueAmounts charge = isGone ? vacancy.room() : vacancy.charge;
-    PodInfo pod = isGone ? vacancy.standIn() : vacancy.pod;
-    StoredLoss loss = StoredLoss.of(vacancy.replica.service(), List.of(pod), Map.of(node, vacancy.devices), vacancy.creatable, vacancy.due);
+    PodInfo pod = isGone ? vacancy.standIn() : vacancy.pod();
+    StoredLoss loss =
+        StoredLoss.of(vacancy.replica.service(), List.of(pod), Map.of(node, vacancy.devices()), vacancy.creatable(), vacancy.due());
     return new StoredVacancy(loss, vacancy.replica.position(), node, member.queue(), member.podGroup(), member.preemptible(),
         vacancy.priority, charge.get(QueueResource.CPU).longValue(), charge.get(QueueResource.MEMORY).longValue(),
         charge.get(QueueResource.GPU));
@@ -36,10 +37,8 @@ record StoredVacancy(StoredLoss loss, String position, String node, String queue
     if (OwnerReferences.controllerOf(pod.pod()) == null) {
       throw new IllegalArgumentException("a replica needs a controller");
     }
-    var vacancy = new Vacancy(new PodControllers.Replica(loss.gang(), position), pod,
+    return new Vacancy(new PodControllers.Replica(loss.gang(), position), pod,
         new Membership(podGroup, false, queue, preemptible, null), priority, QueueAmounts.of(milliCpus, bytes).plusGpus(gpus),
-        loss.devices().getOrDefault(node, List.of()), loss.lastGone());
-    vacancy.creatable = loss.firstGone();
-    return vacancy;
+        loss.devices().getOrDefault(node, List.of()), loss.firstGone(), loss.lastGone());
   }
 }

@@ -159,18 +159,18 @@ final class VacancyMatcher {
 
   private void rank(Vacancy place, Service service) {
     Position position = service.positions.computeIfAbsent(place.replica, unused -> readPods(new Position(place)));
-    position.newest = place.number > position.newest.number ? place : position.newest;
+    position.newest = place.number() > position.newest.number() ? place : position.newest;
     position.matching.setOpen(place, isOpen(place));
     service.changedPositions.add(position);
   }
 
   private boolean isOpen(Vacancy place) {
-    return vacancies.contains(place) && place.heir == null && place.state != Vacancy.State.GIVEN_UP;
+    return vacancies.contains(place) && place.heir() == null && place.state() != Vacancy.State.GIVEN_UP;
   }
 
   private List<Vacancy> match(Position position, boolean isRenewal) {
     Replica replica = position.newest.replica;
-    position.wanted = controllers.wantedIn(replica, position.newest.pod);
+    position.wanted = controllers.wantedIn(replica, position.newest.pod());
     List<Vacancy> moved = position.matching.match(position.wanted - pods.charges(replica).size());
     Set<String> before = claimantsOf(moved);
     moved.forEach(place -> assign(place, position, isRenewal));
@@ -181,21 +181,22 @@ final class VacancyMatcher {
   }
 
   private static Set<String> claimantsOf(List<Vacancy> places) {
-    return places.stream().flatMap(each -> Stream.ofNullable(each.claimant)).map(PodInfo::key)
+    return places.stream().flatMap(each -> Stream.ofNullable(each.claimant())).map(PodInfo::key)
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 
   /** A claim outlasts the old pod until the next renewal, so that the claimant has the first cycle for the free room. */
   private void assign(Vacancy place, Position position, boolean isRenewal) {
     boolean wasWanted = place.isWanted();
-    boolean staysClaimed = place.claimant != null && !isRenewal;
-    if (place.claimant != null) {
-      SetMaps.remove(position.claimedWhole, RoomService.workloadOf(place.claimant), place);
+    boolean staysClaimed = place.claimant() != null && !isRenewal;
+    if (place.claimant() != null) {
+      SetMaps.remove(position.claimedWhole, RoomService.workloadOf(place.claimant()), place);
     }
 
     PodInfo pod = position.matching.podFor(place);
-    PodInfo claimant = pod != null && !place.isNodeGivenUp && (staysClaimed || isComingFree(place)) && hasGpusFor(place, pod) ? pod : null;
-    vacancies.assign(place, place.state == Vacancy.State.GIVEN_UP ? place.state : position.matching.stateOf(place), claimant);
+    PodInfo claimant =
+        pod != null && !place.isNodeGivenUp() && (staysClaimed || isComingFree(place)) && hasGpusFor(place, pod) ? pod : null;
+    vacancies.match(place, position.matching.stateOf(place), claimant);
     if (claimant != null && needsWhole(place, claimant)) {
       SetMaps.add(position.claimedWhole, RoomService.workloadOf(claimant), place);
     } else if (!wasWanted && place.isWanted() && !vacancies.isGone(place)) { // its quota is passed on from now on
@@ -204,10 +205,10 @@ final class VacancyMatcher {
   }
 
   private boolean isComingFree(Vacancy place) {
-    PodInfo old = LivePods.latest(handle, place.pod);
+    PodInfo old = LivePods.latest(handle, place.pod());
     Instant now = handle.timers().now();
     if (old == null) {
-      return queues.ended().deadlineOf(place.pod).isAfter(now);
+      return queues.ended().deadlineOf(place.pod()).isAfter(now);
     }
     return handle.room().isLeaving(old) && Remedies.endsSoon(old, now);
   }
@@ -222,7 +223,7 @@ final class VacancyMatcher {
   private boolean needsWhole(Vacancy place, PodInfo claimant) {
     BigDecimal size = queues.demandOf(List.of(claimant)).get(place.measure());
     boolean isAsLarge = size.signum() > 0 ? size.compareTo(place.room().get(place.measure())) >= 0
-        : claimant.pod().getSpec().getResourceClaims().equals(place.pod.pod().getSpec().getResourceClaims());
+        : claimant.pod().getSpec().getResourceClaims().equals(place.pod().pod().getSpec().getResourceClaims());
     return isAsLarge && claimant.schedulingGates().isEmpty()
         && handle.podGroups().canBePlacedAlone(claimant);
   }
@@ -267,14 +268,14 @@ final class VacancyMatcher {
   private Vacancy holdOldestUnwanted(Service service) {
     Vacancy place = requireNonNull(service.unwanted.pollFirst());
     service.heldForOtherSize.add(place);
-    vacancies.assign(place, Vacancy.State.AWAITS_OTHER_SIZE, null);
+    vacancies.holdForOtherSize(place);
     return place;
   }
 
   private Vacancy releaseNewestHeld(Service service) {
     Vacancy place = requireNonNull(service.heldForOtherSize.pollLast());
     service.unwanted.add(place);
-    vacancies.assign(place, Vacancy.State.NEEDLESS, null);
+    vacancies.release(place);
     return place;
   }
 
@@ -282,7 +283,7 @@ final class VacancyMatcher {
   Stream<Vacancy> heldForOtherSize(String name) {
     Service service = services.get(name);
     return service == null ? Stream.empty()
-        : service.heldForOtherSize.stream().filter(place -> place.state == Vacancy.State.AWAITS_OTHER_SIZE && vacancies.contains(place));
+        : service.heldForOtherSize.stream().filter(place -> place.state() == Vacancy.State.AWAITS_OTHER_SIZE && vacancies.contains(place));
   }
 
   /** Compares each position with a matching from scratch. Otherwise the next renewal would hide a missed event. */
@@ -297,8 +298,8 @@ final class VacancyMatcher {
       for (Vacancy place : open) {
         boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && further.contains(place);
         Vacancy.State expected = isFurther ? Vacancy.State.AWAITS_OTHER_SIZE : fresh.stateOf(place);
-        if (place.state != expected) {
-          ShortcutCheck.of(handle).fail("the vacancy of pod " + place.pod.key() + " is " + place.state + " instead of " + expected);
+        if (place.state() != expected) {
+          ShortcutCheck.of(handle).fail("the vacancy of pod " + place.pod().key() + " is " + place.state() + " instead of " + expected);
         }
       }
       if (sizes.isMiscounted(position.newest)) {

@@ -362,8 +362,8 @@ final class ReclaimAttempt {
   }
 
   private boolean hasWaitingHeir(Vacancy place) {
-    PodInfo heir = place.heir;
-    return heir != null && heir.nodeName().equals(place.pod.nodeName()) && job.handle().room().reservationOf(heir) != null;
+    PodInfo heir = place.heir();
+    return heir != null && heir.nodeName().equals(place.pod().nodeName()) && job.handle().room().reservationOf(heir) != null;
   }
 
   /** A borrower would lose its room for nothing, in each round, if the limits on evictions then refused the request. */
