@@ -1,8 +1,12 @@
 package io.berth.framework.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -60,6 +64,15 @@ public final class PodAges {
   /** Returns the object's creation timestamp, if it has a valid one. */
   public static Optional<Instant> creationOf(HasMetadata object) {
     return parseTime(object.getMetadata().getCreationTimestamp());
+  }
+
+  /** Returns when the pod began to terminate, if it has. Its deletion timestamp is later, at the end of the grace period. */
+  public static Optional<Instant> startOfTermination(Pod pod) {
+    ObjectMeta meta = pod.getMetadata();
+    long grace = requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L);
+    // A grace period has no upper limit, but an Instant has a lower one.
+    return parseTime(meta.getDeletionTimestamp())
+        .map(end -> end.minusSeconds(Math.min(grace, end.getEpochSecond() - Instant.MIN.getEpochSecond())));
   }
 
   /** Returns the time in a field of an object, unless it is absent or invalid. */

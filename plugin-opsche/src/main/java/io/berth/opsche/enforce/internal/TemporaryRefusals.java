@@ -31,6 +31,7 @@ import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,13 +101,14 @@ public final class TemporaryRefusals {
       return !NodeRemoval.undisruptedUntil(pod.info().pod()).isAfter(handle.timers().now());
     }
     NodeInfo node = requireNonNull(snapshot.node(pod.node())).info();
-    return !pin.isVictimRule() || !ProtectionEnds.of(handle).areReportedBy(() -> handle.room().refusalsToMove(pod.info(), node));
+    return !pin.isVictimRule() || ProtectionEnds.of(handle).collectDuring(() -> handle.room().refusalsToMove(pod.info(), node)).isEmpty();
   }
 
   private boolean isProtectedForNow(SnapshotPod victim, Plan plan, PlanSnapshot snapshot) {
     NodeInfo node = requireNonNull(snapshot.node(victim.node())).info();
-    return ProtectionEnds.of(handle).areReportedBy(() -> plan.placements()
+    List<Instant> ends = ProtectionEnds.of(handle).collectDuring(() -> plan.placements()
         .forEach(winner -> handle.room().victimRules(EvictionCause.PLAN_EVICTION, winner.pod().info()).mayEvict(victim.info(), node)));
+    return !ends.isEmpty();
   }
 
   private static boolean lacksOnlyReadyTargets(Plan plan, PlanSnapshot snapshot) {

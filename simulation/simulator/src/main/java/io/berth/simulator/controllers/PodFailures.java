@@ -1,6 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.PodAges;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -97,8 +98,7 @@ final class PodFailures {
     if (ready != null && "False".equals(ready.getStatus()) && ready.getLastTransitionTime() != null) {
       return Optional.of(Instant.parse(ready.getLastTransitionTime()));
     }
-    long grace = Objects.requireNonNullElse(pod.getMetadata().getDeletionGracePeriodSeconds(), 0L);
-    return Optional.ofNullable(pod.getMetadata().getDeletionTimestamp()).map(time -> Instant.parse(time).minusSeconds(grace))
+    return PodAges.startOfTermination(pod)
         .or(() -> Optional.ofNullable(pod.getStatus().getReason()).map(rejected -> pod.getMetadata().getCreationTimestamp())
             .map(Instant::parse));
   }

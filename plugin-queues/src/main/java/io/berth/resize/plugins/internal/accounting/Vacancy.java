@@ -1,6 +1,5 @@
 package io.berth.resize.plugins.internal.accounting;
 
-import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
@@ -200,8 +199,7 @@ public final class Vacancy {
 
   /** Returns the epoch second in which the old pod began to terminate. */
   public long secondOfLoss() {
-    Long grace = pod.pod().getMetadata().getDeletionGracePeriodSeconds();
-    return LeavingPods.endOfGrace(pod).orElse(firstDue).getEpochSecond() - (grace == null ? 0 : grace);
+    return PodAges.startOfTermination(pod.pod()).orElse(firstDue).getEpochSecond();
   }
 
   /** Exchanges the nodes and devices of two places. */

@@ -1,12 +1,12 @@
 package io.berth.resize.plugins.internal.reclaim;
 
 import static java.util.Objects.requireNonNull;
-import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -291,9 +291,7 @@ public final class ReplacedPods {
   }
 
   private void leftEarlier(PodInfo victim) {
-    ObjectMeta meta = victim.pod().getMetadata();
-    Instant evicted = LeavingPods.endOfGrace(victim).orElse(Instant.EPOCH)
-        .minusSeconds(requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L));
+    Instant evicted = PodAges.startOfTermination(victim.pod()).orElse(Instant.EPOCH);
     if (!Evictor.isMarked(victim)) {
       lostItsNode(victim, evicted);
       return;
