@@ -9,10 +9,12 @@ import static io.berth.fit.Samples.loadWithQueues;
 import static io.berth.fit.Samples.newPod;
 import static io.berth.fit.Samples.node;
 import static io.berth.fit.Samples.nodes;
+import static io.berth.fit.Samples.oneGpu;
 import static io.berth.fit.Samples.parse;
 import static io.berth.fit.Samples.replicas;
 import static io.berth.fit.Samples.unusedClaim;
 import static io.berth.fit.Samples.withClaim;
+import static io.berth.fit.Samples.withGpu;
 import static io.berth.testkit.Fixtures.pod;
 import static io.berth.testkit.Fixtures.priorityClass;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +28,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaimBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +142,27 @@ final class QueuesAndGangsTest {
 
       assertThat(nodes(check.ask(question))).containsExactly("n2", "n2");
     }
+  }
+
+  /** Each node takes one member, and the first member prefers the large node n1. The tied member's class is gone, so it must keep its GPU. */
+  @Test
+  void aMemberKeepsTheNodeToWhichItsLeftoverAllocationTiesIt() throws InterruptedException {
+    ResourceClaim fresh = unusedClaim("fresh", "n2").edit().withStatus(null).build();
+    ResourceClaim kept = unusedClaim("kept", "n1");
+    kept.getSpec().getDevices().getRequests().get(0).getExactly().setDeviceClassName("gone");
+    try (var check = loadWithQueues(node("n1", "3"), node("n2", "2"), node("n3", "2"), queue("a"), gpuClass(), oneGpu(), gpus("n1", 2),
+        gpus("n2", 1), gpus("n3", 1), gang(3).get(0), ownerOf(fresh, "first"), fresh, ownerOf(kept, "tied"), kept)) {
+      assertThat(check.ask(about(withGpu(member("last", "2")))).fitting()).isOne();
+    }
+  }
+
+  /** Returns a pending member, and makes the claim that of its template. */
+  private static Pod ownerOf(ResourceClaim claim, String name) {
+    Pod pod = withGpu(member(name, "2").uid(name)).obj().edit()
+        .editOrNewStatus().addNewResourceClaimStatus("gpu", claim.getMetadata().getName()).endStatus().build();
+    claim.getMetadata().setNamespace("default");
+    claim.addOwnerReference(pod).setController(true);
+    return pod;
   }
 
   /** Thirteen members that all differ have too many ways to fail on twelve GPUs. */
