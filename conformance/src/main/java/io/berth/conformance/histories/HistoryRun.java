@@ -158,11 +158,7 @@ final class HistoryRun {
 
   private static Profile build(Profile.Builder profile, List<ThemeRun> themes) {
     themes.forEach(theme -> theme.complete(profile));
-    // The checks in SlowPlugins need the cluster as Filter saw it, so they run before DynamicResources waits for its writes.
-    List<String> postFilters = List.of(DefaultPreemption.NAME, SlowPlugins.NAME);
-    for (ThemeRun theme : themes) {
-      postFilters = theme.firstPostFilters(postFilters);
-    }
+    List<String> postFilters = ThemeRun.firstPostFiltersOf(themes);
     return profile.firstAt(ExtensionPoint.POST_FILTER, postFilters.stream().filter(profile::isEnabled).toList()).build();
   }
 

@@ -274,9 +274,10 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
   }
 
   /** As upstream, the first PostFilter plugin that succeeds is the last one to run: {@code PostFilterScenarioTest.aSuccessEndsTheRound}. */
-  private static boolean isNominatedByEarlierPlugin(Pod pod) {
+  private boolean isNominatedByEarlierPlugin(Pod pod) {
     String node = pod.getStatus().getNominatedNodeName();
-    return node != null && SlowPlugins.nominates(PodInfo.of(pod, EffectiveRequests.upstream()), node);
+    boolean preemptsLater = !ThemeRun.firstPostFiltersOf(others).contains(DefaultPreemption.NAME);
+    return preemptsLater && node != null && SlowPlugins.nominates(PodInfo.of(pod, EffectiveRequests.upstream()), node);
   }
 
   /** As upstream, nobody whom others keep away hears that a new node, or a node's new labels, offer a place away from them. */

@@ -1,5 +1,6 @@
 package io.berth.conformance.histories;
 
+import io.berth.preemption.DefaultPreemption;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
 import io.berth.framework.model.PodInfo;
@@ -31,6 +32,16 @@ public interface ThemeRun {
 
   /** Adds plugins that depend on those of other themes. Called once for each profile, after all other changes. */
   default void complete(Profile.Builder profile) {}
+
+  /** Returns the plugins that run first at PostFilter, in their order. */
+  static List<String> firstPostFiltersOf(List<ThemeRun> themes) {
+    // The checks in SlowPlugins need the cluster as Filter saw it, so they run before DynamicResources waits for its writes.
+    List<String> plugins = List.of(DefaultPreemption.NAME, SlowPlugins.NAME);
+    for (ThemeRun theme : themes) {
+      plugins = theme.firstPostFilters(plugins);
+    }
+    return plugins;
+  }
 
   /** Returns the name of the gang in which the scheduler knows the pod to be, or {@code null}. */
   default @Nullable String gangOf(Pod pod) {
