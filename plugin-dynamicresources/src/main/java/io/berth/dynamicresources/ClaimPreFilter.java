@@ -111,7 +111,8 @@ final class ClaimPreFilter {
     List<WideHold> wide = isEmptyCluster ? List.of()
         : manager.preemption().wideHoldsAgainst(pod).stream().filter(hold -> !trial.hasPlaced(hold.holder())).toList();
     // The end of a hold wakes the lower priorities by itself.
-    wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority()).forEach(holder -> retries.retryAfter(holder, pod));
+    wide.stream().map(WideHold::holder).filter(holder -> holder.priority() < pod.priority())
+        .forEach(holder -> retries.retryAfter(holder, pod));
     for (ClaimInfo claim : claims) {
       if (manager.preemption().awaitsNominatedPod(pod, claim)) {
         return Outcome.rejected(claim.isAllocated() ? ClaimFilter.PREEMPTED

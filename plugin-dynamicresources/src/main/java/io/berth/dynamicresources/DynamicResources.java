@@ -47,6 +47,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.JointAllocator;
+import io.berth.framework.internal.LeftoverClaims;
 import io.berth.framework.internal.PlacedPodExplanation;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
@@ -454,13 +455,8 @@ public final class DynamicResources
   }
 
   @Override
-  public List<String> leftoverClaims(PodInfo pod) {
-    return trial.leftoversOf(pod).stream().map(ClaimInfo::uid).toList();
-  }
-
-  @Override
-  public void giveUpLeftoversInTrial(PodInfo pod) {
-    trial.leftoversOf(pod).forEach(trial::deallocate);
+  public LeftoverClaims leftovers() {
+    return new TrialLeftovers(manager, trial);
   }
 
   @Override

@@ -115,11 +115,9 @@ final class TrialClaims {
     }
   }
 
-  /** Returns the allocated claims of a pending pod that no other pod uses, in the cluster or in the trial. */
-  List<ClaimInfo> leftoversOf(PodInfo pod) {
-    return manager.release().namedBy(pod)
-        .filter(claim -> booked().get(claim.uid()) != null && placedConsumers.getOrDefault(claim.uid(), 0) == 0)
-        .filter(claim -> manager.release().isLeftOver(claim, Set.of(pod.uid()))).toList();
+  /** Returns whether the claim still has its devices in the trial, and no pod that the trial has placed uses it. */
+  boolean isBookedButUnused(ClaimInfo claim) {
+    return booked().get(claim.uid()) != null && placedConsumers.getOrDefault(claim.uid(), 0) == 0;
   }
 
   void deallocate(ClaimInfo claim) {

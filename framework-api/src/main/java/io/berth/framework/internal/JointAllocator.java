@@ -3,7 +3,6 @@ package io.berth.framework.internal;
 import io.berth.framework.CycleState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -23,9 +22,6 @@ public interface JointAllocator extends TrialExtensions {
   /** Returns a step for a new cycle state, after which its pod gets exactly the devices that the trial has for its claims now. */
   Consumer<CycleState> keepDevices();
 
-  /** Returns the UIDs of this pending pod's claims that are allocated although no other pod uses them, as after a failed attempt. */
-  List<String> leftoverClaims(PodInfo pod);
-
-  /** Deallocates those claims in the running trial, as PostFilter would in the cluster. */
-  void giveUpLeftoversInTrial(PodInfo pod);
+  /** Returns the allocations that earlier attempts have left to pending pods. */
+  LeftoverClaims leftovers();
 }

@@ -204,6 +204,17 @@ final class FitCheckTest {
 
   @Tag("slow")
   @Test
+  void anUnusedClaimKeepsItsDeviceIfThePodLacksAnotherOne() throws InterruptedException {
+    List<HasMetadata> cluster = List.of(node("n1", "8"), gpuClass(), gpus("n1", 1), oneGpu(), unusedClaim("kept", "n1"));
+    Pod twoGpus = withClaim(newPod("two", "1"), "kept").obj().edit().editSpec()
+        .addNewResourceClaim("second", null, "one-gpu").endSpec().build();
+    try (var check = FitCheck.builder().profile(DefaultProfile.profile()).load(cluster)) {
+      assertThat(nodes(check.ask(FitQuestion.ofPods(List.of(twoGpus, withGpu(newPod("other", "1")).obj()))))).containsExactly("-", "-");
+    }
+  }
+
+  @Tag("slow")
+  @Test
   void eachReplicaPreemptsAnotherHolderOfADevice() throws InterruptedException {
     List<HasMetadata> cluster = new ArrayList<>(List.of(node("n1", "8"), gpuClass(), gpus("n1", 3), oneGpu(), priorityClass("high", 10)));
     cluster.addAll(gpuHolder("a", "n1", "gpu-0"));

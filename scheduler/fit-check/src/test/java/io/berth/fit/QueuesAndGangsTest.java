@@ -144,7 +144,19 @@ final class QueuesAndGangsTest {
     }
   }
 
-  /** Each node takes one member, and the first member prefers the large node n1. The tied member's class is gone, so it must keep its GPU. */
+  @Test
+  void aGangDoesNotGiveUpAClaimThatAnEarlierPodOfTheQuestionUses() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "2"), node("n2", "500m"), queue("a"), gpuClass(), oneGpu(), gpus("n1", 1), gpus("n2", 1),
+        unusedClaim("shared", "n1"), unusedClaim("idle", "n2"))) {
+      FitQuestion question =
+          about(withClaim(newPod("first", "500m").label(QUEUE, "a"), "shared"), withClaim(member("m1", "500m"), "shared"),
+              withClaim(member("m2", "9"), "idle"), withGpu(newPod("last", "1").label(QUEUE, "a"))).with(gang(2));
+
+      assertThat(nodes(check.ask(question))).containsExactly("n1", "-", "-", "-");
+    }
+  }
+
+  /** Each node takes one member, and the first prefers the large n1. The tied member's class is gone, so it must keep its GPU. */
   @Test
   void aMemberKeepsTheNodeToWhichItsLeftoverAllocationTiesIt() throws InterruptedException {
     ResourceClaim fresh = unusedClaim("fresh", "n2").edit().withStatus(null).build();

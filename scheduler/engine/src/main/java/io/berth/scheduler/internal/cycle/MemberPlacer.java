@@ -136,7 +136,7 @@ final class MemberPlacer {
   private Object shape(PodInfo pod, List<Selector> selectors) {
     PodSpec spec = pod.pod().getSpec();
     return Arrays.asList(pod.resources().onNode(), pod.hostPorts(), spec.getNodeSelector(), spec.getAffinity(), spec.getTolerations(),
-        spec.getTopologySpreadConstraints(), spec.getResourceClaims(), trial.leftoverClaims(pod),
+        spec.getTopologySpreadConstraints(), spec.getResourceClaims(), trial.leftoverClaims(List.of(pod)),
         volumes(pod).map(volume -> volume.getEphemeral() == null ? volume.getPersistentVolumeClaim() : volume.getEphemeral()).toList(),
         selectors.stream().filter(selector -> selector.matches(pod.labels())).toList());
   }

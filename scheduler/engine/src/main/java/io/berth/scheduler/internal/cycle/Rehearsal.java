@@ -14,7 +14,6 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.FitCheckLink;
-import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -34,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -143,8 +143,7 @@ public final class Rehearsal {
       return held;
     }
     Outcome outcome = place(pod, null);
-    if (outcome instanceof Outcome.Unfit && hasLeftovers(pod) && isRejectedForDevices(pod)) {
-      trial.giveUpLeftovers(pod);
+    while (outcome instanceof Outcome.Unfit && giveUpLeftover(pod)) {
       outcome = place(pod, null);
     }
     if (!preempts || !(outcome instanceof Outcome.Unfit unfit) || trial.snapshot().nodes().isEmpty()) {
@@ -173,8 +172,9 @@ public final class Rehearsal {
   private Outcome placeGroup(IndexedGroup group, List<PodInfo> members) {
     var leftOver = new Outcome.Unfit("gang " + group.root().name() + " is placed without this elastic member");
     PodGroupFit fit = searchGroup(members);
-    if (!fit.status().isSuccess() && members.stream().anyMatch(this::hasLeftovers)) {
-      members.forEach(trial::giveUpLeftovers);
+    List<String> leftovers = fit.status().isSuccess() ? List.of() : trial.leftoverClaims(members);
+    if (!leftovers.isEmpty()) { // as PodGroupPostFilter gives them up before the next attempt
+      trial.giveUpClaims(leftovers);
       fit = searchGroup(members);
     }
     if (fit.status().isSuccess()) {
@@ -196,15 +196,16 @@ public final class Rehearsal {
     return proposal.after(fit.status().message());
   }
 
-  /** After a failed attempt, a scheduler frees the claims that are allocated but unused, and tries again. */
-  private boolean hasLeftovers(PodInfo pod) {
-    return !trial.leftoverClaims(pod).isEmpty();
-  }
-
-  /** A single pod gives up a claim only if that claim has kept it off a node. */
-  private boolean isRejectedForDevices(PodInfo pod) {
-    return finder.find(trial.runnerOf(pod), new CycleState(), pod, trial.snapshot()).diagnosis().rejection().unschedulablePlugins().stream()
-        .anyMatch(plugin -> trial.kinds().kindOf(plugin) == RejectionKind.DEVICES);
+  /** Frees an unused claim that keeps the pod off a node, as PostFilter does before the next attempt. Returns whether there was one. */
+  private boolean giveUpLeftover(PodInfo pod) {
+    if (trial.leftoverClaims(List.of(pod)).isEmpty()) {
+      return false;
+    }
+    var state = new CycleState();
+    new NodeFinder(100, null).find(trial.runnerOf(pod), state, pod, trial.snapshot());
+    Optional<String> claim = trial.leftoverInTheWay(state, pod);
+    claim.ifPresent(uid -> trial.giveUpClaims(List.of(uid)));
+    return claim.isPresent();
   }
 
   private PodGroupFit searchGroup(List<PodInfo> members) {

@@ -6,11 +6,13 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialBudget;
 import io.berth.framework.internal.JointAllocator;
+import io.berth.framework.internal.LeftoverClaims;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A trial as the search for a pod group needs it: with a free choice of nodes, and with marks to roll back to. */
@@ -36,11 +38,14 @@ public interface SearchTrial extends StartCheck.EngineTrial {
   /** As {@link JointAllocator#keepDevices}. Only for a trial in which a pod has joined a node. */
   Consumer<CycleState> keepDevices();
 
-  /** As {@link JointAllocator#leftoverClaims}. */
-  List<String> leftoverClaims(PodInfo pod);
+  /** As {@link LeftoverClaims#of}. */
+  List<String> leftoverClaims(List<PodInfo> pods);
 
-  /** As {@link JointAllocator#giveUpLeftoversInTrial}. No rollback takes it back. */
-  void giveUpLeftovers(PodInfo pod);
+  /** As {@link LeftoverClaims#firstInTheWay}. */
+  Optional<String> leftoverInTheWay(CycleState failedSearch, PodInfo pod);
+
+  /** As {@link LeftoverClaims#giveUpInTrial}. No rollback takes it back. */
+  void giveUpClaims(List<String> claims);
 
   /** Returns the budget of the trial's view. The trial charges its own steps, and a search charges the filters that it runs itself. */
   TrialBudget budget();

@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -132,15 +133,20 @@ final class CacheTrial implements SearchTrial {
   }
 
   @Override
-  public List<String> leftoverClaims(PodInfo pod) {
-    return devices == null ? List.of() : devices.leftoverClaims(pod);
+  public List<String> leftoverClaims(List<PodInfo> pods) {
+    return devices == null ? List.of() : devices.leftovers().of(pods);
   }
 
   @Override
-  public void giveUpLeftovers(PodInfo pod) {
+  public Optional<String> leftoverInTheWay(CycleState failedSearch, PodInfo pod) {
+    return devices == null ? Optional.empty() : devices.leftovers().firstInTheWay(failedSearch, pod);
+  }
+
+  @Override
+  public void giveUpClaims(List<String> claims) {
     tellPluginsForGood(plugin -> {
       if (plugin instanceof JointAllocator allocator) {
-        allocator.giveUpLeftoversInTrial(pod);
+        allocator.leftovers().giveUpInTrial(claims);
       }
     });
   }
