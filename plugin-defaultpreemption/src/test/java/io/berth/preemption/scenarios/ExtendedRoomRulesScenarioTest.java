@@ -22,7 +22,8 @@ class ExtendedRoomRulesScenarioTest {
           setSwitch.accept(handle);
           return DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT).create(handle);
         })
-        .running(pod("hanging").cpu("4").priority(1).terminationGracePeriodSeconds(30).on("n1"), pod("dearer").cpu("4").priority(2).on("n2"))
+        .running(pod("hanging").cpu("4").priority(1).terminationGracePeriodSeconds(30).on("n1"),
+            pod("dearer").cpu("4").priority(2).on("n2"))
         .when("the kubelets stop", stage -> stage.world().kubelets().stop())
         .when("the pod on n1 is deleted", stage -> stage.delete("hanging"))
         .after(Duration.ofMinutes(2))

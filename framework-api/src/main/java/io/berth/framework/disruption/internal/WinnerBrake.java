@@ -39,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The winner's side of the {@link VictimBrake}: stops a workload whose evictions were in vain from evicting more. It may still take free room.
+ * The winner's side of the {@link VictimBrake}: stops a workload whose evictions were in vain from evicting more. It may still take
+ * free room.
  *
  * <p>The pause is 30 minutes after the first such round, and doubles with each further one, up to four hours. The first pause is waived
  * unless a binding has failed twice, because another choice may well succeed. So a workload evicts at most twice in an hour. For example, a

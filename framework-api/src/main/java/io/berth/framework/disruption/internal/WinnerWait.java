@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *   <li>The victims terminate. One that overruns its grace period by 30 s <em>hangs</em>, and is no longer waited for.
  *   <li>Their resources are released. This has no time limit, since other victims would need the same controller (KEP-5690, "Claims that are
  *       never deallocated"). Every 30 s, a trial checks that the release would still let the winners start.
- *   <li>The room is free. The service gives it up if the winners have not taken it after 30 s.
+ *   <li>The room is free. The service gives it up if the winners have not taken it after 30 s, except for a single preemptor.
  * </ol>
  *
  * <p>For example, a gang evicts two pods while the claim controller is down. It keeps its nodes for hours, and a warning names the claims.

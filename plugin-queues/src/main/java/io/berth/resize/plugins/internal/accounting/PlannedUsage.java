@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The usage of queues once the open requests for room are complete: with their winners, and without terminating pods, victims
- * and {@link PodsOnUnreachableNodes}. Pods behind scheduling gates request nothing. The sums are derived from the room service's stores, which they
- * follow pod by pod.
+ * and {@link PodsOnUnreachableNodes}. Pods behind scheduling gates request nothing. The sums are derived from the room service's
+ * stores, which they follow pod by pod.
  */
 public final class PlannedUsage {
   private final Handle handle;

@@ -28,14 +28,14 @@ final class ReplicaHeirs {
   private final PodControllers controllers;
   private final Vacancies vacancies;
   private final ReplicaSizes sizes;
-  private final VacancyMatcher needed;
+  private final VacancyMatcher matcher;
 
-  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes, VacancyMatcher needed) {
+  ReplicaHeirs(Handle handle, Vacancies vacancies, ReplicaSizes sizes, VacancyMatcher matcher) {
     this.handle = handle;
     this.controllers = PodControllers.of(handle);
     this.vacancies = vacancies;
     this.sizes = sizes;
-    this.needed = needed;
+    this.matcher = matcher;
   }
 
   /** Mostly the places on the pod's own node are enough. Those of other nodes need not be compared then. */
@@ -106,7 +106,7 @@ final class ReplicaHeirs {
 
   private Stream<Vacancy> furtherPlacesOf(PodInfo heir) {
     Replica replica = vacancies.isEmpty() ? null : controllers.replicaOf(heir);
-    return replica == null ? Stream.empty() : needed.heldForOtherSize(replica.service()).filter(vacancies.usableBy(heir));
+    return replica == null ? Stream.empty() : matcher.heldForOtherSize(replica.service()).filter(vacancies.usableBy(heir));
   }
 
   private static BigDecimal allowanceIn(List<Vacancy> own, List<Vacancy> further, QueueResource measure) {

@@ -87,7 +87,7 @@ final class ReplicaHolds {
   private final ReplicaHeirs heirs;
   /** The pods of services that are not terminating. */
   private final Usage<Replica> pods;
-  private final VacancyMatcher needed;
+  private final VacancyMatcher matcher;
   private final Alarm alarm;
   private final List<StoredHeir> storedHeirs = new ArrayList<>();
   private final Set<GivenUpNode> givenUpNodes = new HashSet<>();
@@ -107,8 +107,8 @@ final class ReplicaHolds {
     pods = handle.usage(pod -> pod.terminating() ? null : controllers.replicaOf(pod), pod -> Resources.EMPTY);
     deadlines = new ReplicaDeadlines(handle, queues, period);
     sizes = new ReplicaSizes(handle, queues, pods);
-    needed = new VacancyMatcher(handle, queues, pods, sizes, this::retry);
-    heirs = new ReplicaHeirs(handle, vacancies, sizes, needed);
+    matcher = new VacancyMatcher(handle, queues, pods, sizes, this::retry);
+    heirs = new ReplicaHeirs(handle, vacancies, sizes, matcher);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("givenUpNodes", GivenUpNode.class,
@@ -144,7 +144,7 @@ final class ReplicaHolds {
     fillWithLostHeirs(isRebuilt);
     List<PodInfo> candidates = possibleHeirs();
     candidates.forEach(pod -> heirs.fillWithRest(pod, isRebuilt));
-    vacancies.services().forEach(service -> hold(needed.renew(service)));
+    vacancies.services().forEach(service -> hold(matcher.renew(service)));
     candidates.forEach(this::fillIfStateIsOutdated);
   }
 
@@ -211,7 +211,7 @@ final class ReplicaHolds {
     PodInfo pod = charge.pod();
     boolean hadNode = before != null && before.allocated();
     boolean isWinner = handle.room().reservationOf(pod) != null;
-    needed.podChanged(charge.key(), pod, after != null && !after.allocated() && !isWinner);
+    matcher.podChanged(charge.key(), pod, after != null && !after.allocated() && !isWinner);
     if (after == null && hadNode) {
       left(charge.key(), pod);
     } else if (charge.allocated() && !hadNode && (!isWinner || !vacancies.filledBy(pod).isEmpty())) {
@@ -254,7 +254,7 @@ final class ReplicaHolds {
   private void add(Vacancy vacancy) {
     vacancies.add(vacancy);
     if (isGone(vacancy)) {
-      needed.retryAllIn(vacancy.replica); // they may pass the quota now
+      matcher.retryAllIn(vacancy.replica); // they may pass the quota now
     }
     changed(vacancy.replica.service());
   }
@@ -297,7 +297,7 @@ final class ReplicaHolds {
     } else if (vacancies.isReplacement(winner.pod())) {
       heirs.fill(winner.pod().withNodeName(winner.node()));
     }
-    needed.podChanged(replica, winner.pod(), !inForce && charge != null && !charge.allocated());
+    matcher.podChanged(replica, winner.pod(), !inForce && charge != null && !charge.allocated());
     changed(replica.service());
   }
 
@@ -311,7 +311,7 @@ final class ReplicaHolds {
 
   private void changed(String service) {
     if (!vacancies.of(service).isEmpty()) {
-      hold(needed.update(service));
+      hold(matcher.update(service));
     }
   }
 
@@ -330,10 +330,10 @@ final class ReplicaHolds {
     vacancies.giveUpAboveQuota();
     giveUpUseless();
     for (String service : services) {
-      room.update(needed.renew(service));
+      room.update(matcher.renew(service));
       if (vacancies.of(service).stream().allMatch(this::isSettled)) {
         vacancies.of(service).forEach(vacancies::remove);
-        room.update(needed.update(service));
+        room.update(matcher.update(service));
       } else {
         alarm.ringBy(now.plus(REVIEW_INTERVAL));
       }
@@ -345,12 +345,12 @@ final class ReplicaHolds {
     List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state()) {
       case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod());
       case AWAITS_START ->
-          lacksClaim.computeIfAbsent(place.replica, key -> needed.waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
+          lacksClaim.computeIfAbsent(place.replica, key -> matcher.waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
       case AWAITS_OTHER_SIZE -> true; // the rollout has yet to reach the pod that needs it
       case NEEDLESS, GIVEN_UP -> false;
     });
     expired.forEach(vacancies::remove);
-    expired.stream().map(each -> each.replica).distinct().forEach(needed::retryAllIn);
+    expired.stream().map(each -> each.replica).distinct().forEach(matcher::retryAllIn);
   }
 
   /** An heir that is not bound yet may still lose its node. */
@@ -386,7 +386,7 @@ final class ReplicaHolds {
   /** A place that is too small for a larger pod grows when its neighbours are replaced. It is kept while the rollout goes on elsewhere. */
   private List<Vacancy> toGiveUp(List<Vacancy> judged, Set<Vacancy> useless) {
     Set<String> goingOn = judged.stream().filter(place -> !useless.contains(place)).map(place -> place.replica.service()).distinct()
-        .filter(service -> needed.heldForOtherSize(service).findAny().isPresent()).collect(Collectors.toSet());
+        .filter(service -> matcher.heldForOtherSize(service).findAny().isPresent()).collect(Collectors.toSet());
     return judged.stream().filter(place -> useless.contains(place) && !goingOn.contains(place.replica.service())).toList();
   }
 
@@ -400,8 +400,8 @@ final class ReplicaHolds {
   /** Returns a waiting pod of each revision, or none if one of them cannot be judged yet, as it waits for its claim or its gang. */
   private List<PodInfo> samplesIn(Replica replica) {
     Set<String> revisions = new HashSet<>();
-    List<PodInfo> samples = needed.waitingIn(replica).stream()
-        .filter(pod -> needed.replicaUnlessSurplus(pod) != null && revisions.add(RoomService.workloadOf(pod))).toList();
+    List<PodInfo> samples = matcher.waitingIn(replica).stream()
+        .filter(pod -> matcher.replicaUnlessSurplus(pod) != null && revisions.add(RoomService.workloadOf(pod))).toList();
     return samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner()) ? samples : List.of();
   }
 }

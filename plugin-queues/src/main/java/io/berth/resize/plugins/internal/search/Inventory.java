@@ -213,7 +213,7 @@ public final class Inventory {
         .map(this::roomOfWinner).toList());
   }
 
-  /** No devices are held for an overbooked winner, since none are coming free. Any job may get those that its own victims release. */
+  /** An overbooked winner may hold no devices, so the table counts none. Free room is an upper bound, which the trials confirm. */
   private PodRoom roomOfWinner(PodInfo winner) {
     return RoomTracker.of(handle).isOverbooked(winner) ? new PodRoom(winner, List.of()) : roomOf(winner);
   }
