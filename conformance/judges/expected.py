@@ -35,7 +35,7 @@ class ExpectedFailures:
                     self.stories[int(seed), story] = part, cause
                 else:
                     self.listed[int(seed)] = set(kinds.split()), cause
-        self.met, self.is_outdated = 0, False
+        self.is_outdated = False
 
     def excuses(self, seed, kinds):
         """Returns whether the seed has failed as listed. Call it for a seed that has passed too."""
@@ -46,7 +46,6 @@ class ExpectedFailures:
 
     def compare(self, seed, listed, kinds, cause):
         if set(kinds) == listed:
-            self.met += 1
             print(f'seed {seed} fails as expected: {cause}', flush=True)
             return True
         self.is_outdated = True
@@ -58,7 +57,3 @@ class ExpectedFailures:
         """As excuses, for a judge of named stories. A line's kind is the story's name, a colon, and a part of each of its faults."""
         part, cause = self.stories.get((seed, story), (None, None))
         return part is not None and self.compare(seed, {part}, {part if part in fault else fault for fault in faults}, cause)
-
-    def last_line(self, count, failed):
-        return (f'{count - failed - self.met} passed, {failed} failed' + f', {self.met} failed as expected' * bool(self.met)
-                + f', and {LIST.name} is outdated' * self.is_outdated)

@@ -5,7 +5,7 @@ import sys
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
-from launcher import Launcher, NoReport
+from launcher import Launcher, NoReport, write_simulation
 from world import CPU, HORIZON, Event
 
 DRA, DRIVER = 'resource.k8s.io/v1', 'dev.example.com'
@@ -170,9 +170,7 @@ class Berth(Launcher):
         return in_order_of_decisions(list(events(world, self.report(world, folder))))
 
     def report(self, world, folder, *options):
-        (folder / 'cluster.json').write_text(json.dumps({'apiVersion': 'v1', 'kind': 'List', 'items': list(cluster(world))}))
-        (folder / 'script.json').write_text(json.dumps(script(world)))
-        args = ['simulate', f'{folder}/cluster.json', '--script', f'{folder}/script.json', '--until', f'{HORIZON}s', '--timeline', *options,
+        args = [*write_simulation(folder, cluster(world), script(world)), '--until', f'{HORIZON}s', '--timeline', *options,
                 '--claim-release-delay', f'{world.release}s',
                 '--feature-gates=DRAPreemption=true' + ',GenericWorkload=true' * (world.gangs == 'kubernetes')]
         if world.gangs == 'volcano':
