@@ -47,30 +47,29 @@ class Cluster:
         self._job_of_pod: dict[str, Job] = {}
         self._evicted: set[str] = set()
         self._serials = itertools.count()
-        wait_until(lambda: all(plane.request("GET", path, may_be_missing=True)
-                               for path in (QUEUES, POD_GROUPS, "/api/v1/namespaces/default")), "the custom kinds")
+        wait_until(lambda: all(plane.answers(path) for path in (QUEUES, POD_GROUPS, "/api/v1/namespaces/default")), "the custom kinds")
         _in_parallel(self._add_node, self.nodes)
         _in_parallel(self._add_queue, TEAMS)
         threading.Thread(target=self._follow_pods, daemon=True).start()
 
     def _add_node(self, name: str) -> None:
         room = {"cpu": "128", "memory": "1Ti", "pods": "110", "nvidia.com/gpu": str(GPUS_PER_NODE)}
-        self._plane.request("POST", "/api/v1/nodes", {
+        self._plane.call("POST", "/api/v1/nodes", {
             "metadata": {"name": name, "labels": {"kubernetes.io/hostname": name}},
             "status": {"capacity": room, "allocatable": room, "conditions": [{"type": "Ready", "status": "True"}]}})
 
     def _add_queue(self, name: str) -> None:
         unlimited = {"quota": -1, "limit": -1, "overQuotaWeight": 1}
         gpus = {**unlimited, "quota": len(self.nodes) * GPUS_PER_NODE // len(TEAMS)}
-        self._plane.request("POST", QUEUES, {"apiVersion": "scheduling.run.ai/v2", "kind": "Queue", "metadata": {"name": name},
-                                             "spec": {"resources": {"cpu": unlimited, "memory": unlimited, "gpu": gpus}}})
+        self._plane.call("POST", QUEUES, {"apiVersion": "scheduling.run.ai/v2", "kind": "Queue", "metadata": {"name": name},
+                                          "spec": {"resources": {"cpu": unlimited, "memory": unlimited, "gpu": gpus}}})
 
     def submit(self, jobs: Iterable[Job]) -> None:
         _in_parallel(self._add_job, jobs)
 
     def _add_job(self, job: Job) -> None:
-        self._plane.request("POST", POD_GROUPS, {"apiVersion": "scheduling.run.ai/v2alpha2", "kind": "PodGroup",
-                                                 "metadata": {"name": job.name}, "spec": {"queue": job.team, "minMember": job.size}})
+        self._plane.call("POST", POD_GROUPS, {"apiVersion": "scheduling.run.ai/v2alpha2", "kind": "PodGroup",
+                                              "metadata": {"name": job.name}, "spec": {"queue": job.team, "minMember": job.size}})
         for _ in range(job.size):
             self._add_pod(job, job.node)
 
@@ -81,7 +80,7 @@ class Cluster:
         requests = {"cpu": f"{4000 * job.gpus + job.extra_millicores}m", "memory": f"{32 * job.gpus}Gi", **gpus}
         if node:
             job.bound.add(name)
-        self._plane.request("POST", PODS, {
+        self._plane.call("POST", PODS, {
             "metadata": {"name": name, "annotations": {"pod-group-name": job.name}},
             "spec": {"schedulerName": "berth", "nodeName": node, "restartPolicy": "Never",
                      "containers": [{"name": "main", "image": "none", "resources": {"requests": requests, "limits": gpus}}]}})
@@ -94,14 +93,14 @@ class Cluster:
         self._set_status(pod, {"phase": "Running", "startTime": since, "conditions": conditions})
 
     def _set_status(self, pod: str, status: dict[str, Any]) -> None:
-        self._plane.request("PATCH", f"{PODS}/{pod}/status", {"status": status}, may_be_missing=True)
+        self._plane.call("PATCH", f"{PODS}/{pod}/status", {"status": status}, tolerate=[404])
 
     def finish(self, job: Job) -> None:
         for pod in list(job.bound):
             self._set_status(pod, {"phase": "Succeeded"})
 
     def _follow_pods(self) -> None:
-        for pod in self._plane.watch(PODS):
+        for _, pod in self._plane.watch(PODS):
             name = pod["metadata"]["name"]
             job = self._job_of_pod[name]
             if name in self._evicted:
@@ -116,8 +115,8 @@ class Cluster:
                 self._start(name)
 
     def _replace(self, pod: str) -> None:
-        if self._plane.is_up:
-            self._plane.request("DELETE", f"{PODS}/{pod}?gracePeriodSeconds=0", may_be_missing=True)
+        if self._plane.is_open:
+            self._plane.call("DELETE", f"{PODS}/{pod}?gracePeriodSeconds=0", tolerate=[404])
             self._add_pod(self._job_of_pod[pod])
 
     def wait_until_settled(self) -> None:
@@ -139,8 +138,8 @@ class Cluster:
 
     def outcome(self) -> dict[str, int]:
         """Counts since the beginning. A pod is unreported if it waits and lacks its condition or its event."""
-        pods = self._plane.request("GET", PODS)["items"]
-        with_event = {event["involvedObject"]["name"] for event in self._plane.request("GET", "/api/v1/events")["items"]}
+        pods = self._plane.call("GET", PODS)["items"]
+        with_event = {event["involvedObject"]["name"] for event in self._plane.call("GET", "/api/v1/events")["items"]}
         waiting = [pod for pod in pods if not pod["spec"].get("nodeName")]
         unreported = [pod for pod in waiting if not pod["status"].get("conditions") or pod["metadata"]["name"] not in with_event]
         return {"evictedPods": len(self._evicted), "waitingPods": len(waiting), "unreportedPods": len(unreported)}

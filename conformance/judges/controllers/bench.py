@@ -7,8 +7,9 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import lws
+from api_client import Refused
 from kubelets import Kubelets
-from plane import Refused, free_port, wait
+from plane import free_port, wait
 from play import SHARED, Play, Stuck
 from stories import STORIES
 

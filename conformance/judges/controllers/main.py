@@ -5,6 +5,7 @@ import json
 import re
 import signal
 import sys
+from contextlib import closing
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent))
@@ -30,17 +31,13 @@ def matching(patterns):
 
 
 def play_all(berth, folder, chosen):
-    plane, launcher = Plane(str(folder)), Launcher(berth)
-    try:
+    with Launcher(berth) as launcher, closing(Plane(str(folder))) as plane:
         bench = Bench(launcher, plane)
         for group in GROUPS:
             names = [name for name in chosen if STORIES[name][0] == group]
             for play in bench.play(group, names) if names else []:
                 report(play.name, play.faults)
                 report(play.name + " (simulation agrees)", differences(play))
-    finally:
-        plane.close()
-        launcher.close()
 
 
 def forbidden_requests(folder):
