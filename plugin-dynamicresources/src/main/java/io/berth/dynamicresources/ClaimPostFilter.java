@@ -29,21 +29,24 @@ final class ClaimPostFilter {
   private final ClaimWrites writes;
   private final ExtendedResources extendedResources;
   private final ClaimPreFilter preFilter;
+  private final TrialClaims trial;
   private final DevicePreemption preemption;
 
-  ClaimPostFilter(DeviceManager manager, ClaimWrites writes, ExtendedResources extendedResources, ClaimPreFilter preFilter) {
+  ClaimPostFilter(DeviceManager manager, ClaimWrites writes, ExtendedResources extendedResources, ClaimPreFilter preFilter,
+      TrialClaims trial) {
     this.manager = manager;
     this.preemption = manager.preemption();
     this.writes = writes;
     this.extendedResources = extendedResources;
     this.preFilter = preFilter;
+    this.trial = trial;
   }
 
   CompletionStage<PostFilterResult> giveUp(ClaimsState state, PodInfo pod) {
     BitSet unavailable = state.unavailable();
     for (int i = unavailable.nextSetBit(0); i >= 0 && i < state.userClaims(); i = unavailable.nextSetBit(i + 1)) {
       ClaimInfo claim = state.claim(i);
-      if (ClaimRelease.isUnusedByOthers(claim, Set.of(pod.uid()))) {
+      if (ClaimRelease.isUnusedByOthers(claim, Set.of(pod.uid())) && !trial.hasTouched(claim)) {
         preemption.claimsGivenUp(pod, () -> preFilter.afterGivingUp(pod, state.demand(), List.of(claim)));
         return deallocate(claim);
       }
@@ -71,7 +74,7 @@ final class ClaimPostFilter {
   PostFilterResult giveUpLeftovers(List<PodInfo> members) {
     Set<String> uids = members.stream().map(PodInfo::uid).collect(Collectors.toSet());
     Set<ClaimInfo> idle = members.stream().flatMap(manager.release()::namedBy)
-        .filter(claim -> manager.release().isLeftOver(claim, uids))
+        .filter(claim -> manager.release().isLeftOver(claim, uids) && !trial.hasTouched(claim))
         .collect(Collectors.toCollection(LinkedHashSet::new));
     List<ClaimInfo> special = members.stream().flatMap(member -> Stream.ofNullable(manager.specialClaims().of(member))).toList();
     if (idle.isEmpty() && special.isEmpty()) {

@@ -170,7 +170,7 @@ public final class DynamicResources
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     allowed = AllowedAlternatives.of(handle);
     signatures = new FilterSignatures(manager, extendedResources, allowed);
-    postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter);
+    postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter, trial);
     reserve = new ClaimReserve(manager, extendedResources, handle);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
   }

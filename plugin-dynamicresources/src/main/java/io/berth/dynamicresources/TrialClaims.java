@@ -120,6 +120,11 @@ final class TrialClaims {
     return booked().get(claim.uid()) != null && placedConsumers.getOrDefault(claim.uid(), 0) == 0;
   }
 
+  /** Returns whether a trial has changed the claim or given it a consumer, so that the cluster's copy says nothing about its use. */
+  boolean hasTouched(ClaimInfo claim) {
+    return changedClaims.containsKey(claim.uid()) || placedConsumers.getOrDefault(claim.uid(), 0) > 0;
+  }
+
   void deallocate(ClaimInfo claim) {
     allocated = allocated().without(Objects.requireNonNull(booked().get(claim.uid())).taken());
     booked = booked().without(claim.uid());

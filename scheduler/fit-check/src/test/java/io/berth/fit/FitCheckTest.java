@@ -23,6 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.LifecycleExtensions;
 import io.berth.framework.Profile;
@@ -210,6 +211,30 @@ final class FitCheckTest {
         .addNewResourceClaim("second", null, "one-gpu").endSpec().build();
     try (var check = FitCheck.builder().profile(DefaultProfile.profile()).load(cluster)) {
       assertThat(nodes(check.ask(FitQuestion.ofPods(List.of(twoGpus, withGpu(newPod("other", "1")).obj()))))).containsExactly("-", "-");
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aProfileWithoutPostFilterForDevicesKeepsAnUnusedClaim() throws InterruptedException {
+    List<HasMetadata> cluster =
+        List.of(node("n1", "1"), node("n2", "8"), gpuClass(), gpus("n1", 1), gpus("n2", 1), unusedClaim("kept", "n1"));
+    Profile profile = DefaultProfile.profile().toBuilder().disableAt(ExtensionPoint.POST_FILTER, "DynamicResources").build();
+    try (var check = FitCheck.builder().profile(profile).load(cluster)) {
+      assertThat(nodes(check.ask(about(withClaim(newPod("large", "8"), "kept"))))).containsExactly("-");
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void aReplicaPreemptsOnTheNodeOfTheClaimThatItSharesWithAnEarlierOne() throws InterruptedException {
+    List<HasMetadata> cluster = List.of(node("n1", "2"), node("n2", "8"), gpuClass(), gpus("n1", 1), unusedClaim("kept", "n1"),
+        priorityClass("high", 10), newPod("low", "1").on("n1").obj());
+    try (var check = FitCheck.builder().profile(DefaultProfile.profile()).load(cluster)) {
+      FitAnswer answer = check.ask(replicas(withClaim(newPod("train", "1").priorityClassName("high"), "kept"), 2).withPreemption());
+
+      assertThat(nodes(answer)).containsExactly("n1", "n1");
+      assertThat(answer.victims()).containsExactly("default/low");
     }
   }
 

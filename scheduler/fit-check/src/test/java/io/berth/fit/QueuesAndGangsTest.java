@@ -145,6 +145,19 @@ final class QueuesAndGangsTest {
   }
 
   @Test
+  void aGangPreemptsAfterGivingUpAnUnusedClaim() throws InterruptedException {
+    try (var check = loadWithQueues(node("n1", "1"), node("n2", "4"), queue("a"), gpuClass(), gpus("n1", 1), gpus("n2", 1),
+        unusedClaim("kept", "n1"), priorityClass("high", 90), newPod("low", "4").label(QUEUE, "a").on("n2").obj())) {
+      FitQuestion question = replicas(withClaim(member("worker", "2").priorityClassName("high"), "kept"), 2).with(gang(2));
+
+      FitAnswer answer = check.ask(question.withPreemption());
+
+      assertThat(nodes(answer)).as("%s", answer).containsExactly("n2", "n2");
+      assertThat(answer.victims()).containsExactly("default/low");
+    }
+  }
+
+  @Test
   void aGangDoesNotGiveUpAClaimThatAnEarlierPodOfTheQuestionUses() throws InterruptedException {
     try (var check = loadWithQueues(node("n1", "2"), node("n2", "500m"), queue("a"), gpuClass(), oneGpu(), gpus("n1", 1), gpus("n2", 1),
         unusedClaim("shared", "n1"), unusedClaim("idle", "n2"))) {

@@ -14,6 +14,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.FitCheckLink;
+import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
@@ -172,7 +173,7 @@ public final class Rehearsal {
   private Outcome placeGroup(IndexedGroup group, List<PodInfo> members) {
     var leftOver = new Outcome.Unfit("gang " + group.root().name() + " is placed without this elastic member");
     PodGroupFit fit = searchGroup(members);
-    List<String> leftovers = fit.status().isSuccess() ? List.of() : trial.leftoverClaims(members);
+    List<String> leftovers = fit.status().isSuccess() || !givesUpClaims(members.get(0)) ? List.of() : trial.leftoverClaims(members);
     if (!leftovers.isEmpty()) { // as PodGroupPostFilter gives them up before the next attempt
       trial.giveUpClaims(leftovers);
       fit = searchGroup(members);
@@ -198,7 +199,7 @@ public final class Rehearsal {
 
   /** Frees an unused claim that keeps the pod off a node, as PostFilter does before the next attempt. Returns whether there was one. */
   private boolean giveUpLeftover(PodInfo pod) {
-    if (trial.leftoverClaims(List.of(pod)).isEmpty()) {
+    if (!givesUpClaims(pod) || trial.leftoverClaims(List.of(pod)).isEmpty()) {
       return false;
     }
     var state = new CycleState();
@@ -206,6 +207,11 @@ public final class Rehearsal {
     Optional<String> claim = trial.leftoverInTheWay(state, pod);
     claim.ifPresent(uid -> trial.giveUpClaims(List.of(uid)));
     return claim.isPresent();
+  }
+
+  /** Returns whether the pod's profile runs the plugin for devices at PostFilter. That point also selects the plugins for pod groups. */
+  private boolean givesUpClaims(PodInfo pod) {
+    return trial.runnerOf(pod).plugins().podGroupPostFilter().stream().anyMatch(JointAllocator.class::isInstance);
   }
 
   private PodGroupFit searchGroup(List<PodInfo> members) {
