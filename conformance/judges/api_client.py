@@ -65,16 +65,17 @@ class ApiClient:
             time.sleep(1)  # the server also throttles while the storage of a new kind starts
 
     def _exchange(self, method, path, data, media_type):
-        """Tries a second connection, since the server closes an idle one."""
-        for is_last in (False, True):
+        """Repeats a request if the server has closed an idle connection. One that times out may have arrived, and is not repeated."""
+        while True:
+            is_reused = getattr(self._local, 'link', None) is not None
             try:
-                self._local.link = getattr(self._local, 'link', None) or self.connect(PATIENCE)
+                self._local.link = self._local.link if is_reused else self.connect(PATIENCE)
                 self._local.link.request(method, path, data, {'Authorization': 'Bearer ' + self.token, 'Content-Type': media_type})
                 response = self._local.link.getresponse()
                 return response.status, response.read()
-            except CONNECTION_ERRORS:
+            except CONNECTION_ERRORS as error:
                 self._local.link = None
-                if is_last:
+                if not is_reused or isinstance(error, TimeoutError):
                     raise
 
     def create(self, item):
