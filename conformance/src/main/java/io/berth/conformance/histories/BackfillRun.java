@@ -274,7 +274,8 @@ final class BackfillRun implements ThemeRun, WorldObserver {
     boolean mayBeOfHeldGang = ThemeRun.gangOf(others, pod.pod()) != null && (holds.values().stream().anyMatch(BackfillRun::isForLostMember)
         || hold.placements().stream().anyMatch(member -> ThemeRun.areSiblings(others, pod.pod(), member.pod().pod())));
     boolean mayOwn = others.stream().anyMatch(theme -> theme.mayBeOwnerAgainst(pod, membersOf(hold)));
-    return against(pod.pod()).anyMatch(hold::equals) && !mayOwn && !mayBeOfHeldGang && !winners.contains(pod.uid())
+    boolean mayEndInTime = endsBefore(pod.pod(), hold.start());
+    return against(pod.pod()).anyMatch(hold::equals) && !mayEndInTime && !mayOwn && !mayBeOfHeldGang && !winners.contains(pod.uid())
         && prioritiesOf(hold).allMatch(priority -> ThemeRun.jobPriority(others, pod.pod()) <= priority) && !mayGoFirst(pod.pod(), hold);
   }
 
