@@ -261,6 +261,20 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("next")).containsExactly(24);
   }
 
+  @Test
+  void aReplacementLeavesTheDevicesAloneThatAreHeldForAJobOnItsNode() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(12, "").queue("serving", 8).queue("research", 8).queue("students", 0)
+        .at("0s", job("brief", "research", 4).runs("5m")).at("1m", llm(Style.NO_SURGE).pods(1), service("slow", Style.SURGE, 360).pods(1))
+        .step("18m", "delete: deployment/slow").at("19m", job("next", "research", 8)).at("19m30s", job("guest", "students", 4))
+        .apply("20m", llm(Style.NO_SURGE).pods(1).spec(NEW_VERSION));
+
+    GpuOutcome outcome = play(story);
+
+    assertThat(outcome.starts("llm")).containsExactly(1, 21);
+    assertThat(outcome.starts("next")).containsExactly(24);
+    assertThat(outcome.starts("guest")).isEmpty();
+  }
+
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({"STATEFUL, false", "SURGE, true"})

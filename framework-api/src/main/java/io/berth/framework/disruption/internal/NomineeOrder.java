@@ -38,7 +38,7 @@ public final class NomineeOrder {
   }
 
   /** Returns whether the first rule lets the pod ignore a nominee. */
-  public boolean ignores(PodInfo pod, PodInfo nominee, String node) {
+  boolean ignores(PodInfo pod, PodInfo nominee, String node) {
     OpenReservation.Slot own = slotOn(node, pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(nominee);
     if (own == null || later == null || later.isOverbooked || !RoomPrecedence.goesFirst(own, later)) {
@@ -48,12 +48,6 @@ public final class NomineeOrder {
       return mayBeWaiting(later) && later.reservation.request().victims().isEmpty();
     }
     return mayBeWaiting(own) || mayBeWaiting(later);
-  }
-
-  /** Returns the nominees that the pod {@link #ignores}, and would count by their priority. */
-  public List<PodInfo> ignoredBy(PodInfo pod, String node) {
-    return slotOn(node, pod) == null ? List.of() : room.handle().nominator().nominatedPodsForNode(node).stream()
-        .filter(nominee -> nominee.priority() >= pod.priority() && ignores(pod, nominee, node)).toList();
   }
 
   /** Adds the devices of an ignored nominee to the state of the pod's cycle. */

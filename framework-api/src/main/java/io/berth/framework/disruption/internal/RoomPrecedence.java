@@ -232,10 +232,32 @@ public final class RoomPrecedence {
   }
 
   /** Returns whether the pod replaces a replica that has left the node, and need not leave room for this winner there. */
-  public boolean replacesBefore(PodInfo winner, PodInfo pod, String node) {
+  private boolean replacesBefore(PodInfo winner, PodInfo pod, String node) {
     return !held.jobs().isEmpty()
         && held.allOn(node, JobRoom.class).stream().anyMatch(job -> appliesOnOwnNode(job, winner) && job.isReplacement(pod)
             && job.arrivingOn(node).stream().anyMatch(old -> LivePods.latest(room.handle(), old.pod()) == null));
+  }
+
+  /** Returns whether the pod's cycle may ignore a nominee, because it takes the room of its own predecessor, or has waited there first. */
+  public boolean passes(PodInfo pod, PodInfo nominee, String node) {
+    return replacesBefore(nominee, pod, node) || nomineeOrder.ignores(pod, nominee, node);
+  }
+
+  /**
+   * Returns the nominees that the pod {@link #passes}, and would otherwise leave their room. It must still leave them their devices, or a
+   * third pod could take those that come free instead.
+   */
+  public List<PodInfo> passedBy(PodInfo pod, String node) {
+    if (room.slotOf(pod) == null && held.jobs().isEmpty()) {
+      return List.of();
+    }
+    return room.handle().nominator().nominatedPodsForNode(node).stream()
+        .filter(nominee -> passes(pod, nominee, node) && (nominee.priority() >= pod.priority() || isKeptOutBy(nominee, pod))).toList();
+  }
+
+  private boolean isKeptOutBy(PodInfo winner, PodInfo pod) {
+    OpenReservation.Slot slot = room.slotOf(winner);
+    return slot != null && keepsOut(slot, pod, false);
   }
 
   /** Returns whether the pod may use some room only as a last resort. Its cycle then searches {@link #withoutLastResort} first. */

@@ -86,15 +86,14 @@ public final class RoomFilter {
     return further;
   }
 
-  /** Returns whether the pod's cycle may ignore a nomination, because it takes the room of its own predecessor, or has waited there first. */
+  /** Returns whether the pod's cycle may ignore a nomination. */
   boolean passes(PodInfo nominated, PodInfo pod, NodeInfo node) {
-    return !isSearching()
-        && (precedence.replacesBefore(nominated, pod, node.name()) || precedence.nomineeOrder().ignores(pod, nominated, node.name()));
+    return !isSearching() && precedence.passes(pod, nominated, node.name());
   }
 
   /** Returns the nominees of which the pod's cycle counts only the devices. */
   List<PodInfo> laterNominees(PodInfo pod, NodeInfo node) {
-    return held.isEmpty() || isSearching() ? List.of() : precedence.nomineeOrder().ignoredBy(pod, node.name());
+    return held.isEmpty() || isSearching() ? List.of() : precedence.passedBy(pod, node.name());
   }
 
   /** Adds the devices of the {@link #laterNominees} to the state, unless they are among the winners that count in full. */
