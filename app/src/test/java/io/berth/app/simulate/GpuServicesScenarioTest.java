@@ -348,4 +348,17 @@ class GpuServicesScenarioTest {
     assertThat(outcome.minutes("roomAbandoned", "guest")).hasSize(yields);
     assertThat(outcome.starts("owner")).hasSize(yields);
   }
+
+  @Test
+  void aReplicaThatHasReclaimedOneNodeLeavesAPreemptorItsRoomOnAnother() throws IOException {
+    GpuStory story = new GpuStory().node(4, "").node(4, "").queue("serving", 4).queue("research", 4).queue("students", 0)
+        .at("0s", job("guest", "students", 4).on("n0").spec("terminationGracePeriodSeconds: 120"),
+            job("minor", "research", 4).on("n1").priority("best-effort"))
+        .at("20m", llm(Style.SURGE).pods(1)).at("20m10s", job("urgent", "research", 4).on("n1"));
+
+    GpuOutcome outcome = play(story);
+
+    assertThat(outcome.nodes("llm")).containsExactly("n0");
+    assertThat(outcome.starts("urgent")).containsExactly(20);
+  }
 }

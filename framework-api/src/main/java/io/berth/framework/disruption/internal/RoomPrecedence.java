@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>No room is held against a system-critical pod, or against a winner of the same request. A resize holds none: its node counts it.
  *   <li>A search for a reclaim or plan leaves all held room alone. The search of a preemption does so only with that of reclaims and plans.
- *   <li>A preemptor ignores later requests on its node, and the winner of a later reclaim or plan leaves the preemptor's room alone.
+ *   <li>A preemptor ignores later requests on its node. The winner of a reclaim or plan leaves the room of earlier preemptors alone, and
+ *       that of all preemptors on other nodes than its own.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
  * </ol>
@@ -67,10 +68,11 @@ public final class RoomPrecedence {
     if (searching && (!held.view().assumes(Assumption.LOWER_PREEMPTORS_YIELD) || slot.reservation.isExclusive())) {
       return true;
     }
-    if (own != null && goesFirst(own, slot) && own.placement.node().equals(slot.placement.node())) {
+    boolean isOnSameNode = own != null && own.placement.node().equals(slot.placement.node());
+    if (own != null && goesFirst(own, slot) && isOnSameNode) {
       return false;
     }
-    if (own != null && goesFirst(slot, own) && own.reservation.isExclusive()) {
+    if (own != null && own.reservation.isExclusive() && (goesFirst(slot, own) || !isOnSameNode)) {
       return true;
     }
     return slot.reservation.isExclusive() || (held.isRaised(slot) && pod.priority() <= slot.reservation.heldUpTo);
