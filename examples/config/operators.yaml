@@ -25,3 +25,8 @@ profiles:
       multiPoint:
         enabled:
           - name: SchedulerPluginsPodGroups
+  - schedulerName: scheduler-plugins-scheduler  # KubeRay's name with --batch-scheduler=scheduler-plugins
+    plugins:
+      multiPoint:
+        enabled:
+          - name: SchedulerPluginsPodGroups

@@ -28,6 +28,7 @@ import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.internal.formats.GroupObjects;
 import io.berth.resize.plugins.internal.formats.IgnoredSettings;
 import io.berth.resize.plugins.internal.formats.MinResources;
+import io.berth.resize.plugins.internal.formats.SubGroupPolicy;
 import io.berth.resize.plugins.internal.formats.VolcanoPhases;
 import io.berth.resize.queues.QueueAccounting;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
@@ -36,13 +37,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Places Volcano's PodGroups as gangs, by {@code minMember}, {@code minTaskMember}, {@code minResources} and {@code priorityClassName}. A
- * group with a hard {@code networkTopology} or a {@code subGroupPolicy} stays pending. Volcano's queues are ignored, with a warning.
+ * Places Volcano's PodGroups as gangs, by {@code minMember}, {@code minTaskMember}, {@code subGroupPolicy}, {@code minResources} and
+ * {@code priorityClassName}. A group with a hard {@code networkTopology} stays pending. Volcano's queues are ignored, with a warning.
  */
 public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPodGroup> implements PreemptionExtensions, FailureSigner {
   /** The plugin's name in a profile. */
@@ -107,9 +109,18 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
 
   @Override
   public Resolution resolve(PodInfo pod) {
-    String task = pod.labels().getOrDefault(AnnotationKeys.VOLCANO_TASK, GroupObjects.annotation(pod, AnnotationKeys.VOLCANO_TASK));
     return groups.resolve(pod, GroupObjects.annotation(pod, ANNOTATION), "annotation " + ANNOTATION,
-        leaves -> requireNonNull(leaves.getOrDefault(task, leaves.get(OTHER_TASKS))));
+        leaves -> requireNonNull(leaves.getOrDefault(taskOf(pod), leaves.get(OTHER_TASKS))));
+  }
+
+  private String taskOf(PodInfo pod) {
+    return policyOf(pod).map(SubGroupPolicy::name)
+        .orElse(pod.labels().getOrDefault(AnnotationKeys.VOLCANO_TASK, GroupObjects.annotation(pod, AnnotationKeys.VOLCANO_TASK)));
+  }
+
+  private Optional<SubGroupPolicy> policyOf(PodInfo pod) {
+    return Stream.ofNullable(groups.get(groupKeyOf(pod))).flatMap(group -> SubGroupPolicy.allOf(group.getSpec()).stream())
+        .filter(policy -> policy.selects(pod)).findFirst();
   }
 
   @Override
@@ -182,27 +193,36 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
     }
   }
 
-  /** As in Volcano, the minimums of the tasks count only if {@code minMember} covers their sum. */
   private static PodGroupInfo build(SpecObject group) {
     Map<String, Object> spec = group.getSpec();
-    Map<?, ?> network = GroupObjects.object(spec, "networkTopology");
-    if (!network.isEmpty() && !GroupObjects.text(network, "mode").equals("soft")) {
-      throw new IllegalArgumentException("a hard spec.networkTopology is not supported; set its mode to soft or remove it");
-    }
-    if (spec.get("subGroupPolicy") instanceof List<?> policies && !policies.isEmpty()) {
-      throw new IllegalArgumentException("spec.subGroupPolicy is not supported; remove it");
-    }
+    SubGroupPolicy.requireSoftTopology(spec, "spec.networkTopology");
     MinResources.read(group);
     int minimum = GroupObjects.number(spec, "minMember", 1);
-    Map<?, ?> byTask = GroupObjects.object(spec, "minTaskMember");
-    List<PodGroupInfo> tasks = new ArrayList<>(byTask.keySet().stream().map(String::valueOf).sorted()
-        .map(task -> PodGroupInfo.builder("task", task).minPods(GroupObjects.number(byTask, task, 0)).build()).toList());
-    PodGroupInfo.Builder root = GroupObjects.root(group).minPods(minimum);
-    if (tasks.isEmpty() || tasks.stream().mapToLong(PodGroupInfo::minPods).sum() > minimum) {
-      return root.build();
+    List<PodGroupInfo> tasks = new ArrayList<>();
+    minimumsOfTasks(spec, minimum).forEach((task, pods) -> tasks.add(PodGroupInfo.builder("task", task).minPods(pods).build()));
+    if (!tasks.isEmpty()) {
+      tasks.add(PodGroupInfo.builder("task", OTHER_TASKS).build());
     }
-    tasks.add(PodGroupInfo.builder("task", OTHER_TASKS).build());
-    return root.children(tasks, tasks.size()).build();
+    return GroupObjects.root(group).minPods(minimum).children(tasks, tasks.size()).build();
+  }
+
+  /**
+   * As in Volcano, {@code minTaskMember} counts only if {@code minMember} covers its sum. An entry of {@code subGroupPolicy} is a task too.
+   * A pod is in one task only, so with both fields each entry must be named after its task, as Volcano's controller names it.
+   */
+  private static Map<String, Integer> minimumsOfTasks(Map<String, Object> spec, int minimum) {
+    Map<?, ?> byTask = GroupObjects.object(spec, "minTaskMember");
+    Map<String, Integer> minimums = new TreeMap<>();
+    byTask.keySet().stream().map(String::valueOf).forEach(task -> minimums.put(task, GroupObjects.number(byTask, task, 0)));
+    if (minimums.values().stream().mapToLong(Integer::longValue).sum() > minimum) {
+      minimums.clear();
+    }
+    List<SubGroupPolicy> policies = SubGroupPolicy.allOf(spec);
+    if (!minimums.isEmpty() && !policies.stream().map(SubGroupPolicy::name).allMatch(minimums::containsKey)) {
+      throw new IllegalArgumentException("an entry of spec.subGroupPolicy is not a task of spec.minTaskMember; name it after its task");
+    }
+    policies.forEach(policy -> minimums.merge(policy.name(), policy.minPods(), Math::max));
+    return minimums;
   }
 
   @Override

@@ -73,8 +73,14 @@ public final class IgnoredSettings {
     Map<String, Object> spec = group.getSpec();
     return Stream.of(unknown(spec, VOLCANO_FIELDS), ofVolcano(group.getMetadata()),
         when(!Set.of("", "default").contains(GroupObjects.text(spec, "queue")), "spec.queue", NO_QUEUES),
-        when(GroupObjects.text(GroupObjects.object(spec, "networkTopology"), "mode").equals("soft"), "spec.networkTopology", NO_NETWORK))
+        when(hasSoftTopology(spec), "spec.networkTopology", NO_NETWORK),
+        when(SubGroupPolicy.entriesOf(spec).anyMatch(IgnoredSettings::hasSoftTopology), "spec.subGroupPolicy[].networkTopology",
+            NO_NETWORK))
         .flatMap(problems -> problems);
+  }
+
+  private static boolean hasSoftTopology(Map<?, ?> fields) {
+    return GroupObjects.text(GroupObjects.object(fields, "networkTopology"), "mode").equals("soft");
   }
 
   public static Stream<String> ofVolcano(ObjectMeta object) {
