@@ -267,7 +267,7 @@ public final class FairShare
   /** The message of a pod that its queue holds has the advice already. */
   private boolean isRefusedSurge(PodInfo pod) {
     return pending(pod) != null && PodControllers.of(handle).isSurge(pod) && !shared.backlog.hasYetToRefuse(pod)
-        && !shared.backlog.awaitsRoom(pod) && !shared.limits.held().contains(pod)
+        && !shared.backlog.awaitsRoom(pod) && !shared.limits.held().contains(pod) && HoldMessages.suitsSurgeAdvice(shared.queues.job(pod))
         && PodControllers.of(handle).predecessorAmong(shared.queues.planned().leaving(), pod).isEmpty();
   }
 

@@ -466,7 +466,7 @@ public final class QueueCapacity
     }
     Optional<PodInfo> awaited = controllers.predecessorAmong(queues.planned().leaving(), pod);
     awaited.ifPresent(old -> held.retryWhenGone(old, pod));
-    return awaited.isPresent() ? "" : "; " + HoldMessages.SURGE_ADVICE;
+    return awaited.isPresent() || !HoldMessages.suitsSurgeAdvice(queues.job(pod)) ? "" : "; " + HoldMessages.SURGE_ADVICE;
   }
 
   private String noteOfHeldRoom(PodInfo pod, Hold hold) {

@@ -288,6 +288,21 @@ final class LostReplicasScenarioTest {
     assertThat(bound()).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"Deployment, deployment.kubernetes.io, true", "Rollout, rollout.argoproj.io, false"})
+  void onlyADeploymentIsAdvisedOfItsStrategy(String kind, String prefix, boolean isAdvised) {
+    begin(revision("v1", kind, prefix, 1, 1).edit().withNewSpec().withReplicas(1).endSpec().editMetadata().withUid("llm-v1").endMetadata()
+        .build(), revision("v2", kind, prefix, 2, 1).edit().editMetadata().withUid("llm-v2").endMetadata().build(),
+        node("n2").resource(GPU, "16").obj(), wholeQuota("llm-v1-a").on("n2").obj());
+
+    add(wholeQuota("llm-v2-a").obj());
+    time.advance(Duration.ofSeconds(10));
+
+    String message = requireNonNull(cluster.pod("llm-v2-a")).getStatus().getConditions().get(0).getMessage();
+    assertThat(message).contains("quota");
+    assertThat(message.contains("in the Deployment")).isEqualTo(isAdvised);
+  }
+
   private List<String> quotaAlarms() {
     return cluster.events().stream().map(RecordedEvent::toString).filter(event -> event.contains("exceeds quota")).toList();
   }
