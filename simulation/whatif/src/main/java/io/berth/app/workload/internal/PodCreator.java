@@ -27,6 +27,7 @@ final class PodCreator {
   private final InMemoryCluster cluster;
   private final SharedInformers informers;
   private final InjectedContainers injected;
+  private final OperatorPods operators;
   private final KubeletAdmission kubelet;
   private final RefusedPods refused;
   private final GeneratedNames names = new GeneratedNames();
@@ -35,8 +36,9 @@ final class PodCreator {
   private final Map<String, String> knownRefusals = new HashMap<>();
   private final Map<String, Integer> boundAtCreation = new HashMap<>();
 
-  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected, KubeletAdmission kubelet,
-      RefusedPods refused) {
+  PodCreator(InMemoryCluster cluster, SharedInformers informers, InjectedContainers injected, OperatorPods operators,
+      KubeletAdmission kubelet, RefusedPods refused) {
+    this.operators = operators;
     this.refused = refused;
     this.kubelet = kubelet;
     this.injected = injected;
@@ -53,7 +55,7 @@ final class PodCreator {
     String owner = Objects.requireNonNull(OwnerReferences.controllerOf(draft)).getUid();
     String prefix = draft.getMetadata().getNamespace() + "/" + draft.getMetadata().getGenerateName();
     String name = Objects.requireNonNullElseGet(draft.getMetadata().getName(), () -> unusedNames.computeIfAbsent(prefix, p -> name(draft)));
-    Pod named = Fields.with(injected.addTo(draft), "metadata.name", name);
+    Pod named = Fields.with(operators.complete(injected.addTo(draft)), "metadata.name", name);
     String refusal = PodStates.isBound(draft) ? checkNodeName(named, owner) : knownRefusals.get(owner);
     if (refusal == null) {
       try {

@@ -129,8 +129,11 @@ final class GangGaps {
         .forEach(owner -> {
           if (!format.serves(kind)) {
             warn(owner, "is a gang only in a simulation", "no controller gives it a PodGroup that " + format.plugin() + " reads");
-          } else if (format == GangFormat.KAI && !awaits) {
+          } else if (format == GangFormat.KAI && !awaits && !annotations(owner.object()).containsKey(CustomWorkloads.ANNOTATED_MINIMUM)) {
             warn(owner, "is a gang only in a simulation", "for berth run, set the argument waitForPodGrouper of " + format.plugin());
+          } else if (format != GangFormat.KAI && kind.startsWith("Ray") && !scheduler.equals(format.schedulerOfKubeRay())) {
+            warn(owner, "asks for the scheduler " + scheduler + ", but KubeRay overwrites that with " + format.schedulerOfKubeRay(),
+                "use that name in the profile and the templates");
           } else if (format == GangFormat.VOLCANO && !awaits && WAITING_FOR_PHASE.contains(kind)) {
             warn(owner, "gets pods only in a simulation", "for berth run, set the argument writePhase of " + format.plugin());
           }

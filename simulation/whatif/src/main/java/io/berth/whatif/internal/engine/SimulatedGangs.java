@@ -55,7 +55,8 @@ public final class SimulatedGangs implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     List<GangFormat> formats = Stream.of(GangFormat.values()).filter(format -> builder.isEnabled(format.plugin())).toList();
     Set<GangFormat> awaiting = EnumSet.noneOf(GangFormat.class);
-    setups.put(profile.schedulerName(), new GangGaps.Setup(formats, awaiting, builder.isEnabled(QueueCapacity.NAME)));
+    var setup = new GangGaps.Setup(formats, awaiting, builder.isEnabled(QueueCapacity.NAME));
+    setups.put(profile.schedulerName(), setup);
     formats.forEach(format -> profile.plugins().stream().filter(enabled -> enabled.name().equals(format.plugin()))
         .forEach(enabled -> builder.replace(enabled.name(), handle -> {
           Plugin plugin = enabled.factory().create(handle);
@@ -65,7 +66,7 @@ public final class SimulatedGangs implements SimulationFeature {
           }
           return plugin;
         })));
-    return formats.isEmpty() ? profile : builder.enable(WorkloadGangs.NAME, handle -> new WorkloadGangs(handle, formats)).build();
+    return formats.isEmpty() ? profile : builder.enable(WorkloadGangs.NAME, handle -> new WorkloadGangs(handle, setup)).build();
   }
 
   @Override

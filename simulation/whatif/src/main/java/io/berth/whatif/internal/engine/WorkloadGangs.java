@@ -21,6 +21,7 @@ import io.berth.whatif.internal.rules.GangFormat;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   private static final String OWN_GROUP_LABEL = "scheduling.x-k8s.io/pod-group";
 
   private final Handle handle;
-  private final List<GangFormat> formats;
+  private final GangGaps.Setup setup;
   private final @Nullable Lister<SpecObject.KaiTopology> topologies;
   private final Map<String, Deployment> byLink = new HashMap<>();
   /** The Deployments of each custom object, by their links. */
@@ -56,10 +58,10 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** A pod's place in the list of {@link #sizes}. */
   private record Seat(String link, int position) {}
 
-  WorkloadGangs(Handle handle, List<GangFormat> formats) {
+  WorkloadGangs(Handle handle, GangGaps.Setup setup) {
     this.handle = handle;
-    this.formats = formats;
-    topologies = formats.contains(GangFormat.KAI) ? handle.lister(SpecObject.KaiTopology.KIND) : null;
+    this.setup = setup;
+    topologies = setup.formats().contains(GangFormat.KAI) ? handle.lister(SpecObject.KaiTopology.KIND) : null;
     handle.informer(ResourceKind.PODS).addHandler(new ResourceEventHandler<>() {
       @Override
       public void onAdd(Pod pod) {}
@@ -97,6 +99,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   @Override
   public void updated(Deployment before, Deployment after) {
     if (!before.getMetadata().getAnnotations().equals(after.getMetadata().getAnnotations())
+        || !ofPods(before).equals(ofPods(after))
         || !Objects.equals(before.getSpec().getReplicas(), after.getSpec().getReplicas())) {
       set(after, true);
     }
@@ -156,6 +159,13 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
     if (own == null) {
       return Resolution.NONE;
     }
+    String deadlock = ofPods(own).get(formatOf(own).keyOf(CustomWorkloads.NEVER_STARTS));
+    if (deadlock != null && isDeclared(own) && pod.nodeName().isEmpty()) {
+      return new Resolution.Blocked(objectOf(own).replaceFirst("/", " ") + ": " + deadlock);
+    }
+    if (isGangByAnnotation(own)) {
+      return byAnnotation(own);
+    }
     int first = number(own, CustomWorkloads.FIRST_GANG, -1);
     if (first >= 0 && (minimum(own) == 0 || pod.terminating())) {
       return Resolution.NONE;
@@ -165,13 +175,39 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
         requireNonNull(byObject.get(objectOf(own))).values().stream().filter(part -> part.equals(own) || isIn(part, gang))
             .map(this::leaf)
             .sorted(Comparator.comparing(PodGroupInfo::name)).toList();
-    int total = inFormat(own, CustomWorkloads.TOTAL_MINIMUM);
+    return member(own, gang, leaves, leaf(own), inFormat(own, CustomWorkloads.TOTAL_MINIMUM));
+  }
+
+  /** Returns whether a cluster has this gang too. In KAI's format, that takes an annotation or the pod-grouper. */
+  private boolean isDeclared(Deployment part) {
+    return formatOf(part) != GangFormat.KAI || setup.awaitingOperators().contains(GangFormat.KAI)
+        || !annotation(part, CustomWorkloads.ANNOTATED_MINIMUM, "").isEmpty();
+  }
+
+  /** Without the pod-grouper, the annotation is the number of pods. On a JobSet it counts replicated jobs, which the rule reads. */
+  private boolean isGangByAnnotation(Deployment part) {
+    return formatOf(part) == GangFormat.KAI && !setup.awaitingOperators().contains(GangFormat.KAI) && !kindOf(part).equals("JobSet")
+        && annotation(part, CustomWorkloads.ANNOTATED_MINIMUM, "").matches("\\d{1,9}");
+  }
+
+  /** Any pods count, except those that the rule leaves out of its gang because they are created later, such as a RayJob's submitter. */
+  private Resolution byAnnotation(Deployment own) {
+    Collection<Deployment> parts = requireNonNull(byObject.get(objectOf(own))).values();
+    boolean ruleHasGang = parts.stream().anyMatch(part -> minimum(part) > 0);
+    Predicate<Deployment> isLate = part -> ruleHasGang && minimum(part) == 0;
+    PodGroupInfo core = PodGroupInfo.builder("part", "pods").minPods(number(own, CustomWorkloads.ANNOTATED_MINIMUM, 1)).build();
+    Stream<PodGroupInfo> late = parts.stream().filter(isLate).map(this::leaf).sorted(Comparator.comparing(PodGroupInfo::name));
+    return member(own, -1, Stream.concat(Stream.of(core), late).toList(), isLate.test(own) ? leaf(own) : core, 0);
+  }
+
+  private Resolution member(Deployment own, int gang, List<PodGroupInfo> leaves, PodGroupInfo leaf, int total) {
     String[] object = objectOf(own).split("/", 2);
+    Map<String, String> annotations = own.getMetadata().getAnnotations();
     PodGroupInfo root = PodGroupInfo.builder(object[0], object[1] + (gang < 0 ? "" : "-" + gang)).minPods(total)
         .children(leaves, leaves.size())
-        .topology(keys(own, CustomWorkloads.REQUIRED_KEY), keys(own, CustomWorkloads.PREFERRED_KEY)).build();
+        .topology(keys(annotations, CustomWorkloads.REQUIRED_KEY), keys(annotations, CustomWorkloads.PREFERRED_KEY)).build();
     boolean isGang = Math.max(total, root.count(PodGroupInfo::minPods)) > 1 || root.hasTopology();
-    return isGang ? new Resolution.Member(root, leaf(own)) : Resolution.NONE;
+    return isGang ? new Resolution.Member(root, leaf) : Resolution.NONE;
   }
 
   /** Returns the pod's position among the gangs of its Deployment. A new pod joins the first that lacks a member. */
@@ -228,8 +264,20 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   }
 
   private int inFormat(Deployment deployment, String key) {
-    GangFormat format = GangFormat.of(objectOf(deployment).replaceFirst("/.*", ""), handle.profileName(), formats);
-    return number(deployment, format.keyOf(key), number(deployment, key, 0));
+    return number(deployment, formatOf(deployment).keyOf(key), number(deployment, key, 0));
+  }
+
+  private GangFormat formatOf(Deployment deployment) {
+    return GangFormat.of(kindOf(deployment), handle.profileName(), setup.formats());
+  }
+
+  private static String kindOf(Deployment deployment) {
+    return objectOf(deployment).replaceFirst("/.*", "");
+  }
+
+  /** Returns the annotations of the Deployment's template. */
+  private static Map<String, String> ofPods(Deployment deployment) {
+    return deployment.getSpec().getTemplate().getMetadata().getAnnotations();
   }
 
   private static int number(Deployment deployment, String key, int absent) {
@@ -237,11 +285,12 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   }
 
   private PodGroupInfo leaf(Deployment deployment) {
-    return PodGroupInfo.builder("part", deployment.getMetadata().getName()).minPods(minimum(deployment)).build();
+    return PodGroupInfo.builder("part", deployment.getMetadata().getName()).minPods(minimum(deployment))
+        .topology(keys(ofPods(deployment), CustomWorkloads.REQUIRED_KEY), keys(ofPods(deployment), CustomWorkloads.PREFERRED_KEY)).build();
   }
 
-  private List<String> keys(Deployment deployment, String annotation) {
-    return Stream.of(annotation(deployment, annotation, "")).filter(key -> !key.isEmpty()).map(this::labelOf).toList();
+  private List<String> keys(Map<String, String> annotations, String annotation) {
+    return Stream.of(annotations.getOrDefault(annotation, "")).filter(key -> !key.isEmpty()).map(this::labelOf).toList();
   }
 
   /** Returns the node label of a level, which may be named by its alias in one of KAI's topologies. */

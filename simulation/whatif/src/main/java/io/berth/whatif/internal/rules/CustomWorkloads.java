@@ -21,6 +21,7 @@ import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,6 +66,15 @@ public final class CustomWorkloads {
 
   /** The annotation by which a rule marks the pods of an object with a setting that it cannot simulate. Its value is the warning. */
   public static final String NOT_SIMULATED = "berth.io/not-simulated";
+
+  /** The annotation with the custom object's own {@value AnnotationKeys#MIN_MEMBER}. */
+  public static final String ANNOTATED_MINIMUM = "berth.io/annotated-minimum";
+
+  /** The annotation by which a rule marks the pods of a gang that waits for pods which only its start creates. Its value is the reason. */
+  public static final String NEVER_STARTS = "berth.io/never-starts";
+
+  /** As {@link #NOT_SIMULATED}, but the warning is given only when the pods are rolled out. */
+  private static final String ROLLOUT_NOT_SIMULATED = "berth.io/rollout-not-simulated";
 
   private final WorkloadRules rules;
   private final Inventory cluster;
@@ -312,12 +322,25 @@ public final class CustomWorkloads {
       Deployment deployment = deployments.create(change, group, Math.max(least, group.replicas() - succeeded));
       now.put(deployment.getMetadata().getName(), new Running(inGang(change, deployment, group, pods), succeeded));
     }
+    checkRollout(change, before, now);
     before.forEach((name, old) -> now.putIfAbsent(name, new Running(GroupDeployments.emptied(old.deployment), old.succeeded)));
     if (before.values().stream().allMatch(old -> Workloads.replicas(old.deployment) == 0)) {
       noteIfIdle(change, pods, false);
     }
     applied.put(id(change), new Applied(merged, now));
     return now.values().stream().map(Running::deployment).toList();
+  }
+
+  private void checkRollout(Manifest change, Map<String, Running> before, Map<String, Running> now) {
+    for (Map.Entry<String, Running> group : now.entrySet()) {
+      Running old = before.get(group.getKey());
+      PodTemplateSpec template = Workloads.template(group.getValue().deployment);
+      String what = template.getMetadata().getAnnotations().get(ROLLOUT_NOT_SIMULATED);
+      if (what != null && old != null && Workloads.replicas(old.deployment) > 0 && !template.equals(Workloads.template(old.deployment))) {
+        guess(change, what, "check that the old and the new pods fit together");
+        return;
+      }
+    }
   }
 
   /** Adds the Deployments of the object's state before the change to the cluster, with its existing pods as theirs. */

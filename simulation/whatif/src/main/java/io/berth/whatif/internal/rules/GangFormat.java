@@ -42,6 +42,15 @@ public enum GangFormat {
     return !unserved.contains(kind);
   }
 
+  /** Returns the scheduler name that KubeRay writes into its pods when it declares its gangs in this format. */
+  public String schedulerOfKubeRay() {
+    return switch (this) {
+      case KAI -> "kai-scheduler";
+      case VOLCANO -> "volcano";
+      case SCHEDULER_PLUGINS -> "scheduler-plugins-scheduler";
+    };
+  }
+
   /** Returns the key that an annotation has for this format, if its value differs from that for the first. */
   public String keyOf(String annotation) {
     return this == KAI ? annotation : annotation + "." + word;
@@ -50,6 +59,7 @@ public enum GangFormat {
   /** Returns the format that a kind most likely has in a profile. Operators send Volcano's gangs to the scheduler {@code volcano}. */
   public static GangFormat of(String kind, String schedulerName, List<GangFormat> enabled) {
     return Collections.min(enabled,
-        Comparator.comparing((GangFormat format) -> !format.serves(kind)).thenComparing(format -> !format.word.equals(schedulerName)));
+        Comparator.comparing((GangFormat format) -> !format.serves(kind))
+            .thenComparing(format -> !format.word.equals(schedulerName) && !format.schedulerOfKubeRay().equals(schedulerName)));
   }
 }

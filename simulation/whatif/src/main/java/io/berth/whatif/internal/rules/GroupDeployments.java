@@ -4,6 +4,7 @@ import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.PatchReader;
 import io.berth.app.manifest.Problems;
+import io.berth.app.workload.internal.OperatorPods;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.whatif.internal.rules.PodRule.Group;
@@ -62,6 +63,9 @@ final class GroupDeployments {
         Map.of(CustomWorkloads.SELECTOR_LABEL, UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString());
     Map<Object, Object> template =
         Overlays.merge(group.template(), Map.of("metadata", Map.of("labels", Overlays.merge(group.labels(), selector))));
+    if (template.get("spec") instanceof Map<?, ?> spec && spec.get("restartPolicy") instanceof String policy && !policy.equals("Always")) {
+      template = Overlays.merge(template, Map.of("metadata", Map.of("annotations", Map.of(OperatorPods.RESTART_POLICY, policy))));
+    }
     template.computeIfPresent("spec", (key, spec) -> spec instanceof Map<?, ?> fields ? forDeployment(fields) : spec);
     HasMetadata source = manifest.object();
     Map<String, Object> tree = new TreeMap<>(Map.of(
@@ -86,6 +90,7 @@ final class GroupDeployments {
   static Deployment inGang(Deployment deployment, Group group, Rule.Pods pods) {
     Map<String, String> annotations = new TreeMap<>(Map.of(
         CustomWorkloads.REQUIRED_KEY, pods.gang().requiredKey(), CustomWorkloads.PREFERRED_KEY, pods.gang().preferredKey()));
+    annotations.put(CustomWorkloads.ANNOTATED_MINIMUM, pods.gang().annotatedMinimum());
     annotations.values().removeAll(Set.of(""));
     long total = pods.gang().minimum();
     for (GangFormat format : GangFormat.values()) {

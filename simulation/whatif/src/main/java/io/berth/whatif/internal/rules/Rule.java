@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.rules;
 
 import io.berth.framework.config.ArgsReader;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.ModelJson;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import java.util.HashMap;
@@ -21,8 +22,12 @@ import tools.jackson.databind.DeserializationFeature;
  */
 record Rule(String file, Expression ref, Expression vars, Expression inactive, List<PodRule> pods,
     Expression minimum, Expression requiredKey, Expression preferredKey) {
-  /** The minimum of all pods of an object together, and the node labels whose values they must or should share. */
-  record Gang(long minimum, String requiredKey, String preferredKey) {}
+  /**
+   * The minimum of all pods of an object together, and the node labels whose values they must or should share.
+   *
+   * @param annotatedMinimum the object's annotation {@value AnnotationKeys#MIN_MEMBER}, or an empty text
+   */
+  record Gang(long minimum, String requiredKey, String preferredKey, String annotatedMinimum) {}
 
   /**
    * The pods that an object asks for.
@@ -66,8 +71,15 @@ record Rule(String file, Expression ref, Expression vars, Expression inactive, L
     String reason = inactive.evaluate(variables, budget, String.class, "text");
     Stream<Group> groups = pods.stream().flatMap(entry -> entry.groups(variables).stream());
     var gang = new Gang(minimum.evaluate(variables, budget, Long.class, "a whole number"),
-        requiredKey.evaluate(variables, budget, String.class, "text"), preferredKey.evaluate(variables, budget, String.class, "text"));
+        requiredKey.evaluate(variables, budget, String.class, "text"), preferredKey.evaluate(variables, budget, String.class, "text"),
+        annotatedMinimum(tree));
     return new Pods((reason.isEmpty() ? groups : groups.map(Group::withoutPods)).toList(), reason, gang);
+  }
+
+  private static String annotatedMinimum(Map<?, ?> object) {
+    return object.get("metadata") instanceof Map<?, ?> metadata && metadata.get("annotations") instanceof Map<?, ?> annotations
+        ? Objects.toString(annotations.get(AnnotationKeys.MIN_MEMBER), "")
+        : "";
   }
 
   /** Returns the object as maps and lists whose whole numbers are longs, as CEL needs them. */

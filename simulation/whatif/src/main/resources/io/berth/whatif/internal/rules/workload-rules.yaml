@@ -1,4 +1,5 @@
 # The pods that operators create for their custom objects. docs/reference/simulation.md describes the format.
+# The annotations berth.io/... of the overlays are internal; OperatorPods, CustomWorkloads and WorkloadGangs explain them.
 rules:
 # Operators that leave running pods alone when their template changes have the strategy Recreate, which is what their users do.
 - group: ray.io
@@ -10,7 +11,8 @@ rules:
   - &ray-head
     forEach: "size(vars.cluster) == 0 ? [] : ['head']"
     name: item
-    minimum: "1"
+    # KubeRay writes the PodGroup of scheduler-plugins only for a cluster with this label.
+    minimum: "format == 'scheduler-plugins' && !metadata.?labels['ray.io/gang-scheduling-enabled'].hasValue() ? 0 : 1"
     labels: "{'ray.io/cluster': vars.name, 'ray.io/node-type': 'head'}"
     strategy: vars.strategy
     template: vars.cluster.headGroupSpec.template
@@ -20,6 +22,12 @@ rules:
         'name': 'autoscaler', 'image': vars.cluster.headGroupSpec.template.spec.containers[0].image,
         'resources': vars.cluster.?autoscalerOptions.resources.orValue({'limits': {'cpu': '500m', 'memory': '512Mi'}})}]}}
     - "spec.?submissionMode.orValue('') == 'SidecarMode' ? vars.submitter : {}"
+    - |
+      !('finished' in vars) ? {} : {'metadata': {'annotations':
+        {'berth.io/loss-not-simulated': 'has lost its head, and that pod is replaced, but the real job fails or starts again'}}}
+    - &ray-upgrade |
+      !('rollingUpdate' in vars.strategy) ? {} : {'metadata': {'annotations': {'berth.io/rollout-not-simulated':
+        'its upgrade is simulated pod by pod, but KubeRay deletes the old cluster only when the whole new one serves'}}}
   - &ray-workers
     forEach: vars.cluster.?workerGroupSpecs.orValue([])
     name: item.groupName + '-worker'
@@ -28,12 +36,18 @@ rules:
         * math.least(item.?maxReplicas.orValue(2147483647), math.greatest(item.?minReplicas.orValue(0), item.?replicas.orValue(0)))
     # KAI takes minReplicas unless it is 0, and KubeRay only for Volcano with autoscaling.
     minimum: |
+      format == 'scheduler-plugins' && !metadata.?labels['ray.io/gang-scheduling-enabled'].hasValue() ? 0 :
       (format == 'kai' ? item.?minReplicas.orValue(0) > 0 : format == 'volcano' && vars.cluster.?enableInTreeAutoscaling.orValue(false))
         ? item.?numOfHosts.orValue(1) * item.?minReplicas.orValue(0) : 2147483647
     labels: "{'ray.io/cluster': vars.name, 'ray.io/node-type': 'worker', 'ray.io/group': item.groupName}"
     strategy: vars.strategy
     autoscaled: "!('replicas' in item) || vars.?generated.orValue(false) && vars.cluster.?enableInTreeAutoscaling.orValue(false)"
     template: item.template
+    overlays:
+    - *ray-upgrade
+    - |
+      item.?numOfHosts.orValue(1) < 2 ? {} : {'metadata': {'annotations': {'berth.io/ray-hosts': string(item.numOfHosts),
+        'berth.io/loss-not-simulated': 'has lost a host, and only that pod is replaced, but KubeRay replaces all hosts of its replica'}}}
 - group: ray.io
   versions: [v1, v1alpha1]
   kind: RayJob
@@ -55,6 +69,9 @@ rules:
     labels: "{'job-name': metadata.name}"
     strategy: vars.strategy
     template: spec.?submitterPodTemplate.orValue(vars.submitter)
+    overlays:
+    - "{'metadata': {'labels': {'ray.io/originated-from-crd': 'RayJob', 'ray.io/originated-from-cr-name': metadata.name}}}"
+    - "{'spec': {'restartPolicy': spec.?submitterPodTemplate.spec.restartPolicy.orValue('Never')}}"
 # An upgrade starts a second cluster beside the first.
 - group: ray.io
   versions: [v1, v1alpha1]
@@ -71,7 +88,7 @@ rules:
   inactive: &training-inactive |
     spec.?runPolicy.suspend.orValue(false) ? 'the object is suspended'
       : status.?conditions.orValue([]).exists(c, c.type in ['Succeeded', 'Failed'] && c.status == 'True') ? 'the job has finished' : ''
-  vars: "{'roles': spec.pytorchReplicaSpecs, 'label': 'replica-type', 'workers': 1}"
+  vars: "{'roles': spec.pytorchReplicaSpecs, 'label': 'replica-type', 'workers': 1, 'restartPolicy': 'OnFailure'}"
   pods:
   - &training-roles
     forEach: vars.roles.map(role, role)
@@ -88,31 +105,38 @@ rules:
     template: vars.roles[item].template
     overlays:
     - "item == 'Master' ? {'metadata': {'labels': {'training.kubeflow.org/job-role': 'master'}}} : {}"
+    - |
+      cel.bind(policy, vars.roles[item].?restartPolicy.orValue(vars.restartPolicy),
+        [{'spec': {'restartPolicy': policy.replace('ExitCode', 'Never')}}, policy != 'Never' ? {} : {'metadata': {'annotations':
+          {'berth.io/loss-not-simulated': 'has lost a pod, and that pod is replaced, but with restartPolicy Never the real job may fail'}}}])
 - group: kubeflow.org
   versions: [v1]
   kind: MPIJob
   inactive: *training-inactive
-  vars: "{'roles': spec.mpiReplicaSpecs, 'label': 'replica-type', 'workers': 0}"
+  vars: "{'roles': spec.mpiReplicaSpecs, 'label': 'replica-type', 'workers': 0, 'restartPolicy': 'Never'}"
   pods: [*training-roles]
 - group: kubeflow.org
   versions: [v2beta1]
   kind: MPIJob
   inactive: *training-inactive
-  vars: "{'roles': spec.mpiReplicaSpecs, 'label': 'job-role', 'workers': 0}"
+  vars: "{'roles': spec.mpiReplicaSpecs, 'label': 'job-role', 'workers': 0, 'restartPolicy': 'Never'}"
   pods: [*training-roles]
-# Jobs that must complete before others start are left out: they never run beside those. With an exclusive topology each Job is a group.
+# Jobs that must complete before others start are left out: they never run beside those. A Job with a topology is a group of its own.
 - group: jobset.x-k8s.io
   versions: [v1alpha2]
   kind: JobSet
   inactive: |
     spec.?suspend.orValue(false) ? 'the object is suspended' : status.?terminalState.orValue('') != '' ? 'the job has finished' : ''
-  vars: "{'jobs': spec.replicatedJobs}"
+  vars: |
+    {'jobs': spec.replicatedJobs, 'set': spec, 'annotations': metadata.?annotations.orValue({}), 'restarts': status.?restarts.orValue(0),
+      'countAllPods': []}
   pods:
   - forEach: |
       vars.jobs.filter(job, !vars.jobs.exists(other, other.?dependsOn.orValue([]).exists(d, d.name == job.name && d.status == 'Complete')))
         .map(job, cel.bind(key, 'alpha.jobset.sigs.k8s.io/exclusive-topology',
           cel.bind(topology, job.template.?metadata.annotations[key].or(metadata.?annotations[key]).orValue(''),
-            topology == '' ? [{'job': job, 'jobs': job.?replicas.orValue(1), 'name': job.name}] : indexes(job.?replicas.orValue(1))
+            topology == '' && !job.template.?metadata.annotations['kai.scheduler/topology'].hasValue()
+              ? [{'job': job, 'jobs': job.?replicas.orValue(1), 'name': job.name}] : indexes(job.?replicas.orValue(1))
               .map(i, {'job': job, 'jobs': 1, 'name': job.name + '-' + string(i), 'index': string(i), 'topology': topology}))))
         .flatten()
     name: item.name
@@ -120,7 +144,9 @@ rules:
     # Jobs that wait until others are ready are no part of the gang.
     minimum: &job-minimum |
       item.job.?dependsOn.orValue([]).exists(d, d.status == 'Ready')
-        || spec.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder' && item.job.name != vars.jobs[0].name ? 0 : 2147483647
+        || vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder' && item.job.name != vars.jobs[0].name ? 0
+        : format != 'kai' ? 2147483647 : item.job.template.?metadata.annotations['kai.scheduler/batch-min-member']
+          .optMap(least, int(least) * item.?jobs.orValue(1)).orValue(2147483647)
     labels: |
       {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
         ?'jobset.sigs.k8s.io/job-index': item.?index}
@@ -128,10 +154,52 @@ rules:
     template: item.job.template.spec.template
     overlays:
     - |
-      !has(item.topology) ? {} : exclusiveTopology('jobset.sigs.k8s.io/job-key', metadata.name + '/' + item.name, item.topology)
-    - |
-      metadata.?annotations['kai.scheduler/batch-min-member'].orValue('') in ['', string(size(vars.jobs))] ? {} : {'metadata':
-        {'annotations': {'berth.io/not-simulated': 'kai.scheduler/batch-min-member is not simulated, so the gang needs all replicated jobs'}}}
+      item.?topology.orValue('') == '' ? {}
+        : exclusiveTopology('jobset.sigs.k8s.io/job-key', metadata.name + '/' + item.name, item.topology)
+    - &jobset-pod |
+      cel.bind(given, item.job.template.?metadata.annotations.orValue({}),
+      cel.bind(exclusive, 'alpha.jobset.sigs.k8s.io/exclusive-topology',
+      cel.bind(marks, {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
+          'jobset.sigs.k8s.io/restart-attempt': string(vars.restarts)},
+        [{'metadata': {'labels': marks, 'annotations': marks}},
+          {'spec': {'restartPolicy': item.job.template.spec.template.spec.?restartPolicy.orValue('OnFailure')}},
+          {'metadata': {'annotations': {?exclusive: given[?exclusive].or(vars.annotations[?exclusive])}}},
+          {'metadata': {'annotations': !('kai.scheduler/topology' in given) ? {} : {
+            ?'berth.io/required-topology-key': given[?'kai.scheduler/topology-required-placement'],
+            ?'berth.io/preferred-topology-key': given[?'kai.scheduler/topology-preferred-placement']}}}])))
+    - &jobset-loss |
+      item.job.template.spec.?backoffLimit.or(item.job.template.spec.?backoffLimitPerIndex).orValue(6) > 0
+        && !item.job.template.spec.?podFailurePolicy.rules.orValue([]).exists(rule, rule.action == 'FailJob') ? {}
+        : {'metadata': {'annotations': {'berth.io/loss-not-simulated': 'has lost a pod, and only that pod is replaced, but a real JobSet '
+          + (vars.set.?failurePolicy.hasValue() ? 'restarts all its Jobs or fails, as its failurePolicy says' : 'without a failurePolicy fails')}}}
+    # The first jobs are those that wait for no other. KAI's minimum counts replicated jobs; that of the other formats counts all pods.
+    - &jobset-gaps |
+      cel.bind(inOrder, vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder',
+      cel.bind(first, inOrder ? [vars.jobs[0]] : vars.jobs.filter(job, size(job.?dependsOn.orValue([])) == 0),
+      cel.bind(minimum, math.least(size(vars.jobs),
+        int(vars.annotations[?'kai.scheduler/batch-min-member'].orValue(inOrder ? '1' : string(size(vars.jobs))))),
+      cel.bind(key, 'alpha.jobset.sigs.k8s.io/exclusive-topology',
+      cel.bind(leaders, first.filter(job, job.template.?metadata.annotations[key].or(vars.annotations[?key]).hasValue()
+        && !job.template.?metadata.annotations['alpha.jobset.sigs.k8s.io/node-selector']
+          .or(vars.annotations[?'alpha.jobset.sigs.k8s.io/node-selector']).hasValue()
+        && int(job.template.?metadata.annotations['kai.scheduler/batch-min-member']
+          .orValue(string(job.template.spec.?parallelism.orValue(1)))) > 1),
+      cel.bind(order, 'the gang counts Jobs that ' + (inOrder ? 'InOrder' : 'dependsOn') + ' creates only after its start; ',
+      cel.bind(gaps, [
+          minimum < size(first) ? 'kai.scheduler/batch-min-member is not simulated, so the gang needs all replicated jobs' : '',
+          has(vars.set.volumeClaimPolicies) ? 'volumeClaimPolicies is not simulated, so its pods lack those volumes' : '',
+          vars.jobs.exists(job, job.?dependsOn.orValue([]).exists(d, d.status == 'Complete'))
+            ? 'Jobs that must complete before others start are not simulated' : '',
+          has(vars.set.scheduling) ? 'spec.scheduling is not simulated' : '',
+          size(leaders) > 0 && !has(item.jobs) ? 'the exclusive topology of its runtime is not simulated' : ''
+        ].filter(gap, gap != ''),
+        [size(gaps) == 0 ? {} : {'berth.io/not-simulated': gaps.join('; ')},
+          minimum > size(first) ? {'berth.io/never-starts': order + 'set kai.scheduler/batch-min-member to ' + string(size(first))}
+            : minimum > size(first) - size(leaders) ? {'berth.io/never-starts':
+              'the gang counts pods that exclusive-topology creates only after its start; use kai.scheduler/topology on the Job template'} : {},
+          size(first) == size(vars.jobs) ? {} : vars.countAllPods.transformMapEntry(i, name,
+            {'berth.io/never-starts.' + name: order + 'remove the podGroupPolicy, and use the format of KAI'})
+        ].map(annotations, {'metadata': {'annotations': annotations}}))))))))
 - {group: trainer.kubeflow.org, versions: [v1alpha1], kind: ClusterTrainingRuntime, clusterScoped: true, pods: []}
 - {group: trainer.kubeflow.org, versions: [v1alpha1], kind: TrainingRuntime, pods: []}
 # Without its runtime, a TrainJob is one Job with one container, as in the runtime torch-distributed.
@@ -145,6 +213,8 @@ rules:
   vars: |
     {'step': 'trainer.kubeflow.org/trainjob-ancestor-step', 'mpi': ref.?spec.mlPolicy.mpi.hasValue(),
       'launcherIsNode': ref.?spec.mlPolicy.mpi.runLauncherAsNode.orValue(false),
+      'set': ref.?spec.template.spec.orValue({}), 'annotations': ref.?spec.template.metadata.annotations.orValue({}), 'restarts': 0,
+      'countAllPods': ref.?spec.podGroupPolicy.orValue({}).map(policy, policy == 'coscheduling' ? 'scheduler-plugins' : policy),
       'nodes': spec.?trainer.numNodes.or(ref.?spec.mlPolicy.numNodes).orValue(1),
       'jobs': ref.?spec.template.spec.replicatedJobs.orValue([{'name': 'node', 'template': {
         'metadata': {'labels': {'trainer.kubeflow.org/trainjob-ancestor-step': 'trainer'}},
@@ -177,6 +247,9 @@ rules:
     - |
       spec.?runtimePatches.orValue([]).map(patch, patch.?trainingRuntimeSpec.template.spec.replicatedJobs.orValue([])).flatten()
         .filter(job, job.name == item.job.name).map(job, job.?template.spec.template.orValue({}))
+    - *jobset-pod
+    - *jobset-loss
+    - *jobset-gaps
 # The limits of a rollout count groups of a leader and its workers. With an exclusive topology each of these has its own Deployments.
 - group: leaderworkerset.x-k8s.io
   versions: [v1]
@@ -225,6 +298,9 @@ rules:
     overlays:
     - item.template
     - |
+      size(spec.?policies.orValue([]) + item.?policies.orValue([])) == 0 ? {} : {'metadata': {'annotations':
+        {'berth.io/loss-not-simulated': 'has lost a pod, and only that pod is replaced, since its policies are not simulated'}}}
+    - |
       spec.?volumes.orValue([]).transformList(i, volume, {'spec': {'volumes': [has(volume.volumeClaimName)
         ? dyn({'name': 'job-volume-' + string(i), 'persistentVolumeClaim': {'claimName': volume.volumeClaimName}})
         : {'name': 'job-volume-' + string(i), 'emptyDir': {}}]}})
@@ -259,10 +335,13 @@ rules:
           dynamic[0] != 'true' ? int(dyn(instances.orValue(1)))
             : math.greatest(int(dyn(instances.orValue(0))), int(dynamic[1]), int(dynamic[2]))))
     # The driver waits until there is room for the minResources of its PodGroup, which include the executors.
-    minimum: "format != 'kai' && spec.?batchScheduler.orValue('') in ['volcano', 'kube-scheduler'] ? 2147483647 : 0"
+    minimum: "format != 'kai' && !(spec.?batchScheduler.orValue('') in ['', 'yunikorn']) ? 2147483647 : 0"
     labels: "{'sparkoperator.k8s.io/app-name': metadata.name, 'spark-role': item}"
     template: spec[item].?template.orValue({})
     overlays:
+    - |
+      item != 'driver' ? {} : {'metadata': {'annotations': {'berth.io/loss-not-simulated':
+        'has lost its driver, and only that pod is replaced, but the real application fails or starts again'}}}
     - |
       {'spec': {'nodeSelector': spec.?sparkConf.orValue({}).transformMapEntry(key, value,
         key.startsWith('spark.kubernetes.node.selector.'), {key.split('.node.selector.', 2)[1]: value})}}
@@ -283,7 +362,7 @@ rules:
       cel.bind(memory, string(heap + overhead + (item == 'executor' ? jvmMebibytes(offHeap) + jvmMebibytes(python) : 0)) + 'Mi',
       cel.bind(cpu, role.?coreRequest.or(conf[?'spark.kubernetes.' + item + '.request.cores'])
         .or(role.?cores).or(conf[?'spark.' + item + '.cores']).orValue(1),
-        {'spec': {?'nodeSelector': spec.?nodeSelector, ?'schedulerName': spec.?batchScheduler, 'containers': [{
+        {'spec': {?'nodeSelector': spec.?nodeSelector, ?'schedulerName': spec.?batchScheduler, 'restartPolicy': 'Never', 'containers': [{
           'name': 'spark-kubernetes-' + item, 'image': role.?image.or(spec.?image).orValue('spark'),
           'resources': {
             'requests': {'cpu': string(dyn(cpu)), 'memory': memory},
@@ -305,6 +384,12 @@ rules:
       {'rollingUpdate': spec.?strategy.blueGreen.hasValue() ? dyn({'maxSurge': '100%', 'maxUnavailable': 0})
         : {?'maxSurge': spec.?strategy.canary.maxSurge, ?'maxUnavailable': spec.?strategy.canary.maxUnavailable}}
     template: spec.template
+    overlays:
+    - |
+      cel.bind(gap, spec.?strategy.blueGreen.hasValue() ? 'blueGreen keeps all old pods until the new ones are promoted'
+          : spec.?strategy.canary.trafficRouting.hasValue() ? 'a canary with trafficRouting may keep all old pods until it is promoted'
+          : size(spec.?strategy.canary.steps.orValue([])) > 0 ? 'the steps of its canary are left out' : '',
+        gap == '' ? {} : {'metadata': {'annotations': {'berth.io/rollout-not-simulated': 'its rollout is simulated pod by pod, but ' + gap}}})
 
 - group: serving.knative.dev
   versions: [v1]
@@ -322,3 +407,6 @@ rules:
     template: spec.template
     overlays:
     - "{'spec': {'containers': [{'name': 'queue-proxy', 'image': 'queue-proxy', 'resources': {'requests': {'cpu': '25m'}}}]}}"
+    - |
+      {'metadata': {'annotations': {'berth.io/rollout-not-simulated':
+        'its rollout is simulated pod by pod, but Knative keeps the old revision until the new one is ready'}}}
