@@ -182,9 +182,9 @@ final class GpuCatalog {
     return !claim.charges.isEmpty();
   }
 
-  /** Any alternative of the request may be the one that it gets, except one for GPUs that the cluster does not have. */
+  /** Any alternative of the request may be the one that it gets, except one for devices that the cluster does not have. */
   private GpuUse leastOf(String claim, List<GpuClaim.Option> options) {
-    List<GpuClaim.Option> possible = options.stream().filter(option -> !estimates.lacksGpus(option.ask())).toList();
+    List<GpuClaim.Option> possible = options.stream().filter(option -> estimates.selectsAnyDevice(option.ask())).toList();
     double amount = Double.MAX_VALUE;
     double eachDevice = Double.MAX_VALUE;
     long devices = Long.MAX_VALUE;

@@ -119,7 +119,7 @@ final class GpuStory {
     return step(time, "patch: node/%s, with: {spec: {taints: [{key: %s, effect: NoSchedule}]}}".formatted(node, key));
   }
 
-  private static String slice(String name, int gpus) {
+  static String slice(String name, int gpus) {
     return """
         {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: %1$s}, spec: {driver: gpu.example.com, nodeName: %1$s,
          pool: {name: %1$s, generation: 1, resourceSliceCount: 1}, devices: %2$s}}"""

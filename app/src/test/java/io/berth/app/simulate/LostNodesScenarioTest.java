@@ -248,11 +248,11 @@ class LostNodesScenarioTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @CsvSource({"false, delete: node/n0", "true, drain: n0", "false, lose: n0"})
-  void aBorrowingGangThatCannotBeRepairedIsTheCheapestVictim(boolean claims, String loss) throws IOException {
+  @CsvSource({"false, delete: node/n0, 11", "true, drain: n0, 11", "false, lose: n0, 12"})
+  void aBorrowingGangThatCannotBeRepairedIsTheCheapestVictim(boolean claims, String loss, int start) throws IOException {
     GpuOutcome outcome = play(withBorrowingGang(claims).step("10m", loss).at("11m", job("owner", "vision", 8)));
 
-    assertThat(outcome.starts("owner")).containsExactly(11);
+    assertThat(outcome.starts("owner")).containsExactly(start);
     assertThat(outcome.minutes("preempted", "healthy")).isEmpty();
   }
 

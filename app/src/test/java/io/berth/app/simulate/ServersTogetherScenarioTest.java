@@ -120,4 +120,20 @@ class ServersTogetherScenarioTest {
   void aReplicaThatPrefersTheNodeOfTheOthersReclaimsThere() throws IOException {
     assertThat(nodesOf(server("new").preferring("n0"), full())).containsExactly("n0");
   }
+
+  @Test
+  void aReclaimEvictsNoMoreReplicasInOrderToBeNearOthers() throws IOException {
+    GpuStory story = twoNodes(false).at("1m", deployment("guests", "lab", 1).pods(4).on("n0"), deployment("single", "lab", 1).on("n1"),
+        job("kept", "serving", 4).on("n1").priority("inference"));
+
+    assertThat(nodesOf(deployment("new", "serving", 4), story)).containsExactly("n1");
+  }
+
+  @Tag("slow")
+  @Test
+  void aReclaimTakesNoLaterAlternativeInOrderToBeNearServers() throws IOException {
+    GpuStory story = full(true, "110m", "train").alternatives("new-or-old", GpuStory.gpusOfNodes(1, 1), GpuStory.gpusOfNodes(4, 0));
+
+    assertThat(nodesOf(deployment("new", "serving", 0).priority("inference").claim("new-or-old"), story)).containsExactly("n1");
+  }
 }

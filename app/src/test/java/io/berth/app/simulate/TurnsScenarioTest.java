@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,5 +95,30 @@ class TurnsScenarioTest {
         .at("20m", job("launcher", "b", 0).inPodGroup("g"), job("worker", "b", 1).inPodGroup("g"));
 
     assertThat(GpuOutcome.of(story, "22m", folder).starts("launcher")).hasSize(launchers);
+  }
+
+  @Tag("slow")
+  @Test
+  void aTurnIsOnTheNodeThatLacksTheFewestGpusHoweverTheyAreOffered() throws IOException {
+    for (GpuStory form : List.of(new GpuStory(), GpuStory.withClaims(), GpuStory.withExtendedResource())) {
+      GpuStory story = form.node(8, "").node(8, "").queue("a", 16)
+          .at("0s", job("long", "a", 8).on("n0"), job("short", "a", 1).pods(4).on("n1").runs("25m"))
+          .at("1m", job("big", "a", 8)).at("15m", job("later", "a", 4));
+
+      assertThat(GpuOutcome.of(story, "30m", folder).starts("big")).containsExactly(25);
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void anAlternativeForAModelThatNoNodeHasDoesNotHideTheGpusThatAJobLacks() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(8, "").node(8, "").queue("a", 16).add("""
+        {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: next},
+         spec: {selectors: [{cel: {expression: "device.driver == 'next.example.com'"}}]}}""")
+        .alternatives("either", "deviceClassName: next, count: 8", "deviceClassName: gpu, count: 8")
+        .at("0s", job("long", "a", 8).on("n0"), job("short", "a", 1).pods(4).on("n1").runs("25m"))
+        .at("1m", job("big", "a", 0).claim("either")).at("15m", job("later", "a", 4));
+
+    assertThat(GpuOutcome.of(story, "30m", folder).starts("big")).containsExactly(25);
   }
 }

@@ -32,12 +32,8 @@ final class NaiveShares {
   private final Map<String, Long> shares = new HashMap<>();
   private final Map<String, Long> requested = new HashMap<>();
   private final Map<String, Long> allocated = new HashMap<>();
-  /** With {@code leastLostWork}, the pods of deleted nodes count only against bounds. */
-  private final Map<String, Long> ofDeletedNodes = new HashMap<>();
-  /** With that policy, the pods of unreachable nodes make no borrower. They may still run, so they do count when their queue asks. */
-  private final Map<String, Long> unreachable = new HashMap<>();
-  /** The shares if those pods request what they have. */
-  private final Map<String, Long> sharesOfAskers;
+  /** With {@code leastLostWork}, the pods of unreachable and deleted nodes make no borrower. They do count when their queue asks. */
+  private final Map<String, Long> onLostNodes = new HashMap<>();
 
   /**
    * Divides the cluster. Whether a pod could ever run is judged here only by labels, taints and amounts. If it passes, but that also
@@ -56,24 +52,17 @@ final class NaiveShares {
     Predicate<Pod> isDoubtful = isJudged.and(pod -> ThemeRun.gangOf(themes, pod) != null || hasDevicesOrVolumes(seen, pod));
     Predicate<Pod> isHopeless = pod -> !couldRun(seen, pod) || themes.stream().anyMatch(theme -> theme.lacksGroup(pod));
     Predicate<Pod> isDead = pod -> reader.savesWork && hasLostItsNode(seen, pod);
-    List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).or(isDead).negate()).toList();
+    List<Pod> counted = requesting.stream().filter(isJudged.and(isHopeless).negate()).toList();
     Map<String, Long> totals = RESOURCES.stream().collect(Collectors.toMap(resource -> resource, resource -> total(seen, resource)));
-    Predicate<Pod> isUnreachable = isDead.and(pod -> nodesOf(seen, pod).findAny().isPresent());
-    Predicate<Pod> isOnDeletedNode = isDead.and(isUnreachable.negate());
     for (String resource : RESOURCES) {
       for (String queue : queues.keySet()) {
-        allocated.put(queue + resource, sum(running.stream().filter(isOnDeletedNode.negate()).toList(), queue, resource));
-        ofDeletedNodes.put(queue + resource, sum(running.stream().filter(isOnDeletedNode).toList(), queue, resource));
-        unreachable.put(queue + resource, sum(running.stream().filter(isUnreachable).toList(), queue, resource));
+        allocated.put(queue + resource, sum(running, queue, resource));
+        onLostNodes.put(queue + resource, sum(running.stream().filter(isDead).toList(), queue, resource));
         allocated.put(queue + resource + "!", sum(running.stream().filter(tree::isProtected).toList(), queue, resource));
       }
     }
     List<Map<String, Long>> doubtful = counted.stream().filter(isDoubtful).map(pod -> requestsOf(List.of(pod))).toList();
     Map<String, Long> requests = new RequestSearch(requestsOf(counted), doubtful, each -> distance(each, totals, ofScheduler)).closest();
-    Map<String, Long> withUnreachable = new HashMap<>(requests);
-    unreachable.forEach((key, amount) -> withUnreachable.merge(key, amount, Long::sum));
-    divideFor(withUnreachable, totals);
-    sharesOfAskers = Map.copyOf(shares);
     divideFor(requests, totals);
   }
 
@@ -218,7 +207,7 @@ final class NaiveShares {
     List<String> path = path(asker);
     return !path.isEmpty() && queues.keySet().stream().noneMatch(name -> path.get(0).equals(spec(name).parentQueue())) && all(resource -> {
       long demand = takes(asker, resource);
-      return used(path.get(0), resource, List.of()) + demand <= sharesOfAskers.getOrDefault(path.get(0) + resource, 0L)
+      return used(path.get(0), resource, List.of()) + demand <= share(path.get(0), resource)
           && (!tree.isProtected(asker)
               || path.stream().allMatch(queue -> allocated.getOrDefault(queue + resource + "!", 0L) + demand <= quota(queue, resource)));
     });
@@ -229,7 +218,7 @@ final class NaiveShares {
     List<String> givers = path(victim).stream().filter(queue -> !path(asker).contains(queue)).toList();
     boolean borrows = givers.isEmpty() ? tree.isOrphan(victim) || reader.isPlaceholder(victim)
         : givers.stream()
-            .noneMatch(queue -> all(r -> used(queue, r, List.of()) - unreachable.getOrDefault(queue + r, 0L) <= quota(queue, r)));
+            .noneMatch(queue -> all(r -> used(queue, r, List.of()) - onLostNodes.getOrDefault(queue + r, 0L) <= quota(queue, r)));
     return borrows && !tree.isProtected(victim) && !PodStates.isSystemCritical(victim) && isSurelyOwed(asker, victim);
   }
 
@@ -248,8 +237,7 @@ final class NaiveShares {
 
   boolean isWithinLimits(Pod asker, List<Pod> taken) {
     return path(asker).stream()
-        .allMatch(queue -> all(r -> takes(asker, r) == 0
-            || used(queue, r, taken) + ofDeletedNodes.getOrDefault(queue + r, 0L) + takes(asker, r) <= limit(queue, r)));
+        .allMatch(queue -> all(r -> takes(asker, r) == 0 || used(queue, r, taken) + takes(asker, r) <= limit(queue, r)));
   }
 
   boolean isWithinQuota(Pod asker) {

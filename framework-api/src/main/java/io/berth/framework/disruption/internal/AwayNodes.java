@@ -5,12 +5,15 @@ import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,11 +22,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or
- * not ready, or its devices are missing. It is <em>lost</em> once it has been away for a minute, or at once if it is deleted. A request
- * that has evicted no pod has nothing to save, and loses such a node at once too.
+ * not ready, or its devices are missing. It is <em>lost</em> once it has been away for a minute, or at once if it is not
+ * {@linkplain #isWorthAWait worth a wait}. Each absence counts against the winners' {@link WaitAllowance}.
  *
  * <p>For example, a GPU driver restarts while the victim is stopping, and publishes no devices for eight seconds. The winner keeps its
  * room, and no second victim is chosen.
@@ -117,6 +121,9 @@ public final class AwayNodes {
       }
     }
     changed.clear();
+    if (hasReturned) {
+      chargeWinners(now);
+    }
     return hasReturned;
   }
 
@@ -131,8 +138,35 @@ public final class AwayNodes {
 
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
-    boolean isLost = !reservation.hasEvicted() || snapshot.node(slot.placement.node()) == null;
-    away.put(slot, new Absence(slot, isLost ? now : known == null ? now.plus(TIME_TO_RETURN) : known.lostAt, status.message()));
+    Instant lostAt = known != null ? known.lostAt
+        : Collections.min(List.of(now.plus(TIME_TO_RETURN), WaitAllowance.of(handle).deadlineOf(slot.pod(), now)));
+    boolean isLost = !isWorthAWait(slot, snapshot.node(slot.placement.node()));
+    away.put(slot, new Absence(slot, isLost ? now : lostAt, status.message()));
+    if (away.size() == 1) { // a further absence ends no sooner, unless it ends the request
+      chargeWinners(now);
+    }
+  }
+
+  /** The winners wait until the first node is lost, and not at all if none is away. */
+  private void chargeWinners(Instant now) {
+    Instant until = first().map(Absence::lostAt).orElse(now);
+    reservation.waitingWinners().forEach(winner -> WaitAllowance.of(handle).waits(winner, now, until));
+  }
+
+  /**
+   * A request that has yet to evict has nothing to save. One that needs no victims of its own would have to evict elsewhere, so it waits
+   * under the {@link ExtendedRoomRules}.
+   */
+  private boolean isWorthAWait(OpenReservation.Slot slot, @Nullable NodeInfo node) {
+    if (node == null) {
+      return false;
+    }
+    if (!room.extendedRules.applyTo(slot.pod())) {
+      return reservation.hasEvicted();
+    }
+    return NodeStates.mayReturn(node.node())
+        && (reservation.hasEvicted()
+            || reservation.request().victims().stream().allMatch(victim -> LivePods.isGoing(handle, victim.pod())));
   }
 
   /** Returns the absence that ends first. */

@@ -16,6 +16,7 @@ import java.util.Set;
  *   <li>A winner's cycle {@linkplain SpreadWinners#uncountIfLater does not count later winners} in those constraints.
  *   <li>A preemptor {@linkplain #avoidsHangingPods does not wait for a hanging pod}, and {@linkplain #followsUpstream has the brake}.
  *   <li>The resources that a victim has {@linkplain UnreleasedPods yet to release} are coming free for all once no winner awaits them.
+ *   <li>A request without victims waits for a node that is {@linkplain AwayNodes away}, and none waits for one that is being removed.
  * </ol>
  */
 public final class ExtendedRoomRules {

@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -43,6 +45,11 @@ public final class NodeStates {
     return NodeRemoval.of(node).isPresent();
   }
 
+  /** Returns whether a node that takes no pods just now is worth a wait. A cordoned one is, and one that is marked for removal is not. */
+  public static boolean mayReturn(Node node) {
+    return !isLeaving(node);
+  }
+
   public static boolean isCordoned(Node node) {
     return node.getSpec() != null && Objects.equals(node.getSpec().getUnschedulable(), true);
   }
@@ -55,7 +62,17 @@ public final class NodeStates {
   /** Returns whether the node's kubelet has stopped reporting. */
   public static boolean isUnreachable(Node node) {
     return taintKeys(node).anyMatch(UNREACHABLE::equals)
-        || conditions(node).anyMatch(condition -> "Ready".equals(condition.getType()) && "Unknown".equals(condition.getStatus()));
+        || conditions(node).anyMatch(NodeStates::isSilence);
+  }
+
+  /** Returns since when the node is unreachable, if its condition says so. */
+  public static Optional<Instant> unreachableSince(Node node) {
+    return conditions(node).filter(NodeStates::isSilence).findAny()
+        .flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()));
+  }
+
+  private static boolean isSilence(NodeCondition condition) {
+    return "Ready".equals(condition.getType()) && "Unknown".equals(condition.getStatus());
   }
 
   /**
@@ -93,9 +110,18 @@ public final class NodeStates {
 
   /** Returns the node without the taints and conditions of its start. */
   public static Node started(Node node) {
+    return without(node, NodeStates::isStartupTaint, NodeStates::endsWithStart);
+  }
+
+  /** Returns the node without the taints and conditions that mark it as unreachable. */
+  public static Node recovered(Node node) {
+    return without(node, UNREACHABLE::equals, NodeStates::isSilence);
+  }
+
+  private static Node without(Node node, Predicate<String> taintKeys, Predicate<NodeCondition> conditions) {
     return node.edit()
-        .editOrNewSpec().withTaints(taints(node).filter(taint -> !isStartupTaint(String.valueOf(taint.getKey()))).toList()).endSpec()
-        .editOrNewStatus().withConditions(conditions(node).filter(condition -> !endsWithStart(condition)).toList()).endStatus()
+        .editOrNewSpec().withTaints(taints(node).filter(taint -> !taintKeys.test(String.valueOf(taint.getKey()))).toList()).endSpec()
+        .editOrNewStatus().withConditions(conditions(node).filter(conditions.negate()).toList()).endStatus()
         .build();
   }
 

@@ -139,6 +139,11 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     return published.compareTo(queues.accounting().claimedGpus(List.of(entryOf(pod)))) == 0;
   }
 
+  /** Returns whether a claim of the pod has alternatives, of any sizes. */
+  public boolean areListedBy(QueuePod pod) {
+    return pod.claims().stream().flatMap(key -> Stream.ofNullable(queues.gpus().claim(key))).anyMatch(ClaimAlternatives::hasAlternatives);
+  }
+
   private static boolean hasAlternatives(ResourceClaim claim) {
     return claim.getSpec() != null && claim.getSpec().getDevices() != null
         && claim.getSpec().getDevices().getRequests().stream().anyMatch(request -> request.getExactly() == null);

@@ -28,8 +28,19 @@ public final class GangOutlook {
   private final Handle handle;
   private final IndexedGroup gang;
   private final Snapshot snapshot;
+  private final Assumed assumed;
+
+  /** What is assumed of the unreachable nodes that are still {@linkplain NodeOutages away}. */
+  public enum Assumed {
+    NODES_RETURN, NODES_ARE_LOST
+  }
 
   public GangOutlook(SchedulerQueues queues, Handle handle, IndexedGroup gang, Snapshot snapshot) {
+    this(queues, handle, gang, snapshot, Assumed.NODES_RETURN);
+  }
+
+  public GangOutlook(SchedulerQueues queues, Handle handle, IndexedGroup gang, Snapshot snapshot, Assumed assumed) {
+    this.assumed = assumed;
     this.queues = queues;
     this.handle = handle;
     this.gang = gang;
@@ -69,7 +80,8 @@ public final class GangOutlook {
   /** An autoscaler may give a removal up, but a cloud does not. */
   private boolean isLost(PodInfo member) {
     NodeInfo node = snapshot.node(member.nodeName());
-    return queues.lost().isDead(member)
+    return (queues.lost().isDead(member)
+        && (assumed == Assumed.NODES_ARE_LOST || queues.outages().endOfSilence(member.nodeName()).isEmpty()))
         || (node != null && !node.taints().isEmpty() && NodeRemoval.of(node.node()).orElse(null) == NodeRemoval.BY_CLOUD);
   }
 
@@ -83,7 +95,7 @@ public final class GangOutlook {
     QueueAmounts lower = queues.placed().chargesBelow(queue.name(), queues.priority(member));
     List<PodInfo> stillCounted = lost.stream().filter(pod -> !queues.lost().isDead(pod)).toList();
     QueueAmounts added = demandOf(replacementsFor(lost, placed)).minus(demandOf(stillCounted));
-    ShareAmounts used = ShareAmounts.of(queues.planned().of(queue.name()).allocated().plus(added).minus(lower));
+    ShareAmounts used = ShareAmounts.of(queues.planned().ofGiver(queue.name()).allocated().plus(added).minus(lower));
     return QuotaStanding.borrowedBy(queue, used, used) != null;
   }
 

@@ -8,11 +8,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,18 +24,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A count of places for the members of one gang, where no trial can answer: on nodes that have not started, or for pods that do not
- * exist yet. It knows labels, taints, node pools, the gang's required topology, GPUs and requests, and no other filter. So it may find
- * too many places.
+ * A count of places for the members of one gang, where no trial can answer: on nodes that have not started or are away, or for pods
+ * that do not exist yet. It knows labels, taints, node pools, the gang's required topology, GPUs and requests, and no other filter. So it
+ * may find too many places.
  */
 public final class MemberPlaces {
 
   private final SchedulerQueues queues;
   private final List<String> topology;
   private final NodeInfo anchor;
+  private final Map<String, Size> sizes = new HashMap<>();
 
   /** A node with the requests of the pods that stay on it, and the GPUs that they leave. */
-  record Room(NodeInfo node, Resources requested, double freeGpus) {}
+  record Room(NodeInfo node, Resources requested, double freeGpus) {
+    /** Returns what is left beside these further pods. */
+    Room with(List<PodInfo> pods, PodGpus gpus) {
+      return pods.isEmpty() ? this : new Room(node, requested.plus(PlannedUsage.requests(pods.stream())),
+          freeGpus - gpus.usesOf(pods).stream().mapToDouble(GpuUse::amount).sum());
+    }
+  }
 
   private record Size(NodeNeeds needs, Resources requests, double gpus) {}
 
@@ -51,44 +59,57 @@ public final class MemberPlaces {
         .allMatch(key -> node.labels().containsKey(key) && Objects.equals(node.labels().get(key), anchor.labels().get(key)));
   }
 
+  /** Returns a value that is equal for the anchors of one domain. */
+  List<String> domain() {
+    return topology.stream().map(key -> anchor.labels().getOrDefault(key, "")).toList();
+  }
+
   /** Returns the starting nodes that the members would take, or {@code null} if there are too few besides the excepted ones. */
   public @Nullable List<String> startingNodesFor(List<PodInfo> members, Set<String> except) {
-    return firstFit(members, starting(members).filter(room -> !except.contains(room.node.name())));
+    Map<String, List<PodInfo>> places = firstFit(members, starting(members).filter(room -> !except.contains(room.node.name())));
+    return places == null ? null : List.copyOf(places.keySet());
   }
 
   /** Returns whether the members have places on the open and the starting nodes, beside the pods that stay. */
   boolean areEnoughFor(List<PodInfo> members, List<NodeInfo> nodes, Predicate<PodInfo> stays) {
-    Stream<Room> open = nodes.stream().filter(node -> isInDomain(node) && !NodeStates.isClosed(node.node())).map(node -> {
-      List<PodInfo> staying = node.pods().stream().filter(stays).toList();
-      double used = queues.gpus().usesOf(staying).stream().mapToDouble(GpuUse::amount).sum();
-      return new Room(node, PlannedUsage.requests(staying.stream()), queues.gpus().withinReachOf(node.name()).doubleValue() - used);
-    });
-    return firstFit(members, Stream.concat(open, starting(members))) != null;
+    return firstFit(members, Stream.concat(open(nodes, stays), starting(members))) != null;
   }
 
-  private Stream<Room> starting(List<PodInfo> members) {
+  Stream<Room> open(List<NodeInfo> nodes, Predicate<PodInfo> stays) {
+    return nodes.stream().filter(node -> isInDomain(node) && !NodeStates.isClosed(node.node())).map(node -> {
+      List<PodInfo> staying = node.pods().stream().filter(stays).toList();
+      long closed = queues.tainted().closedBeside(queues.gpus().usesOf(staying), node.name());
+      double gpus = queues.gpus().withinReachOf(node.name()).doubleValue() - (double) closed;
+      return new Room(node, Resources.EMPTY, gpus).with(staying, queues.gpus());
+    });
+  }
+
+  Stream<Room> starting(List<PodInfo> members) {
     return queues.starting().expectedBeside(anchor, members.stream().anyMatch(member -> queues.gpus().countOf(member) > 0))
         .filter(room -> isInDomain(room.node));
   }
 
-  /** Fills one node after the other, with the largest members first. */
-  private @Nullable List<String> firstFit(List<PodInfo> members, Stream<Room> rooms) {
+  /** Fills one node after the other, with the largest members first. Returns them by node, or {@code null} if one is left. */
+  @Nullable Map<String, List<PodInfo>> firstFit(List<PodInfo> members, Stream<Room> rooms) {
     Map<Size, Deque<PodInfo>> unplaced = members.stream().sorted(Comparator.comparingDouble(queues.gpus()::countOf).reversed())
         .collect(Collectors.groupingBy(this::sizeOf, LinkedHashMap::new, Collectors.toCollection(ArrayDeque::new)));
-    Set<String> used = new LinkedHashSet<>();
+    Map<String, List<PodInfo>> places = new LinkedHashMap<>();
     for (Iterator<Room> next = rooms.iterator(); !unplaced.isEmpty() && next.hasNext();) {
       Room room = next.next();
       for (Map.Entry<Size, Deque<PodInfo>> equal : unplaced.entrySet()) {
         Size size = equal.getKey();
         while (!equal.getValue().isEmpty() && fits(equal.getValue().element(), size, room)) {
-          equal.getValue().remove();
-          used.add(room.node.name());
+          places.computeIfAbsent(room.node.name(), unused -> new ArrayList<>()).add(equal.getValue().remove());
           room = new Room(room.node, room.requested.plus(size.requests), room.freeGpus - size.gpus);
         }
       }
       unplaced.values().removeIf(Deque::isEmpty);
     }
-    return unplaced.isEmpty() ? List.copyOf(used) : null;
+    return unplaced.isEmpty() ? places : null;
+  }
+
+  boolean fitsAny(List<PodInfo> members, Room room) {
+    return members.stream().anyMatch(member -> fits(member, sizes.computeIfAbsent(member.uid(), unused -> sizeOf(member)), room));
   }
 
   private Size sizeOf(PodInfo member) {

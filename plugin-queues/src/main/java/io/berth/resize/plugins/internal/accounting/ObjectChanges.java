@@ -51,7 +51,7 @@ public interface ObjectChanges<T> {
     NodeStatus status = requireNonNullElseGet(node.getStatus(), NodeStatus::new);
     List<String> conditions = requireNonNullElse(status.getConditions(), List.<NodeCondition>of()).stream()
         .map(condition -> condition.getType() + "=" + condition.getStatus()).toList();
-    return Arrays.asList(
-        meta.getLabels(), meta.getAnnotations(), node.getSpec(), status.getAllocatable(), status.getDeclaredFeatures(), conditions);
+    return Arrays.asList(meta.getLabels(), meta.getAnnotations(), meta.getDeletionTimestamp(), node.getSpec(), status.getAllocatable(),
+        status.getDeclaredFeatures(), conditions);
   }
 }

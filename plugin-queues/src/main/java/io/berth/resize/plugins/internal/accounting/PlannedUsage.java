@@ -37,45 +37,59 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The usage of queues once the open requests for room are complete: with their winners, and without terminating pods, victims
- * and {@link PodsOnUnreachableNodes}. Pods behind scheduling gates request nothing. The sums are derived from the room service's
- * stores, which they follow pod by pod.
+ * and the {@link PodsOnUnreachableNodes} that Kubernetes has deleted. Pods behind scheduling gates request nothing. The sums are derived
+ * from the room service's stores, which they follow pod by pod.
  */
 public final class PlannedUsage {
   private final Handle handle;
   private final QueueAccounting accounting;
   private final RoomTracker room;
   private final JobRoomInQueues jobs;
-  private final Predicate<PodInfo> isLost;
+  private final Supplier<PodsOnUnreachableNodes> lost;
   /** By key, oldest first. */
   private final Map<String, RoomRequest.Placement> winners = new LinkedHashMap<>();
   private final Map<String, Correction> byPodKey = new HashMap<>();
   private final Map<String, QueueUsage> corrections = new HashMap<>();
   private final Map<String, QueueUsage> reservations = new HashMap<>();
+  private final Map<String, QueueUsage> onLostNodes = new HashMap<>();
   /** The keys of the winners that use each claim, and are not placed yet. */
   private final Map<String, Set<String>> winnersByClaim = new HashMap<>();
   private final Set<String> standInsWithClaims = new LinkedHashSet<>();
   private Consumer<String> queueListener = queue -> {};
 
-  private record Correction(List<QueueInfo> path, QueueUsage amount, boolean isReservation, List<String> reservedClaims) {
+  private enum Kind {
+    /** The pod is taken off the usage. */
+    WITHDRAWAL,
+    /** The pod is added, since it has won room. */
+    RESERVATION,
+    /** The pod still counts, but is no ground for evicting another. */
+    ON_LOST_NODE
+  }
+
+  private record Correction(List<QueueInfo> path, QueueUsage amount, Kind kind, List<String> reservedClaims) {
+    boolean isReservation() {
+      return kind == Kind.RESERVATION;
+    }
+
     /** Equal queues may be different objects. */
     @Override
     public String toString() {
-      return (isReservation ? "a reservation of " : "") + amount + " in " + path.stream().map(QueueInfo::name).toList() + reservedClaims;
+      return kind + " of " + amount + " in " + path.stream().map(QueueInfo::name).toList() + reservedClaims;
     }
   }
 
-  PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Predicate<PodInfo> isLost) {
+  PlannedUsage(Handle handle, QueueAccounting accounting, JobRoomInQueues jobs, Supplier<PodsOnUnreachableNodes> lost) {
     this.handle = handle;
     this.accounting = accounting;
     this.jobs = jobs;
-    this.isLost = isLost;
+    this.lost = lost;
     room = RoomTracker.of(handle);
     room.onPodChange(handle, pod -> podChanged(pod.key()));
     ShortcutCheck.of(handle).addAudit(this::audit);
@@ -102,6 +116,16 @@ public final class PlannedUsage {
     return correction == null ? usage : withoutEndedWinners(usage.plus(correction), queue, room.held().view());
   }
 
+  /** Returns the part of {@link #of} that is {@linkplain PodsOnUnreachableNodes#isDead on unreachable or deleted nodes}. */
+  public QueueUsage onLostNodes(String queue) {
+    return onLostNodes.getOrDefault(queue, QueueUsage.ZERO);
+  }
+
+  /** Returns the usage by which a queue is judged as a victim. */
+  public QueueUsage ofGiver(String queue) {
+    return of(queue).minus(onLostNodes(queue));
+  }
+
   /** Takes off the room of the winners that have come and gone in a view. */
   private QueueUsage withoutEndedWinners(QueueUsage usage, String queue, TrialView view) {
     List<PodInfo> ended = view.endedWinners();
@@ -110,7 +134,7 @@ public final class PlannedUsage {
 
   private boolean holdsRoom(String winnerKey) {
     Correction correction = byPodKey.get(winnerKey);
-    return correction != null && correction.isReservation;
+    return correction != null && correction.isReservation();
   }
 
   /** Returns a check of the actual usage plus reservations; for a winner, plus earlier ones. Victims count until they are gone. */
@@ -169,7 +193,7 @@ public final class PlannedUsage {
     Correction correction = byPodKey.get(winner.key());
     QueuePod counted = counted(winner.key());
     Reservation request = room.reservationOf(winner);
-    if (correction == null || !correction.isReservation || counted == null || request == null) {
+    if (correction == null || !correction.isReservation() || counted == null || request == null) {
       return false;
     }
     PodJob own = accounting.job(counted);
@@ -255,6 +279,11 @@ public final class PlannedUsage {
     return node.requested().plus(requests(arriving)).minus(requests(node.pods().stream().filter(this::isLeaving)));
   }
 
+  /** Returns the winners of the node's room that are not placed yet. */
+  Stream<PodInfo> winnersOn(String node) {
+    return room.placementsOn(node).stream().map(RoomRequest.Placement::pod).filter(pod -> !room.isPlaced(pod));
+  }
+
   public static Resources requests(Stream<PodInfo> pods) {
     return pods.map(pod -> pod.resources().onNode()).reduce(Resources.EMPTY, Resources::plus);
   }
@@ -336,13 +365,13 @@ public final class PlannedUsage {
 
   private @Nullable Correction correction(QueuePod pod) {
     PodInfo latest = handle.pod(pod.key());
-    boolean isBeingBound = latest != null && pod.placed() && latest.nodeName().isEmpty(); // only the accounting knows its node
-    boolean hasLostNode = latest != null && isLost.test(isBeingBound ? latest.withNodeName(pod.node()) : latest);
+    boolean hasLostNode = latest != null && lost.get().contains(latest);
     boolean leaves = latest != null && (isLeaving(latest) || hasLostNode);
     boolean isEnding = latest != null && (latest.terminating() || hasLostNode);
     boolean withdrawn = latest != null && (isEnding ? leaves : !pod.placed() && !latest.schedulingGates().isEmpty());
     String reservedNode = pod.placed() || withdrawn || !isReserved(pod) ? null : requireNonNull(winners.get(pod.key())).node();
-    if (reservedNode == null && !withdrawn && !leaves) {
+    boolean isDead = latest != null && pod.placed() && lost.get().isDead(pod.node());
+    if (reservedNode == null && !withdrawn && !leaves && !isDead) {
       return null;
     }
     Membership member = accounting.membership(pod);
@@ -350,15 +379,18 @@ public final class PlannedUsage {
     QueueAmounts taken = pod.placed() || reservedNode != null ? demand : QueueAmounts.ZERO;
     var amount = new QueueUsage(taken, member.preemptible() ? QueueAmounts.ZERO : taken, withdrawn ? demand : QueueAmounts.ZERO);
     List<QueueInfo> path = accounting.tree().path(member.queue());
-    return reservedNode == null
-        ? new Correction(path, QueueUsage.ZERO.minus(amount), false, List.of())
-        : new Correction(path, amount.minus(sharedWithEarlierWinners(pod, reservedNode)), true, pod.claims());
+    if (reservedNode != null) {
+      return new Correction(path, amount.minus(sharedWithEarlierWinners(pod, reservedNode)), Kind.RESERVATION, pod.claims());
+    }
+    return withdrawn || leaves
+        ? new Correction(path, QueueUsage.ZERO.minus(amount), Kind.WITHDRAWAL, List.of())
+        : new Correction(path, amount, Kind.ON_LOST_NODE, List.of());
   }
 
   private void rollUp(Correction correction, QueueUsage difference) {
     for (QueueInfo queue : correction.path) {
-      add(corrections, queue.name(), difference);
-      if (correction.isReservation) {
+      add(correction.kind == Kind.ON_LOST_NODE ? onLostNodes : corrections, queue.name(), difference);
+      if (correction.isReservation()) {
         add(reservations, queue.name(), difference);
       }
       queueListener.accept(queue.name());

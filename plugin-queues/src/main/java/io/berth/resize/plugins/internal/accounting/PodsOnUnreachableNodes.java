@@ -5,12 +5,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.LeavingPods;
-import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,14 +32,12 @@ import java.util.stream.Stream;
  * 12:05:30, and the queue has the room back at 12:06:00.
  *
  * <p>Such a pod counts only against bounds, and never as {@link PlannedUsage}. Otherwise a queue at its quota would seem to borrow, and lose
- * the pod's replacement to a reclaim. With {@code leastLostWork}, that holds as soon as the node is lost; see {@link #isDead}.
+ * the pod's replacement to a reclaim. Until it terminates, it keeps its quota; see {@link #isDead}.
  */
 public final class PodsOnUnreachableNodes {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final Ticker ticker;
-  private final Set<String> unreachable = new HashSet<>();
-  private final Set<String> reachable = new HashSet<>();
   /** By UID, also after their nodes have returned. */
   private final Set<String> lostPods = new HashSet<>();
   private final Usage<Ending> terminating;
@@ -57,7 +53,7 @@ public final class PodsOnUnreachableNodes {
     this.ticker = new Ticker(handle, this::review);
     terminating = handle.usage(pod -> pod.terminating() ? new Ending(pod.nodeName(), chargedUntil(pod)) : null, pod -> Resources.EMPTY);
     terminating.addListener((before, after) -> {
-      if (unreachable.contains(requireNonNull(after == null ? before : after).key().node) && !handle.planning().isInTrial()) {
+      if (queues.outages().isUnreachable(requireNonNull(after == null ? before : after).key().node) && !handle.planning().isInTrial()) {
         ticker.request();
       }
     });
@@ -69,15 +65,19 @@ public final class PodsOnUnreachableNodes {
 
   /** Returns whether the pod would be lost if it terminated now. */
   public boolean isOnUnreachableNode(PodInfo pod) {
-    return unreachable.contains(pod.nodeName());
+    return queues.outages().isUnreachable(pod.nodeName());
   }
 
   /**
-   * Returns whether the pod's node is unreachable or deleted, and {@code leastLostWork} therefore leaves the pod out of the planned usage.
-   * Kubernetes deletes such a pod only minutes later, while its node has left the total at once.
+   * Returns whether the pod's node is unreachable or deleted, and {@code leastLostWork} therefore leaves the pod out when its team is judged
+   * as a victim. Kubernetes deletes such a pod only minutes later, while its node has left the total at once.
    */
   public boolean isDead(PodInfo pod) {
-    return queues.savesWork() && !pod.nodeName().isEmpty() && !reachable.contains(pod.nodeName());
+    return !pod.nodeName().isEmpty() && isDead(pod.nodeName());
+  }
+
+  boolean isDead(String node) {
+    return queues.savesWork() && (!queues.outages().exists(node) || queues.outages().isUnreachable(node));
   }
 
   boolean isWrittenOff(PodInfo pod) {
@@ -93,13 +93,9 @@ public final class PodsOnUnreachableNodes {
     onNoteChange = callback;
   }
 
-  void nodeChanged(Node node, boolean exists) {
-    String name = node.getMetadata().getName();
-    boolean isLost = exists && NodeStates.isUnreachable(node);
-    if ((exists && !isLost) ? reachable.add(name) : reachable.remove(name)) {
-      queues.placed().keysOn(name).forEach(queues.planned()::podChanged);
-    }
-    if (isLost ? unreachable.add(name) : unreachable.remove(name)) {
+  void reachabilityChanged(String node) {
+    queues.placed().keysOn(node).forEach(queues.planned()::podChanged);
+    if (!terminating.keys().isEmpty()) {
       ticker.request();
     }
   }
@@ -112,7 +108,7 @@ public final class PodsOnUnreachableNodes {
 
   public void review() {
     Instant now = handle.timers().now();
-    Map<Boolean, List<PodInfo>> byCharge = terminating.keys().stream().filter(ending -> unreachable.contains(ending.node))
+    Map<Boolean, List<PodInfo>> byCharge = terminating.keys().stream().filter(ending -> queues.outages().isUnreachable(ending.node))
         .flatMap(ending -> terminating.charges(ending).stream()).map(Charge::pod).sorted(Comparator.comparing(PodInfo::key))
         .collect(Collectors.partitioningBy(pod -> chargedUntil(pod).isAfter(now)));
     List<PodInfo> charged = requireNonNull(byCharge.get(true));

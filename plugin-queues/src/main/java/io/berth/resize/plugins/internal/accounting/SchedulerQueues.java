@@ -74,6 +74,8 @@ public final class SchedulerQueues implements QueueListener {
   private final JobRanks ranks;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final PodsOnUnreachableNodes lost;
+  private final TaintedGpus tainted;
+  private final NodeOutages outages;
   private final StartingNodes starting;
   private final UnreleasedPods ended;
   private final HeldRoom held;
@@ -95,10 +97,12 @@ public final class SchedulerQueues implements QueueListener {
     ranks = new JobRanks(this, held.shortcutCheck());
     vacancies = new Vacancies(handle, this);
     jobRoom = new JobRoomInQueues(handle, accounting, vacancies);
-    planned = new PlannedUsage(handle, accounting, jobRoom, pod -> lost().contains(pod) || lost().isDead(pod));
+    planned = new PlannedUsage(handle, accounting, jobRoom, this::lost);
     planned.onChange(queue -> version++);
     Informer<KaiQueue> queues = handle.informer(KaiQueue.KIND);
     lost = new PodsOnUnreachableNodes(handle, this);
+    tainted = new TaintedGpus(handle, accounting, this::gpusChanged);
+    outages = new NodeOutages(handle, tainted, lost::reachabilityChanged);
     starting = new StartingNodes(handle, accounting);
     ended = UnreleasedPods.of(handle);
     orphans = new OrphanPods(handle, this);
@@ -200,6 +204,14 @@ public final class SchedulerQueues implements QueueListener {
 
   public PodsOnUnreachableNodes lost() {
     return lost;
+  }
+
+  public TaintedGpus tainted() {
+    return tainted;
+  }
+
+  public NodeOutages outages() {
+    return outages;
   }
 
   public StartingNodes starting() {
@@ -411,7 +423,7 @@ public final class SchedulerQueues implements QueueListener {
       }
       update.run();
       if (object instanceof Node node) {
-        lost.nodeChanged(node, after != null);
+        outages.nodeChanged(node.getMetadata().getName(), after == null ? null : node);
         starting.nodeChanged(node, after != null);
         nodes.nodeChanged(node.getMetadata().getName());
       } else if (object instanceof ResourceClaim) {
@@ -475,6 +487,8 @@ public final class SchedulerQueues implements QueueListener {
   @Override
   public void gpusChanged(String node) {
     nodes.nodeChanged(node);
+    tainted.gpusChanged(node);
+    outages.gpusChanged(node);
     starting.gpusChanged(node);
     subscribers.forEach(each -> each.gpusChanged(node));
   }

@@ -10,8 +10,10 @@ import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
@@ -103,6 +105,22 @@ public final class BackfillQueueView {
   /** Returns whether the queues write this terminating pod off, because its node is unreachable. */
   boolean isLost(PodInfo pod) {
     return queues != null && queues.lost().isOnUnreachableNode(pod);
+  }
+
+  /** Returns whether the queues count the resource as GPUs, which a node may also offer through a DRA driver. */
+  boolean isGpu(ResourceName name) {
+    return queues != null && queues.accounting().amountsOf(Resources.builder().add(name, 1).build()).get(QueueResource.GPU).signum() > 0;
+  }
+
+  /** Returns whether the resource counts as GPUs, and the node has some. */
+  boolean hasGpusAs(ResourceName name, NodeInfo node) {
+    return queues != null && isGpu(name) && queues.gpus().withinReachOf(node.name()).signum() > 0;
+  }
+
+  /** Returns the part of the pod's GPUs that the node lacks now, from 0 to 1, however it offers them. */
+  double lackOfGpus(PodInfo pod, NodeInfo node) {
+    double needed = queues == null ? 0 : queues.gpus().countOf(pod);
+    return queues == null || needed == 0 ? 0 : Math.max(0, 1 - queues.nodes().of(node).free() / needed);
   }
 
   /** Returns how the pod's queues stand to their quotas once its job runs. */

@@ -221,9 +221,9 @@ final class SoonestRoom {
   /** Returns the largest part of any request of the job's first pod that the node lacks now, from 0 to 1. It only orders nodes. */
   private double lackOn(NodeInfo node) {
     Resources request = job.head().resources().onNode();
-    return request.names().stream().filter(name -> request.get(name) > 0)
+    return request.names().stream().filter(name -> request.get(name) > 0 && (node.allocatable(name) > 0 || !queues.isGpu(name)))
         .mapToDouble(name -> 1 - Math.max(0, node.allocatable(name) - node.requested(name)) / (double) request.get(name))
-        .reduce(0, Math::max);
+        .reduce(queues.lackOfGpus(job.head(), node), Math::max);
   }
 
   /** Returns the pods on the job's nodes that are gone at a known start anyway, or else those that cannot stay. */

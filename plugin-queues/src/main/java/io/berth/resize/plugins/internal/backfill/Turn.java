@@ -15,9 +15,11 @@ import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.LivePods;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
@@ -343,7 +345,8 @@ final class Turn {
 
   /** A member may have started during the turn, on any node. */
   private boolean isNodeAway(PodInfo member) {
-    return !RoomTracker.of(handle).isPlaced(member) && handle.planning().currentSnapshot().node(member.nodeName()) != null
+    NodeInfo node = handle.planning().currentSnapshot().node(member.nodeName());
+    return !RoomTracker.of(handle).isPlaced(member) && node != null && NodeStates.mayReturn(node.node())
         && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 

@@ -81,7 +81,8 @@ final class TurnObstacles {
     NodeInfo node = watches.isEmpty() ? null : handle.snapshot().node(nodeName);
     if (node != null) {
       moreRoomFor(needs -> needs.areAllowedOn(node)
-          && needs.resources().stream().allMatch(name -> node.allocatable(name) > 0 || pod.resources().onNode().get(name) > 0));
+          && needs.resources().stream()
+              .allMatch(name -> node.allocatable(name) > 0 || pod.resources().onNode().get(name) > 0 || queues.hasGpusAs(name, node)));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.limits;
 
 import io.berth.framework.podgroup.internal.GangLookup;
+import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
@@ -78,6 +79,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   private final Batch checks;
   private final Refusals refusals;
   private final QueuePreemption preemption;
+  private final NodeWaits nodeWaits;
   // By the key of a pod.
   /** The pods whose check is due, or has met an objection. */
   private final Set<String> uncleared = new LinkedHashSet<>();
@@ -124,6 +126,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     this.queues = queues;
     this.refusals = Refusals.of(handle);
     preemption = new QueuePreemption(handle, queues);
+    nodeWaits = new NodeWaits(handle, queues);
     QueueVictims.of(handle).provide(preemption);
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
     RemedyOrder.of(handle).putBeforePlans(this);
@@ -135,6 +138,10 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   public void reclaimWith(Reclaiming rounds, Reclaimers waiting) {
     reclaiming = rounds;
     reclaimers = waiting;
+  }
+
+  public NodeWaits nodeWaits() {
+    return nodeWaits;
   }
 
   /** Only the plugins that search for victims have the right to read budgets. */
@@ -264,7 +271,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   private boolean mayMeetObjection(PodInfo pod) {
-    return mayOwnerObject(pod) || mayNeedEndedPods(pod) || CheaperVictims.of(pod, queues, handle).isPresent();
+    return mayOwnerObject(pod) || mayNeedEndedPods(pod) || CheaperVictims.of(pod, queues, handle).isPresent() || nodeWaits.mayWait(pod);
   }
 
   private boolean mayNeedEndedPods(PodInfo member) {
@@ -327,7 +334,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       return;
     }
     Refusal objection = !mayMeetObjection(pod) ? null
-        : objectionsByShape.computeIfAbsent(List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle)),
+        : objectionsByShape.computeIfAbsent(
+            List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle), nodeWaits.mayWait(pod)),
             shapeAndAge -> Optional.ofNullable(objectionToPreemption(job, pod, steps))).orElse(null);
     ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);
@@ -337,6 +345,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       uncleared.add(key);
       refusals.record(pod, Remedy.PREEMPTION_CHECK, objection);
       if (PreemptionRefusals.awaitsCheaperVictims(objection)) {
+        nodeWaits.charge(membersOfJob(pod), objection);
         startOverAt(requireNonNull(objection.until()), pod);
       }
     }
@@ -383,14 +392,13 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Predicts the victims of the job's preemption, and returns why they should stay for now, or {@code null}. */
   private @Nullable Refusal objectionToPreemption(WaitingJob job, PodInfo member, StepBudget steps) {
-    Optional<CheaperVictims> waitForNodes = CheaperVictims.of(member, queues, handle).filter(rule -> queues.starting().areAnyAwaited());
     boolean mayObject =
-        mayOwnerObject(member) || mayNeedEndedPods(member) || waitForNodes.isPresent() || waitForMoreVictims(member, steps).isPresent();
+        mayOwnerObject(member) || mayNeedEndedPods(member) || nodeWaits.mayWait(member) || waitForMoreVictims(member, steps).isPresent();
     Choice found = mayObject ? searchInQueue(job, member, steps).orElse(null) : null;
     if (found == null) {
       return null;
     }
-    Refusal wait = waitForNodes.map(rule -> rule.startingNodesInsteadOf(found, new HashSet<>(), queues, handle)).orElse(null);
+    Refusal wait = nodeWaits.insteadOf(found, member, new ExpectedRooms(queues));
     if (wait != null) {
       return wait;
     }

@@ -53,6 +53,12 @@ public final class PreemptionRefusals {
     return WaitMessage.SPARES_VICTIMS.refusal(Obstacle.POLICY, clause, Figures.time(until)).endingAt(until).withClause(clause);
   }
 
+  public static Refusal awayNodes(List<String> nodes, Instant until) {
+    String named = Figures.nodes(nodes, NAMED_NODES);
+    return WaitMessage.AWAITS_RETURN.refusal(Obstacle.POLICY, named, Figures.time(until)).endingAt(until)
+        .withClause("it waits for " + named + " to return");
+  }
+
   /** Returns whether this is the answer of a search that has found victims, and only waits for {@linkplain #cheaperVictims cheaper ones}. */
   public static boolean awaitsCheaperVictims(Refusal refusal) {
     return refusal.kind() == RefusalKind.EVICTIONS_DELAYED && refusal.subject().equals(Obstacle.POLICY);

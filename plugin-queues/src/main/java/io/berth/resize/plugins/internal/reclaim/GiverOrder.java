@@ -55,7 +55,7 @@ final class GiverOrder {
     return ranks.computeIfAbsent(new State(queue, given), unused -> {
       List<QueueRank> path = ReclaimCheck.isOrphan(queue) ? List.of()
           : shared.shares.rankPath(queue, ShareAmounts.ZERO,
-              name -> shared.queues.planned().of(name).minus(QueueUsage.placed(victims.takenFrom(name), true)));
+              name -> shared.queues.planned().ofGiver(name).minus(QueueUsage.placed(victims.takenFrom(name), true)));
       ReclaimCheck after = check.withTaken(queue.path(), level -> ShareAmounts.of(victims.takenFrom(level.name())));
       return new Rank(queue, after.keepsShareWithout(queue, ShareAmounts.ZERO), path);
     });

@@ -384,10 +384,14 @@ final class ReclaimAttempt {
     return choice == null || losesLess(yielding.choice(), choice) ? yielding : respecting;
   }
 
-  /** Under KAI's rules the order of queues chooses the victims. An attempt with lifted rules evicts nothing, and asks for the least loss. */
+  /**
+   * Under KAI's rules the order of queues chooses the victims. An attempt with lifted rules evicts nothing, and asks for the least loss.
+   * Another node may offer a claim only a later alternative.
+   */
   private Choice nearOtherServers(Choice cheapest, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
     ServerPacking packing = ServerPacking.of(job.handle());
-    if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()) {
+    if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()
+        || queues.alternatives().areListedBy(job.counted())) {
       return cheapest;
     }
     return new ServerNodes(packing, givers.inventory.snapshot(), job.head(), cheapest).choose(units,

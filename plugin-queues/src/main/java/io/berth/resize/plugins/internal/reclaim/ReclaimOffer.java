@@ -166,7 +166,7 @@ final class ReclaimOffer {
 
   /** A queue within its quota gives only where the quotas of a parent's children exceed its own, and then as a last resort. */
   private List<PricedUnit> ownersLast(QueueShare queue, List<PricedUnit> units) {
-    ShareAmounts used = ShareAmounts.of(shared.queues.planned().of(queue.name()).allocated());
+    ShareAmounts used = ShareAmounts.of(shared.queues.planned().ofGiver(queue.name()).allocated());
     if (QuotaStanding.borrowedBy(queue.queue(), used, used) != null) {
       return units;
     }

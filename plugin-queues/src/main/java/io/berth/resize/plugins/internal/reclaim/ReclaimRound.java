@@ -14,7 +14,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
 import io.berth.resize.plugins.internal.limits.CheaperVictims;
+import io.berth.resize.plugins.internal.limits.NodeWaits;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.reasons.ReclaimRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
@@ -25,7 +27,6 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,8 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** One pass over the waiting jobs in queue order, right after a division. Each reclaim counts for the jobs after it. */
 final class ReclaimRound {
@@ -49,7 +50,10 @@ final class ReclaimRound {
   private final Map<String, ReclaimableUnits> givers = new HashMap<>();
   /** The single pods that have found nothing since the round's last reclaim. */
   private final Map<Question, RefusedAttempt> refusedAttempts = new HashMap<>();
-  private final Set<String> awaitedNodes = new HashSet<>();
+  private final ExpectedRooms expectedRooms;
+  /** The givers if the unreachable nodes were lost, by profile. */
+  private final Map<String, ReclaimableUnits> giversAfterLosses = new HashMap<>();
+  private @Nullable Boolean isAnyGangInDoubt;
   private int reclaims;
 
   /** A value that is equal for pods whose attempts have the same outcome. */
@@ -80,6 +84,7 @@ final class ReclaimRound {
     this.refusals = refusals;
     this.starting = new StartingJobs(shared.queues, handle);
     this.steps = steps;
+    expectedRooms = new ExpectedRooms(shared.queues);
   }
 
   /** Serves the jobs, each leaf's in the given order. */
@@ -212,22 +217,47 @@ final class ReclaimRound {
         .anyMatch(victim -> Duration.between(start, LeavingPods.dueAt(victim, handle.timers().now())).toSeconds() >= deadline);
   }
 
-  /** Refuses and charges a job that waits for {@link CheaperVictims}, and returns whether it does. */
+  /** Refuses and charges a job that waits for {@linkplain NodeWaits nodes} or for {@link CheaperVictims}, and returns whether it does. */
   private boolean awaitsCheaperVictims(ReclaimAttempt attempt, AskingJob job, ReclaimAttempt.Found found) {
-    Optional<CheaperVictims> mayWait = CheaperVictims.of(job.members().get(0), shared.queues, handle);
-    Function<Instant, Optional<Choice>> search = horizon -> attempt.lookingAheadTo(horizon).run() instanceof ReclaimAttempt.Found later
-        ? Optional.of(later.choice()) : Optional.empty();
-    Refusal wait = mayWait.filter(rule -> !job.isResize() && !job.heldByOwnQueue())
-        .map(rule -> rule.startingNodesInsteadOf(found.choice(), awaitedNodes, shared.queues, job.handle()))
-        .or(() -> mayWait.filter(rule -> found.metProtection()).map(rule -> rule.insteadOf(found.choice(), search)))
-        .orElse(null);
+    PodInfo first = job.members().get(0);
+    NodeWaits nodes = shared.limits.remedies().nodeWaits();
+    Refusal wait = job.isResize() || job.heldByOwnQueue() ? null : waitForNodes(job, found.choice(), nodes);
+    if (wait == null && found.metProtection()) {
+      wait = CheaperVictims.of(first, shared.queues, handle)
+          .map(rule -> rule.insteadOf(found.choice(), horizon -> choiceOf(attempt.lookingAheadTo(horizon)))).orElse(null);
+    }
     if (wait != null) {
       starting.charge(job);
       shared.ticker.requestAt(requireNonNull(wait.until()));
-      job.members().forEach(member -> refusals.accept(member, wait));
+      nodes.charge(job.members(), wait);
+      for (PodInfo member : job.members()) {
+        refusals.accept(member, wait);
+      }
       shared.reclaimers.add(job);
     }
     return wait != null;
+  }
+
+  private @Nullable Refusal waitForNodes(AskingJob job, Choice choice, NodeWaits nodes) {
+    PodInfo first = job.members().get(0);
+    Refusal wait = nodes.insteadOf(choice, first, expectedRooms);
+    if (isAnyGangInDoubt == null) {
+      isAnyGangInDoubt = nodes.isAnyGangInDoubt();
+    }
+    return wait != null || !isAnyGangInDoubt ? wait : nodes.untilGangIsLost(choice, first, () -> choiceOf(attemptAfterLosses(job)));
+  }
+
+  private ReclaimAttempt attemptAfterLosses(AskingJob job) {
+    ReclaimableUnits units = giversAfterLosses.computeIfAbsent(job.handle().profileName(), unused -> {
+      var fresh = new ReclaimableUnits(job.handle(), shared, steps);
+      fresh.inventory.giveUpUnreachableNodes();
+      return fresh;
+    });
+    return new ReclaimAttempt(shared, units, starting, job, ReclaimAttempt.Lifted.NOTHING, steps.forNextJob());
+  }
+
+  private static Optional<Choice> choiceOf(ReclaimAttempt attempt) {
+    return attempt.run() instanceof ReclaimAttempt.Found found ? Optional.of(found.choice()) : Optional.empty();
   }
 
   /**
@@ -256,6 +286,7 @@ final class ReclaimRound {
     if (refusal == null) {
       reclaims += found.reclaims().size();
       givers.values().forEach(each -> each.forget(found.choice().units()));
+      giversAfterLosses.clear();
     } else {
       found.reclaims().forEach(reclaim -> refusals.accept(reclaim.pod(), refusal));
     }

@@ -175,14 +175,14 @@ final class ReclaimRule implements VictimRule {
       return false;
     }
     List<QueueShare> levels = foreign.stream().flatMap(queue -> givers.shareOf(queue).path().stream()).distinct().toList();
-    return check.withTaken(levels, level -> ShareAmounts.of(victims.takenFrom(level.name()).minus(freedIn(level, victims)))).isBalanced();
+    return check.withTaken(levels, level -> ShareAmounts.of(victims.releasedIn(level.name()).minus(freedIn(level, victims)))).isBalanced();
   }
 
   /** Returns the quota that the victims free in a queue of the job's path. */
   private QueueAmounts freedIn(QueueShare level, VictimSet victims) {
     return !own.path().contains(level) ? QueueAmounts.ZERO
         : victims.queues().stream().filter(queue -> freesQuota(queue) && givers.shareOf(queue).path().contains(level))
-            .map(victims::takenFrom).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+            .map(victims::releasedIn).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   @Override
@@ -237,7 +237,7 @@ final class ReclaimRule implements VictimRule {
    * of its victims to reclaim in turn.
    */
   private boolean isPreemptionEnough(List<PricedUnit> preempted, QueueAmounts onNodes) {
-    QueueAmounts after = shared.queues.planned().of(own.name()).allocated().plus(onNodes).minus(setOf(preempted).takenFrom(own.name()));
+    QueueAmounts after = shared.queues.planned().of(own.name()).allocated().plus(onNodes).minus(setOf(preempted).releasedIn(own.name()));
     Predicate<QueueAmounts> isWithinQuota =
         used -> QuotaStanding.borrowedBy(own.queue(), ShareAmounts.of(used), ShareAmounts.of(onNodes)) == null;
     return !shared.args.savesWork() || (isWithinQuota.test(after)

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Snapshot;
 import io.berth.framework.disruption.internal.VictimPrice;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.ServerPacking;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -19,8 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Moves the reclaim of a server to the node where servers hold the most GPUs, unless that loses much more work. It starts with the cheapest
- * choice, and repeats the search among the units of nodes with more such GPUs until the result is too dear.
+ * Moves the reclaim of a server to the node where servers hold the most GPUs, unless that loses much more work or evicts more pods of
+ * services. It starts with the cheapest choice, and repeats the search among the units of nodes with more such GPUs until the result is
+ * too dear.
  *
  * <p>For example, the cheapest victim loses two GPU-hours on a node without servers. Another loses three beside two replicas, and a third
  * loses nine beside six replicas. The new replica takes the second.
@@ -44,15 +46,15 @@ final class ServerNodes {
       return cheapest;
     }
     Choice best = cheapest;
-    List<PricedUnit> candidates = units.stream().filter(unit -> isAffordable(unit.price(), cheapest.price())).toList();
+    List<PricedUnit> candidates = units.stream().filter(unit -> isAffordable(unit.price(), unit.unit().pods())).toList();
     Map<String, Long> attractions =
         candidates.stream().flatMap(unit -> unit.nodes().stream()).distinct().collect(Collectors.toMap(node -> node, this::attractionOf));
     while (true) {
-      long reached = attractionOf(nodeOf(best));
+      long reached = attractionAfter(best);
       candidates =
           candidates.stream().filter(unit -> unit.nodes().stream().anyMatch(node -> attractions.getOrDefault(node, 0L) > reached)).toList();
       Choice next = candidates.isEmpty() ? null : search.apply(candidates).choice();
-      if (next == null || attractionOf(nodeOf(next)) <= reached || !isAffordable(next.price(), cheapest.price())) {
+      if (next == null || attractionAfter(next) <= reached || !isAffordable(next.price(), next.victims())) {
         return best;
       }
       best = next;
@@ -65,10 +67,22 @@ final class ServerNodes {
         || pod.topologySpreadConstraints().stream().anyMatch(spread -> spread.whenUnsatisfiable().equals(SpreadConstraint.SCHEDULE_ANYWAY));
   }
 
-  private static boolean isAffordable(VictimPrice price, VictimPrice cheapest) {
-    boolean losesNeedlessly = cheapest.loss().gpuSeconds() == 0 && price.loss().gpuSeconds() > 0;
-    return !losesNeedlessly && price.lastResorts() <= cheapest.lastResorts() && price.highestPriority() <= cheapest.highestPriority()
-        && !CheaperVictims.isMuchLess(cheapest.loss(), price.loss());
+  private boolean isAffordable(VictimPrice price, List<PodInfo> victims) {
+    VictimPrice least = cheapest.price();
+    boolean losesNeedlessly = least.loss().gpuSeconds() == 0 && price.loss().gpuSeconds() > 0;
+    return !losesNeedlessly && price.lastResorts() <= least.lastResorts() && price.highestPriority() <= least.highestPriority()
+        && !CheaperVictims.isMuchLess(least.loss(), price.loss()) && podsOfServicesIn(victims) <= podsOfServicesIn(cheapest.victims());
+  }
+
+  private static long podsOfServicesIn(List<PodInfo> victims) {
+    return victims.stream().filter(LongRunning::restartsAlways).count();
+  }
+
+  /** Only the servers that stay attract the pod. */
+  private long attractionAfter(Choice choice) {
+    String node = nodeOf(choice);
+    long evicted = choice.victims().stream().filter(victim -> victim.nodeName().equals(node)).mapToLong(packing::serverGpusOf).sum();
+    return Math.max(0, attractionOf(node) - evicted);
   }
 
   private static String nodeOf(Choice choice) {

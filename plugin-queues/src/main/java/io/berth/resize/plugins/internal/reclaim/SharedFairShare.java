@@ -54,7 +54,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -85,8 +84,6 @@ public final class SharedFairShare implements QueueListener {
   final ClusterTotal total;
   final StrayPods strays;
   private final NodeLosses nodeLosses;
-  private final TaintedGpus tainted;
-  private final Set<String> nodesWithGpus = new TreeSet<>();
   private final Usage<PodState> states;
   private final @Nullable HopelessPods hopeless;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
@@ -117,7 +114,6 @@ public final class SharedFairShare implements QueueListener {
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
     nodeLosses = new NodeLosses(handle, profiles.keySet());
-    tainted = new TaintedGpus(handle, queues.accounting(), () -> List.copyOf(nodesWithGpus).forEach(this::gpusChanged));
     replaced = new ReplacedPods(PodAges.of(handle)::since, StoredState.of(handle)::changed);
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
@@ -185,12 +181,7 @@ public final class SharedFairShare implements QueueListener {
 
   @Override
   public void gpusChanged(String node) {
-    if (queues.accounting().gpusOf(node).signum() > 0) {
-      nodesWithGpus.add(node);
-    } else {
-      nodesWithGpus.remove(node);
-    }
-    changeTotal(() -> total.setGpus(node, tainted.openOn(node)));
+    changeTotal(() -> total.setGpus(node, queues.tainted().openOn(node)));
   }
 
   private void nodeChanged(@Nullable Node before, @Nullable Node after) {
@@ -307,19 +298,20 @@ public final class SharedFairShare implements QueueListener {
   /** If the pod stays within its queue's share of GPUs, returns a test for the preemptible pods of the queues above theirs. */
   private Optional<Predicate<PodInfo>> overTheirShareFor(PodInfo pod) {
     QueueShare own = shares.byName().get(queues.job(pod).membership().queue());
-    if (own == null || exceedsGpuShare(own, demandOf(pod))) {
+    if (own == null || exceedsGpuShare(own, demandOf(pod).get(QueueResource.GPU))) {
       return Optional.empty();
     }
     return Optional.of(other -> {
       Membership member = queues.counted(other) == null ? null : queues.job(other).membership();
       QueueShare theirs = member == null || !member.preemptible() ? null : shares.byName().get(member.queue());
-      return theirs != null && shares.inSamePool(own, theirs) && exceedsGpuShare(theirs, ShareAmounts.ZERO);
+      return theirs != null && shares.inSamePool(own, theirs)
+          && exceedsGpuShare(theirs, queues.planned().onLostNodes(theirs.name()).allocated().get(QueueResource.GPU).negate());
     });
   }
 
-  private boolean exceedsGpuShare(QueueShare share, ShareAmounts more) {
+  private boolean exceedsGpuShare(QueueShare share, BigDecimal more) {
     BigDecimal used = queues.planned().of(share.name()).allocated().get(QueueResource.GPU);
-    return used.add(more.get(QueueResource.GPU)).compareTo(share.fairShare().get(QueueResource.GPU)) > 0;
+    return used.add(more).compareTo(share.fairShare().get(QueueResource.GPU)) > 0;
   }
 
   private void rankAgain(String queue) {
@@ -411,7 +403,7 @@ public final class SharedFairShare implements QueueListener {
     NodePools pools = NodePools.of(queues.accounting());
     unqueuedClaimants.values().stream().filter(pod -> total.includes(pod.node()))
         .collect(Collectors.groupingBy(pod -> pools.ofNode(pod.node())))
-        .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(tainted.openClaimedBy(pods).negate()),
+        .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(queues.tainted().openClaimedBy(pods).negate()),
             QueueAmounts::plus));
     strays.correct(totals, total::includes);
     return totals;

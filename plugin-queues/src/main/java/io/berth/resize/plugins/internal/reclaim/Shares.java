@@ -142,7 +142,7 @@ public final class Shares {
   ReclaimCheck check(QueueShare leaf, QueueAmounts demand, boolean preemptible, Function<String, QueueUsage> usage,
       Function<String, QueueUsage> reserved) {
     ReclaimCheck check = ReclaimCheck.of(leaf, ShareAmounts.of(demand), preemptible, usage)
-        .withReserved(inPoolOf(leaf, reserved))
+        .withReserved(inPoolOf(leaf, queue -> reserved.apply(queue).plus(planned.onLostNodes(queue))))
         .withDonors(queue -> inSamePool(leaf, queue))
         .withPriorityWithinQuota(args.queuePriorityInQuotaReclaim())
         .withSaturationMultiplier(args.reclaimerSaturationMultiplier());

@@ -58,6 +58,7 @@ public final class Inventory {
   private final Map<IndexedGroup, Boolean> beyondRepair = new HashMap<>();
   private final RunningJobs running;
   private Groups groups;
+  private GangOutlook.Assumed assumed = GangOutlook.Assumed.NODES_RETURN;
 
   /** A pod on the node that it leaves, or that it has won. */
   record PodRoom(PodInfo pod, List<GpuUse> gpus) {}
@@ -78,6 +79,11 @@ public final class Inventory {
     this.steps = steps;
     groups = new Groups(handle, handle.runner().preemptionExtensions());
     running = new RunningJobs(queues, handle);
+  }
+
+  /** Prices gangs as if all unreachable nodes were lost. Must be called before any pod is read. */
+  public void giveUpUnreachableNodes() {
+    assumed = GangOutlook.Assumed.NODES_ARE_LOST;
   }
 
   public Handle handle() {
@@ -157,7 +163,8 @@ public final class Inventory {
 
   private Duration lostTimeOf(PodInfo pod) {
     boolean hasLostItsWork = queues.savesWork() && handle.podGroups().of(pod) instanceof IndexedGroup gang
-        && beyondRepair.computeIfAbsent(gang, unused -> new GangOutlook(queues, handle, gang, snapshot).isBeyondRepair(steps::spend));
+        && beyondRepair.computeIfAbsent(gang,
+            unused -> new GangOutlook(queues, handle, gang, snapshot, assumed).isBeyondRepair(steps::spend));
     return hasLostItsWork ? Duration.ZERO : LostWork.timeOf(pod, running);
   }
 

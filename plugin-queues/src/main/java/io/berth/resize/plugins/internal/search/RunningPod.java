@@ -14,7 +14,7 @@ import java.util.List;
  * @param gpus the most that its node gets back, which is less if another pod shares its claim
  * @param budgets the disruption budgets that its eviction counts against
  * @param overBudget whether a budget protects the pod even if it is the only victim
- * @param dead whether its node is lost, so that only limits count its charge
+ * @param dead whether its node is lost, so that its charge does not make its team a borrower
  */
 public record RunningPod(PodInfo info, List<String> path, QueueAmounts charge, List<GpuUse> gpus, List<Budget> budgets,
     boolean overBudget, boolean dead) {
@@ -24,7 +24,7 @@ public record RunningPod(PodInfo info, List<String> path, QueueAmounts charge, L
     return path.get(0);
   }
 
-  /** Returns the pod's part of the planned usage, by which quotas and shares are judged. */
+  /** Returns the pod's part of the usage by which its queue is judged as a victim. */
   QueueAmounts plannedCharge() {
     return dead ? QueueAmounts.ZERO : charge;
   }

@@ -166,12 +166,12 @@ public final class VictimSet {
     return podsByQueue.getOrDefault(queue, Set.of());
   }
 
-  /** Returns the room that the victims release under the limit of a queue. */
-  QueueAmounts releasedIn(String queue) {
+  /** Returns the room that the victims release under the limit and the quota of a queue. */
+  public QueueAmounts releasedIn(String queue) {
     return takenFrom(queue).plus(level(queue).ofDeadPods);
   }
 
-  /** Returns the part of a queue's planned usage that the victims in and below it have. */
+  /** Returns the part of that room by which the queue is judged as a victim. Pods on lost nodes have none. */
   public QueueAmounts takenFrom(String queue) {
     return level(queue).taken;
   }

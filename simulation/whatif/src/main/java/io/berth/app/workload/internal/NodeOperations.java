@@ -1,6 +1,7 @@
 package io.berth.app.workload.internal;
 
 import io.berth.app.timeline.internal.Changes;
+import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EvictionOutcome;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -36,6 +38,7 @@ public final class NodeOperations {
   private final InMemoryCluster cluster;
   private final Kubelets kubelets;
   private final NodeDrain drain;
+  private final Timers timers;
   private final Set<String> draining = new LinkedHashSet<>();
   /** The keys of the pods that the drains of autoscalers leave alone. */
   private final Set<String> spared = new HashSet<>();
@@ -46,6 +49,7 @@ public final class NodeOperations {
   NodeOperations(InMemoryCluster cluster, Kubelets kubelets, Cluster client, ControllerLoop loop) {
     this.cluster = cluster;
     this.kubelets = kubelets;
+    timers = loop;
     drain = new NodeDrain(new SparingClient(client), loop, loop, Duration.ZERO);
   }
 
@@ -253,6 +257,7 @@ public final class NodeOperations {
     var ready = new NodeCondition();
     ready.setType("Ready");
     ready.setStatus(status);
+    ready.setLastTransitionTime(timers.now().truncatedTo(ChronoUnit.SECONDS).toString());
     Stream<NodeCondition> others = Kubelets.conditions(node).stream().filter(condition -> !"Ready".equals(condition.getType()));
     cluster.update(Fields.with(node, "status.conditions", Stream.concat(others, Stream.of(ready)).toList()));
   }

@@ -1,4 +1,4 @@
-package io.berth.resize.plugins.internal.reclaim;
+package io.berth.resize.plugins.internal.accounting;
 
 import static java.util.Objects.requireNonNull;
 
@@ -7,7 +7,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.SharedWatches;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
-import io.berth.resize.plugins.internal.accounting.ObjectChanges;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
@@ -20,7 +19,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,20 +30,29 @@ import org.jspecify.annotations.Nullable;
  * The GPUs that taints close to new pods, in a driver's slices or by a DeviceTaintRule. Like a cordoned node, such a GPU is no part of any
  * share. Otherwise a team could be within its share, and still find nothing to reclaim from one that has taken all usable GPUs.
  */
-final class TaintedGpus {
+public final class TaintedGpus {
   private final QueueAccounting accounting;
 
   /** The selectors of the rules whose taints close devices, by the name of the rule. */
   private final Map<String, DeviceTaintSelector> selectors = new TreeMap<>();
+  private final Set<String> nodesWithGpus = new TreeSet<>();
 
-  /** Follows the rules, and calls back when the count of any node may have changed. */
-  TaintedGpus(Handle handle, QueueAccounting accounting, Runnable onChange) {
+  /** Follows the rules, and calls back for each node whose count may have changed with one. */
+  TaintedGpus(Handle handle, QueueAccounting accounting, Consumer<String> onChange) {
     this.accounting = accounting;
     SharedWatches.of(handle).ifWatched(ResourceKind.DEVICE_TAINT_RULES, rules -> ObjectChanges.follow(rules, (before, after) -> {
       if (ruleChanged(requireNonNull(after == null ? before : after).getMetadata().getName(), after)) {
-        onChange.run();
+        List.copyOf(nodesWithGpus).forEach(onChange);
       }
     }));
+  }
+
+  void gpusChanged(String node) {
+    if (accounting.gpusOf(node).signum() > 0) {
+      nodesWithGpus.add(node);
+    } else {
+      nodesWithGpus.remove(node);
+    }
   }
 
   private boolean ruleChanged(String name, @Nullable DeviceTaintRule rule) {
@@ -55,8 +66,13 @@ final class TaintedGpus {
   }
 
   /** Returns the node's GPUs without those of which every device is closed. */
-  BigDecimal openOn(String node) {
+  public BigDecimal openOn(String node) {
     return accounting.gpusOf(node).subtract(BigDecimal.valueOf(closedOn(node).size())).max(BigDecimal.ZERO);
+  }
+
+  /** Returns how many of the node's GPUs are closed, and not among these uses. */
+  long closedBeside(List<GpuUse> used, String node) {
+    return closedOn(node).stream().filter(gpu -> used.stream().noneMatch(use -> use.gpu().equals(gpu))).count();
   }
 
   private List<String> closedOn(String node) {
@@ -65,7 +81,7 @@ final class TaintedGpus {
   }
 
   /** Returns the GPUs of these pods' claims, without the closed ones. Those are no part of the total anyway. */
-  BigDecimal openClaimedBy(List<QueuePod> pods) {
+  public BigDecimal openClaimedBy(List<QueuePod> pods) {
     Map<String, List<String>> closedByNode = new HashMap<>();
     double closed = pods.stream().flatMap(pod -> accounting.gpuUses(pod).stream()
         .filter(use -> !use.gpu().isEmpty() && closedByNode.computeIfAbsent(pod.node(), this::closedOn).contains(use.gpu())))

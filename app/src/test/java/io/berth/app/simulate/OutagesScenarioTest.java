@@ -1,0 +1,265 @@
+package io.berth.app.simulate;
+
+import static io.berth.app.simulate.GpuStory.deployment;
+import static io.berth.app.simulate.GpuStory.job;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.app.simulate.GpuStory.Work;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Nodes that are away for a short time, from minute 20 on. The borrower {@code guest} would lose over two GPU-hours by then. */
+@ExtendWith(CheckedShortcuts.class)
+class OutagesScenarioTest {
+
+  @TempDir private Path folder;
+
+  enum Outage {
+    UNREACHABLE("lose: %s", "recover: %s"),
+    CORDON("cordon: %s", "uncordon: %s"),
+    TAINT("patch: node/%s, with: {spec: {taints: [{key: upgrade, effect: NoSchedule}]}}", "patch: node/%s, with: {spec: {taints: null}}"),
+    DEVICE_PLUGIN("patch: node/%s, with: {status: {allocatable: {nvidia.com/gpu: 0}}}",
+        "patch: node/%s, with: {status: {allocatable: {nvidia.com/gpu: 8}}}"),
+    DRA_DRIVER("delete: resourceslice/%s", "create: " + GpuStory.slice("%1$s", 8)),
+    DEVICE_TAINT("""
+        create: {apiVersion: resource.k8s.io/v1, kind: DeviceTaintRule, metadata: {name: %1$s},
+          spec: {deviceSelector: {pool: %1$s}, taint: {key: upgrade, effect: NoSchedule}}}""", "delete: devicetaintrule/%s");
+
+    private final String begin;
+    private final String end;
+
+    Outage(String begin, String end) {
+      this.begin = begin;
+      this.end = end;
+    }
+
+    /** Returns a cluster whose nodes can have this outage. */
+    GpuStory nodes(int count) {
+      GpuStory story = this == DRA_DRIVER || this == DEVICE_TAINT ? GpuStory.withClaims() : new GpuStory();
+      IntStream.range(0, count).forEach(i -> story.node(8, ""));
+      return story.queue("research", 8).queue("students", 0);
+    }
+
+    GpuStory of(String node, String from, String until, GpuStory story) {
+      return story.step(from, begin.formatted(node)).step(until, end.formatted(node));
+    }
+  }
+
+  private static Work guest() {
+    return job("guest", "students", 8).preferring("n0");
+  }
+
+  /** The guest runs on n0, and the other nodes are idle. */
+  private static GpuStory besideIdleNodes(Outage outage, int idle) {
+    return outage.nodes(1 + idle).at("0s", guest());
+  }
+
+  private GpuOutcome play(GpuStory story) throws IOException {
+    return GpuOutcome.of(story, "28m", folder);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aJobWaitsForAnIdleNodeThatIsAway(Outage outage) throws IOException {
+    GpuOutcome outcome = play(outage.of("n1", "20m", "21m30s", besideIdleNodes(outage, 1)).at("20m5s", job("mine", "research", 8)));
+
+    assertThat(outcome.starts("mine")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
+
+  @Test
+  void itIsToldOfTheNodeAndOfTheEndOfItsWait() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m5s", job("mine", "research", 8));
+
+    assertThat(GpuOutcome.of(story, "21m", folder).message("mine")).containsPattern("The job waits for node n1.*T00:22:00Z");
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(22);
+  }
+
+  @Test
+  void aPreemptorWaitsToo() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(2).at("0s", job("minor", "research", 8).priority("best-effort").on("n0"));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));
+
+    assertThat(outcome.starts("mine")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "minor")).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void anOldJobWaitsForTheNodeOnWhichItsPredecessorHasJustEnded() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.TAINT, 1).at("0s", job("first", "research", 8).on("n1").runs("20m10s"))
+        .at("1m", job("next", "research", 8));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story));
+
+    assertThat(outcome.starts("next")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 1"})
+  void asManyJobsWaitAsTheNodeHasRoomFor(int jobs, int evictions) throws IOException {
+    GpuStory story = besideIdleNodes(Outage.TAINT, 1).queue("vision", 12);
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "vision", 4).pods(jobs)));
+
+    assertThat(outcome.minutes("preempted", "guest")).hasSize(evictions).allMatch(minute -> minute == 20);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"delete: node/n1", "patch: node/n1, with: {spec: {taints: [{key: karpenter.sh/disrupted, effect: NoSchedule}]}}"})
+  void aNodeThatIsRemovedIsGivenUpAtOnce(String removal) throws IOException {
+    GpuOutcome outcome =
+        play(besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m5s", job("mine", "research", 8)).step("20m30s", removal));
+
+    assertThat(outcome.minutes("preempted", "guest")).containsExactly(20);
+  }
+
+  @Tag("slow")
+  @Test
+  void aJobWaitsForTwoMinutesInAllWhileANodeGetsWorseStepByStep() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m5s", job("mine", "research", 8));
+    IntStream.rangeClosed(21, 26).forEach(minute -> story.taint(minute + "m", "n1", "step-" + minute));
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(22);
+  }
+
+  @Test
+  void aServerDoesNotWait() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m5s", deployment("web", "research", 8));
+
+    assertThat(play(story).starts("web")).containsExactly(20);
+  }
+
+  @Tag("slow")
+  @Test
+  void aNewSchedulerWaitsForAnUnreachableNode() throws IOException {
+    GpuStory story = Outage.UNREACHABLE.of("n1", "20m", "21m30s", besideIdleNodes(Outage.UNREACHABLE, 1))
+        .at("20m30s", job("mine", "research", 8));
+
+    assertThat(GpuOutcome.withRestart(Duration.ofSeconds(1210), story, "25m", folder).minutes("preempted", "guest")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"21m", "24m"})
+  void aTeamKeepsUsingItsQuotaOnAnUnreachableNode(String recovery) throws IOException {
+    GpuStory story = besideIdleNodes(Outage.UNREACHABLE, 1).at("0s", job("first", "research", 8).on("n1"))
+        .at("1m", job("next", "research", 8));
+
+    assertThat(play(Outage.UNREACHABLE.of("n1", "20m", recovery, story)).minutes("preempted", "guest")).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void aBorrowingGangKeepsItsPriceWhileItsNodeIsAway() throws IOException {
+    GpuStory story = Outage.UNREACHABLE.nodes(3).at("0s", job("gang", "students", 8).gang(2).preferring("n0", "n1"))
+        .at("15m", job("young", "students", 8));
+    GpuOutcome outcome = play(Outage.UNREACHABLE.of("n0", "20m", "21m", story).at("20m10s", job("mine", "research", 8)));
+
+    assertThat(outcome.minutes("preempted", "young")).containsExactly(20);
+    assertThat(outcome.minutes("preempted", "gang")).isEmpty();
+  }
+
+  /** Three replicas share the victim {@code young}, which takes a minute to stop on n1. */
+  private static GpuStory withSharedVictim(Outage outage) {
+    return besideIdleNodes(outage, 1).template("gpu-2", "deviceClassName: gpu, count: 2")
+        .at("10m", job("young", "students", 8).spec("terminationGracePeriodSeconds: 60"))
+        .at("20m", deployment("llm", "research", 2).pods(3).priority("inference"));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(names = {"DEVICE_PLUGIN", "DRA_DRIVER", "CORDON"})
+  void requestsThatShareAVictimAllKeepTheirNode(Outage outage) throws IOException {
+    GpuOutcome outcome = play(outage.of("n1", "20m10s", "20m20s", withSharedVictim(outage)));
+
+    assertThat(outcome.nodes("llm")).containsExactly("n1", "n1", "n1");
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void aRequestGivesUpANodeThatIsMarkedForRemoval() throws IOException {
+    GpuOutcome outcome = play(withSharedVictim(Outage.TAINT).taint("20m10s", "n1", "karpenter.sh/disrupted"));
+
+    assertThat(outcome.minutes("preempted", "guest")).containsExactly(20);
+  }
+
+  @Tag("slow")
+  @Test
+  void nodesThatAreAwayInTurnKeepARequestWaitingForTwoMinutesInAll() throws IOException {
+    GpuStory story = Outage.CORDON.nodes(2).queue("vision", 16).at("0s", guest().pods(2)).at("20m", job("gang", "vision", 8).gang(2));
+    for (int from = 1210; from < 1600; from += 40) {
+      Outage.CORDON.of("n" + from / 40 % 2, from + "s", from + 50 + "s", story);
+    }
+
+    assertThat(play(story).minutes("roomAbandoned", "gang")).containsExactly(22);
+  }
+
+  @Tag("slow")
+  @Test
+  void aGangThatAFaultyGpuHasBrokenIsTheCheapestVictim() throws IOException {
+    GpuOutcome outcome = play(Outage.DEVICE_TAINT.nodes(3).at("0s", job("gang", "students", 8).gang(2).preferring("n0", "n1"))
+        .at("1m", job("healthy", "students", 8)).step("20m", """
+            create: {apiVersion: resource.k8s.io/v1, kind: DeviceTaintRule, metadata: {name: fault},
+              spec: {deviceSelector: {pool: n0, device: gpu-3}, taint: {key: fault, effect: NoExecute}}}""")
+        .at("23m", job("mine", "research", 8)));
+
+    assertThat(outcome.nodes("mine")).containsExactly("n1");
+    assertThat(outcome.minutes("preempted", "healthy")).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void theWaitBeforeARequestAndTheWaitWithinItShareTwoMinutes() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m30s", job("mine", "research", 8))
+        .step("22m10s", "cordon: n0");
+
+    assertThat(play(story).minutes("roomAbandoned", "mine")).containsExactly(22);
+  }
+
+  @Tag("slow")
+  @Test
+  void aCordonDoesNotReviveAGangWhoseNodeHasLongBeenUnreachable() throws IOException {
+    GpuOutcome outcome = play(Outage.UNREACHABLE.nodes(3).at("0s", job("gang", "students", 8).gang(2).preferring("n0", "n1"))
+        .at("1m", job("healthy", "students", 8)).step("20m", "lose: n0").step("23m", "cordon: n0")
+        .at("23m10s", job("mine", "research", 8)));
+
+    assertThat(outcome.nodes("mine")).containsExactly("n1");
+    assertThat(outcome.minutes("preempted", "healthy")).isEmpty();
+  }
+
+  @Tag("slow")
+  @Test
+  void anUrgentJobGetsTheWholeQuotaOfALowerGangThatHasAnUnreachableNode() throws IOException {
+    GpuOutcome outcome = play(Outage.UNREACHABLE.nodes(3).queue("vision", 16)
+        .at("0s", job("minor", "vision", 8).gang(2).priority("best-effort").preferring("n1", "n2")).at("1m", guest())
+        .step("20m", "lose: n1").at("23m", job("urgent", "vision", 8).gang(2).priority("urgent")));
+
+    assertThat(outcome.starts("urgent")).containsExactly(23, 23);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"", "kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack"})
+  void aGangWaitsForANodeThatItNeedsBesideAnOpenOne(String topology) throws IOException {
+    Work gang = job("gang", "research", 4).gang(2);
+    GpuStory story = new GpuStory().node(8, "rack: a").node(4, "rack: b").node(4, "rack: b").queue("research", 8).queue("students", 0)
+        .at("0s", guest()).at("20m5s", topology.isEmpty() ? gang : gang.annotated(topology));
+
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story));
+
+    assertThat(outcome.starts("gang")).containsExactly(21, 21);
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
+}

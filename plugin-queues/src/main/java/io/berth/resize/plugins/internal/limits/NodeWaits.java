@@ -1,0 +1,145 @@
+package io.berth.resize.plugins.internal.limits;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Snapshot;
+import io.berth.framework.disruption.internal.EvictionHarm;
+import io.berth.framework.disruption.internal.WaitAllowance;
+import io.berth.framework.internal.LongRunning;
+import io.berth.framework.internal.refusals.Refusal;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
+import io.berth.resize.plugins.internal.accounting.MemberPlaces;
+import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
+import io.berth.resize.plugins.internal.search.Choice;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * With {@code leastLostWork}, a job waits before a costly eviction if an expected node would have room for it. Every job expects the nodes
+ * that are {@linkplain NodeOutages away}. With {@code newNodeHold}, a new job also expects those that are starting. Servers and sessions do
+ * not wait, since people wait for them. Each wait counts against the job's {@link WaitAllowance}.
+ *
+ * <p>For example, a job could evict a borrower that has run for hours, while the driver of an idle node restarts. It waits for that node.
+ */
+public final class NodeWaits {
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final WaitAllowance allowance;
+
+  NodeWaits(Handle handle, SchedulerQueues queues) {
+    this.handle = handle;
+    this.queues = queues;
+    this.allowance = WaitAllowance.of(handle);
+  }
+
+  /** Returns whether the pod expects any node, and has time left. */
+  boolean mayWait(PodInfo pod) {
+    return queues.savesWork() && (queues.outages().areAnyAwaited() || deadlineForStartingNodes(pod).isPresent()) && hasTimeLeft(pod);
+  }
+
+  /** A fit check cannot wait. */
+  private boolean hasTimeLeft(PodInfo pod) {
+    Instant now = handle.timers().now();
+    return !handle.planning().isInTrial() && allowance.deadlineOf(pod, now).isAfter(now);
+  }
+
+  private Optional<Instant> deadlineForStartingNodes(PodInfo pod) {
+    return CheaperVictims.of(pod, queues, handle).filter(rule -> queues.starting().areAnyAwaited()).map(CheaperVictims::deadline);
+  }
+
+  /** Returns why the pod's job waits for nodes instead of evicting these victims, or {@code null}. */
+  public @Nullable Refusal insteadOf(Choice choice, PodInfo pod, ExpectedRooms rooms) {
+    if (!mayWait(pod) || !isWorthAWait(choice, pod)) {
+      return null;
+    }
+    Optional<Instant> forStartingNodes = deadlineForStartingNodes(pod);
+    List<String> nodes = expectedNodesFor(choice, handle.podGroups().of(pod), rooms, forStartingNodes.isPresent());
+    Function<String, Optional<Instant>> ends = node -> queues.outages().endOf(node).or(() -> forStartingNodes);
+    boolean isAnyAway = nodes.stream().anyMatch(node -> queues.outages().endOf(node).isPresent());
+    return endOfWait(pod, nodes, ends)
+        .map(until -> isAnyAway ? PreemptionRefusals.awayNodes(nodes, until) : PreemptionRefusals.startingNodes(nodes, until)).orElse(null);
+  }
+
+  /** The members that need no victims keep their places if they can. Otherwise the gang may fit in another way, or in another domain. */
+  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms rooms, boolean withStartingNodes) {
+    List<PodInfo> members = membersInPlaceOfVictims(choice);
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
+    NodeInfo anchor = requireNonNull(snapshot.node(largest.nodeName()));
+    List<String> nodes = rooms.promiseTo(withoutNodes(members), new MemberPlaces(queues, gang, anchor), snapshot, withStartingNodes);
+    return !nodes.isEmpty() || gang == null || choice.placed().size() == 1 ? nodes
+        : rooms.promiseBesideOpenNodes(withoutNodes(choice.placed()), gang, anchor, snapshot);
+  }
+
+  private static List<PodInfo> withoutNodes(List<PodInfo> pods) {
+    return pods.stream().map(pod -> pod.withNodeName("")).toList();
+  }
+
+  /**
+   * Returns why the pod's job waits to learn whether a gang has lost its work with an unreachable node, or {@code null}.
+   *
+   * @param search repeats the search that has found these victims, as if the unreachable nodes were lost
+   */
+  public @Nullable Refusal untilGangIsLost(Choice choice, PodInfo pod, Supplier<Optional<Choice>> search) {
+    if (!hasTimeLeft(pod) || !isWorthAWait(choice, pod)) {
+      return null;
+    }
+    List<String> nodes = search.get().filter(later -> CheaperVictims.isMuchCheaper(later, choice)).stream()
+        .flatMap(later -> later.victims().stream()).map(PodInfo::nodeName)
+        .filter(node -> queues.outages().endOfSilence(node).isPresent()).distinct().sorted().toList();
+    return endOfWait(pod, nodes, queues.outages()::endOfSilence).map(until -> PreemptionRefusals.awayNodes(nodes, until)).orElse(null);
+  }
+
+  /** Returns whether the question of {@link #untilGangIsLost} arises. */
+  public boolean isAnyGangInDoubt() {
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    return queues.savesWork() && queues.outages().silentNodes().stream().flatMap(node -> Stream.ofNullable(snapshot.node(node)))
+        .flatMap(node -> node.pods().stream()).anyMatch(pod -> handle.podGroups().of(pod) != null);
+  }
+
+  private boolean isWorthAWait(Choice choice, PodInfo pod) {
+    if (!CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod)), choice.price().loss())) {
+      return false;
+    }
+    List<PodInfo> members = membersInPlaceOfVictims(choice);
+    return !members.isEmpty() && members.stream().noneMatch(member -> LongRunning.restartsAlways(member) || LongRunning.isSession(member));
+  }
+
+  private static List<PodInfo> membersInPlaceOfVictims(Choice choice) {
+    Set<String> cleared = choice.victims().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    return choice.placed().stream().filter(member -> cleared.contains(member.nodeName())).toList();
+  }
+
+  /** Returns when the first of these nodes is given up, or the pod's time is up. Without nodes, there is no wait. */
+  private Optional<Instant> endOfWait(PodInfo pod, List<String> nodes, Function<String, Optional<Instant>> ends) {
+    Instant deadline = allowance.deadlineOf(pod, handle.timers().now());
+    return nodes.stream().flatMap(node -> ends.apply(node).stream()).min(Comparator.naturalOrder())
+        .map(end -> Collections.min(List.of(end, deadline)));
+  }
+
+  /** Returns what the wait costs the running members of a broken gang. */
+  private EvictionHarm idleTimeOf(@Nullable PodGroupState gang) {
+    double gpus = gang == null || gang.hasMinimum() ? 0 : gang.placed().stream().mapToDouble(queues.gpus()::countOf).sum();
+    return new EvictionHarm(gpus * (double) WaitAllowance.IN_ALL.toSeconds(), 0, EvictionHarm.NONE.effect());
+  }
+
+  /** Must be called for each refusal that makes a job wait for nodes or for {@link CheaperVictims}. */
+  public void charge(List<PodInfo> members, Refusal wait) {
+    Instant now = handle.timers().now();
+    members.forEach(member -> allowance.waits(member, now, requireNonNull(wait.until())));
+  }
+}
