@@ -19,6 +19,8 @@ public final class AnnotationKeys {
   public static final String PREFERRED_PLACEMENT = "kai.scheduler/topology-preferred-placement";
   public static final String SKIP_POD_GROUPER = "kai.scheduler/skip-podgrouper";
   public static final String STALENESS_GRACE_PERIOD = "kai.scheduler/staleness-grace-period";
+  public static final String EXCLUSIVE_TOPOLOGY = "alpha.jobset.sigs.k8s.io/exclusive-topology";
+  public static final String EXCLUSIVE_BY_NODE_SELECTOR = "alpha.jobset.sigs.k8s.io/node-selector";
 
   // Queues and backfill
   public static final String GPU_FRACTION = "gpu-fraction";
@@ -47,6 +49,8 @@ public final class AnnotationKeys {
   // Objects that a simulation has made up
   public static final String INFERRED = "berth.io/inferred";
   public static final String CUSTOM_WORKLOAD = "berth.io/custom-workload";
+  /** Marks the pod of a simulated JobSet whose Job would replace it without failing. */
+  public static final String CUSTOM_REPLACED_ALONE = "berth.io/replaced-alone";
   public static final String CUSTOM_MINIMUM = "berth.io/minimum";
   public static final String CUSTOM_TOTAL_MINIMUM = "berth.io/total-minimum";
   public static final String CUSTOM_FIRST_GANG = "berth.io/first-gang";
@@ -55,6 +59,7 @@ public final class AnnotationKeys {
 
   private static final Set<String> ALL = Set.of(
       KAI_POD_GROUP, VOLCANO_POD_GROUP, VOLCANO_TASK, MIN_MEMBER, TOPOLOGY, REQUIRED_PLACEMENT, PREFERRED_PLACEMENT,
+      EXCLUSIVE_TOPOLOGY, EXCLUSIVE_BY_NODE_SELECTOR, CUSTOM_REPLACED_ALONE,
       SKIP_POD_GROUPER, STALENESS_GRACE_PERIOD, GPU_FRACTION, GPU_FRACTION_DEVICES, GPU_MEMORY, PREEMPTION_DELAY, SESSION,
       SAFE_TO_DISRUPT, DO_NOT_DISRUPT, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, SCALE_DOWN_DISABLED, MIRROR_POD,
       INDEX_FAILURE_COUNT, VPA_UPDATES, VPA_IN_PLACE_UPDATED, DESIRED_REPLICAS, REVISION, INFERRED, CUSTOM_WORKLOAD, CUSTOM_MINIMUM,

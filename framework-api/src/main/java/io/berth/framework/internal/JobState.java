@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param failedIndexes the indexes that get no further pod, such as {@code 1,3-5}; or the empty string
  * @param deadline when the Job's {@code activeDeadlineSeconds} are over, or {@link Instant#MAX}
  * @param awaitsTermination whether a deleted pod is judged by its final phase; otherwise it counts as failed, and is replaced at once
+ * @param failsWithNextLoss whether one more lost pod can fail the Job
  */
 public record JobState(boolean goesOn, int missing, int active, int succeeded, int failed, String failedIndexes, Instant deadline,
-    boolean awaitsTermination) {
+    boolean awaitsTermination, boolean failsWithNextLoss) {
   private static final Set<String> ENDS = Set.of("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet");
+  private static final int DEFAULT_BACKOFF_LIMIT = 6;
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
   /** Reads a Job. One that its controller has not started lacks no pod. Source: pkg/controller/job (manageJob), v1.38.0-rc.0. */
@@ -43,7 +45,16 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
     int present = orZero(status.getActive()) + (awaitsTermination ? orZero(status.getTerminating()) : 0);
     return new JobState(goesOn, goesOn && status.getStartTime() != null ? Math.max(0, wanted - present) : 0,
         orZero(status.getActive()), succeeded, orZero(status.getFailed()), failedIndexes,
-        suspended ? Instant.MAX : deadline(status, spec.getActiveDeadlineSeconds()), awaitsTermination);
+        suspended ? Instant.MAX : deadline(status, spec.getActiveDeadlineSeconds()), awaitsTermination,
+        failsWithNextLoss(spec, orZero(status.getFailed())));
+  }
+
+  private static boolean failsWithNextLoss(JobSpec spec, int failed) {
+    boolean byRule = spec.getPodFailurePolicy() != null
+        && spec.getPodFailurePolicy().getRules().stream().anyMatch(rule -> "FailJob".equals(rule.getAction()));
+    Integer perIndex = spec.getBackoffLimitPerIndex();
+    int limit = requireNonNullElse(spec.getBackoffLimit(), perIndex == null ? DEFAULT_BACKOFF_LIMIT : Integer.MAX_VALUE);
+    return byRule || failed >= limit || Objects.equals(perIndex, 0);
   }
 
   private static int orZero(@Nullable Integer count) {

@@ -15,7 +15,7 @@ import java.util.function.ToLongFunction;
  * minimum of their run, and terminating pods and victims do not. Valid during one task of the scheduler's thread; only Berth implements it.
  */
 public interface PodGroupState {
-  /** Returns the group's tree. */
+  /** Returns the group's tree. Berth may add subgroups for replicas and Ray clusters, and lower a minimum after a scale-down. */
   PodGroupInfo root();
 
   /** Returns the members without a node: the highest priority first, then the oldest. */
@@ -44,7 +44,10 @@ public interface PodGroupState {
     return hasMinimum() ? List.of(pod) : missingCore();
   }
 
-  /** Returns the bound members of those nodes of the tree that lack their minimum. Empty if a member has succeeded. */
+  /**
+   * Returns the bound members of those nodes of the tree that lack their minimum, other than because it was raised. Empty if a member has
+   * succeeded.
+   */
   List<PodInfo> stranded();
 
   /** Returns the placements that the root's required keys and the plugins allow in a trial, also those without room. */

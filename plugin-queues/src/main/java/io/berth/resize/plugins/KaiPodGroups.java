@@ -18,6 +18,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.framework.podgroup.internal.RayPods;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.formats.GroupObjects;
@@ -153,6 +154,9 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   @Override
   public Resolution resolve(PodInfo pod) {
     String group = GroupObjects.annotation(pod, KaiPodGroup.ANNOTATION);
+    if (!group.isEmpty() && RayPods.isSubmitter(pod)) { // the pod-grouper gives it no subgroup
+      return Resolution.NONE;
+    }
     return group.isEmpty() ? ofOwner(pod) : groups.resolve(pod, group, "annotation " + KaiPodGroup.ANNOTATION, leaves -> {
       PodGroupInfo leaf = leaves.get(pod.labels().getOrDefault(SUBGROUP, ""));
       if (leaf == null) {

@@ -10,7 +10,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -84,9 +84,11 @@ final class QueueVictimRules {
 
   @Nullable VictimGroup groupOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    PodGroupState gang = handle.podGroups().of(pod); // the scheduler's own rule knows subgroups
-    if (counted == null || !queues.ranks().mayBeGroup(counted, pod.namespace()) || (gang != null && !gang.root().children().isEmpty())) {
+    if (counted == null || !queues.ranks().mayBeGroup(counted, pod.namespace())) {
       return null;
+    }
+    if (handle.podGroups().of(pod) instanceof IndexedGroup gang && (!gang.root().children().isEmpty() || gang.restartsWhole())) {
+      return null; // the scheduler's own rule knows subgroups and JobSets
     }
     VictimGroup group = new RunningJobs(queues, handle).of(counted);
     return group.minimum() > 1 || group.leaders() > 0 ? group : null;

@@ -22,6 +22,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.framework.podgroup.internal.ReplicaSource;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -46,7 +47,11 @@ import org.jspecify.annotations.Nullable;
  * Places Volcano's PodGroups as gangs, by {@code minMember}, {@code minTaskMember}, {@code subGroupPolicy}, {@code minResources} and
  * {@code priorityClassName}. A group with a hard {@code networkTopology} stays pending. Volcano's queues are ignored, with a warning.
  */
-public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPodGroup> implements PreemptionExtensions, FailureSigner {
+public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPodGroup>
+    implements
+      PreemptionExtensions,
+      FailureSigner,
+      ReplicaSource {
   /** The plugin's name in a profile. */
   public static final String NAME = "VolcanoPodGroups";
 
@@ -111,6 +116,13 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
   public Resolution resolve(PodInfo pod) {
     return groups.resolve(pod, GroupObjects.annotation(pod, ANNOTATION), "annotation " + ANNOTATION,
         leaves -> requireNonNull(leaves.getOrDefault(taskOf(pod), leaves.get(OTHER_TASKS))));
+  }
+
+  /** @hidden not API */
+  @Override
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public Optional<Replica> replicaOf(PodInfo pod) {
+    return policyOf(pod).filter(policy -> policy.size() > 1).map(policy -> new Replica(policy.subgroupOf(pod), policy.size()));
   }
 
   private String taskOf(PodInfo pod) {

@@ -33,6 +33,9 @@ public final class GroupLosses {
   public static List<PodInfo> of(Handle handle, VictimGroup group, List<PodInfo> victims) {
     if (group.composite() && !victims.isEmpty() && handle.podGroups().of(victims.get(0)) instanceof IndexedGroup gang
         && gang.root().disruptionMode() == PodGroupInfo.DisruptionMode.CORE && group.name().equals(gang.nameOf(gang.root()))) {
+      if (gang.restartsWhole()) {
+        return group.members();
+      }
       Set<String> lost = victims.stream().map(PodInfo::uid).collect(Collectors.toCollection(HashSet::new));
       if (victims.stream().anyMatch(victim -> Groups.isBound(handle, victim))) { // a reserved member may yet fail to take its place
         addDependents(gang, gang.root(), gang.byLeaf(group.members().stream().filter(pod -> Groups.isBound(handle, pod)).toList()), lost);

@@ -10,6 +10,7 @@ import io.berth.framework.config.GoDurations;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
@@ -22,7 +23,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
@@ -33,7 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the gangs and subgroups, of any source, that have running members and lack their minimum. It counts them, warns of them, and
  * evicts the stranded members after a grace period, without asking the victim rules. The times are kept in memory.
- * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}.
+ * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. A gang that its owner has {@linkplain Scaling scaled}
+ * is not broken.
  *
  * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
  * the survivor is evicted, both replacements can start in another rack.
@@ -54,9 +58,13 @@ public final class BrokenGangs {
   private final IdleAllowance allowance = new IdleAllowance();
   private final Map<String, Duration> periodByProfile = new HashMap<>();
   private final Map<IndexedGroup, Outage> broken = new HashMap<>();
+  private final Map<String, GrownGang> grown = new TreeMap<>();
   private final Set<String> evicting = new HashSet<>();
   private @Nullable PodGroupIndex groups;
   private BiPredicate<IndexedGroup, Duration> awaitsNodes = (gang, overdue) -> false;
+
+  /** A gang whose minimum was raised above its running members, and their number. No object shows that it has not lost any. */
+  record GrownGang(String gang, int running) {}
 
   /** One gang's time below its minimum. */
   private static final class Outage {
@@ -96,12 +104,29 @@ public final class BrokenGangs {
   public void follow(PodGroupIndex index) {
     if (groups == null) {
       index.onMembersChanged(this::changed);
+      StoredState.of(handle).add("grownGangs", GrownGang.class, () -> List.copyOf(grown.values()), all -> all.forEach(this::restore));
     }
     groups = index;
     count.set(broken.size());
   }
 
+  private void restore(GrownGang stored) {
+    IndexedGroup gang = requireNonNull(groups).withId(stored.gang);
+    if (gang != null && gang.placed().size() >= stored.running) {
+      gang.scaling.restore();
+      changed(gang);
+    }
+  }
+
+  private void noteGrowth(IndexedGroup gang) {
+    GrownGang latest = gang.hasOutgrownItsMembers() ? new GrownGang(gang.id(), gang.root().count(gang::placedIn)) : null;
+    if (!Objects.equals(latest, latest == null ? grown.remove(gang.id()) : grown.put(gang.id(), latest))) {
+      StoredState.of(handle).changed();
+    }
+  }
+
   private void changed(IndexedGroup gang) {
+    noteGrowth(gang);
     List<PodInfo> pods = gang.stranded();
     Outage outage = broken.get(gang);
     Instant now = handle.timers().now();
@@ -192,7 +217,7 @@ public final class BrokenGangs {
       after(Duration.between(limit, waitedOut), () -> evictOverdue(gang));
       return;
     }
-    if (!handle.planning().isRunning() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))) {
+    if (!handle.planning().isRunning() || gang.scaling.isUndecided() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))) {
       after(RETRY, () -> evictOverdue(gang));
       return;
     }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +27,9 @@ final class GroupWakeUps {
   private final Timers timers;
   private final Executor executor;
   private final Runnable resolve;
+  private final Consumer<IndexedGroup> updateTree;
+  /** The earliest time at which a timer reviews each group's {@link Scaling}. */
+  private final Map<IndexedGroup, Instant> scalingReviews = new HashMap<>();
   private final Map<IndexedGroup, Change> changes = new LinkedHashMap<>();
   private final Set<IndexedGroup> withOldReasons = new LinkedHashSet<>();
   private final List<PodInfo> regrouped = new ArrayList<>();
@@ -48,10 +52,11 @@ final class GroupWakeUps {
     }
   }
 
-  GroupWakeUps(Timers timers, Executor executor, Runnable resolve) {
+  GroupWakeUps(Timers timers, Executor executor, Runnable resolve, Consumer<IndexedGroup> updateTree) {
     this.timers = timers;
     this.executor = executor;
     this.resolve = resolve;
+    this.updateTree = updateTree;
   }
 
   void activateBy(PodActivator queue) {
@@ -89,6 +94,7 @@ final class GroupWakeUps {
 
   private void run() {
     resolve.run();
+    List.copyOf(changes.keySet()).forEach(this::reviewScaling);
     posted = false;
     List<PodInfo> woken = new ArrayList<>(regrouped);
     Map<IndexedGroup, Change> changed = new LinkedHashMap<>(changes);
@@ -105,6 +111,23 @@ final class GroupWakeUps {
     });
     if (!woken.isEmpty()) {
       activator.activate(woken);
+    }
+  }
+
+  private void reviewScaling(IndexedGroup group) {
+    Instant now = timers.now();
+    boolean hadLowered = group.scaling.hasLowered();
+    Instant due = group.scaling.review(now);
+    if (hadLowered || group.scaling.hasLowered()) {
+      updateTree.accept(group);
+    }
+    if (due.isBefore(scalingReviews.getOrDefault(group, Instant.MAX))) {
+      scalingReviews.put(group, due);
+      timers.schedule(Duration.between(now, due), () -> executor.execute(() -> {
+        scalingReviews.remove(group, due);
+        changing(group);
+        post();
+      }));
     }
   }
 

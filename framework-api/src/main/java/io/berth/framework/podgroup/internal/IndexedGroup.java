@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Status;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.Placement;
@@ -40,6 +41,8 @@ public final class IndexedGroup implements PodGroupState {
 
   final String id;
   final PodGroupSource source;
+  final Scaling scaling = new Scaling(this);
+  final Subdivisions subdivisions = new Subdivisions();
   private final PodGroupIndex index;
   private final Map<String, Member> members = new LinkedHashMap<>();
   private final Map<String, Map<Member.Phase, Integer>> countsByLeaf = new HashMap<>();
@@ -48,6 +51,10 @@ public final class IndexedGroup implements PodGroupState {
   /** The UIDs of the controllers that have lost a member since the group was last whole. */
   private final Set<String> lostFrom = new HashSet<>();
   private final Runs runs;
+  /** The source's tree, and its nodes by label. */
+  private PodGroupInfo declared;
+  private final Map<String, PodGroupInfo> declaredNodes = new HashMap<>();
+  /** The declared tree with its {@link #subdivisions}, and with the minimums that {@link #scaling} has lowered. */
   private PodGroupInfo root;
   private @Nullable List<PodInfo> missingCore;
   private List<PodInfo> lastFit = List.of();
@@ -60,6 +67,7 @@ public final class IndexedGroup implements PodGroupState {
     this.index = index;
     this.id = id;
     this.source = source;
+    this.declared = root;
     this.root = root;
     this.runs = new Runs(index::succeededOf);
   }
@@ -84,8 +92,37 @@ public final class IndexedGroup implements PodGroupState {
     return root;
   }
 
-  /** Takes a version of the tree, and returns whether it differs. */
-  boolean setRoot(PodGroupInfo latest) {
+  /** Takes a version of the source's tree, and returns whether it differs. */
+  boolean declare(PodGroupInfo latest) {
+    boolean changed = !declared.equals(latest);
+    declared = latest;
+    if (changed) {
+      declaredNodes.clear();
+    }
+    return changed;
+  }
+
+  /** Returns the node of the source's tree that has this node's label, or {@code null}. */
+  @Nullable PodGroupInfo asDeclared(PodGroupInfo node) {
+    if (declaredNodes.isEmpty()) {
+      declared.tree().forEach(each -> declaredNodes.put(each.toString(), each));
+    }
+    return declaredNodes.get(node.toString());
+  }
+
+  /** Returns whether changes of the members may call for another tree. */
+  boolean mayNeedOtherTree() {
+    return subdivisions.isOutdated() || scaling.hasLowered();
+  }
+
+  /** Derives the tree anew, and returns whether it differs. */
+  boolean updateTree() {
+    boolean wasDerived = subdivisions.hasDivided();
+    PodGroupInfo divided = subdivisions.divide(declared);
+    if (wasDerived || subdivisions.hasDivided()) {
+      members.values().forEach(this::moveToItsLeaf);
+    }
+    PodGroupInfo latest = scaling.lower(divided);
     boolean changed = !root.equals(latest);
     root = latest;
     if (changed) {
@@ -95,14 +132,28 @@ public final class IndexedGroup implements PodGroupState {
     return changed;
   }
 
+  private void moveToItsLeaf(Member member) {
+    String leaf = subdivisions.leafOf(member.part);
+    if (!leaf.equals(member.leaf)) {
+      runs.remove(member);
+      tally(member, -1);
+      member.leaf = leaf;
+      runs.add(member);
+      tally(member, 1);
+    }
+  }
+
   void add(Member member) {
     members.put(member.pod.uid(), member);
+    subdivisions.tally(member.part, 1);
+    member.leaf = subdivisions.leafOf(member.part);
     runs.add(member);
     tally(member, 1);
   }
 
   void remove(Member member) {
     members.remove(member.pod.uid());
+    subdivisions.tally(member.part, -1);
     runs.remove(member);
     tally(member, -1);
   }
@@ -153,8 +204,13 @@ public final class IndexedGroup implements PodGroupState {
     return boundIn(leaf) + count(leaf, Member.Phase.ASSUMED);
   }
 
-  private int existingIn(PodGroupInfo leaf) {
+  int existingIn(PodGroupInfo leaf) {
     return placedIn(leaf) + count(leaf, Member.Phase.PENDING);
+  }
+
+  /** Returns the number of members that are pending or count towards the minimum. */
+  int size() {
+    return root.count(this::existingIn);
   }
 
   /** Returns the nodes of the tree from the root to the member's leaf; empty for other pods. */
@@ -249,7 +305,32 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   boolean hasBoundMinimum() {
-    return root.hasMinimum(this::boundIn);
+    return hasBoundMinimum(root);
+  }
+
+  boolean hasBoundMinimum(PodGroupInfo node) {
+    return node.hasMinimum(this::boundIn);
+  }
+
+  /** Returns whether the node lacks its minimum for another reason than {@link Scaling}. */
+  private boolean isShort(PodGroupInfo node) {
+    return !node.hasMinimum(this::placedIn) && !scaling.isIntact(node);
+  }
+
+  /** Returns whether the gang works as it did, although its minimum has been raised above its placed members. */
+  boolean hasOutgrownItsMembers() {
+    return !isIncomplete() && root.tree().anyMatch(node -> scaling.isIntact(node) && !node.hasMinimum(this::placedIn));
+  }
+
+  /** Returns whether the loss of this member would fail its Job, and so restart or end its whole JobSet. */
+  public boolean restartsWithout(PodInfo member) {
+    return root.putsCoreFirst() && JobSetPods.isMember(member) && !JobSetPods.isReplacedAloneInSimulation(member)
+        && !index.outlastsLoss(WatchedJobs.jobOf(member));
+  }
+
+  /** Returns whether the running members lose their work together, whatever minimum has let them start. */
+  public boolean restartsWhole() {
+    return members.values().stream().anyMatch(member -> member.isPlaced() && restartsWithout(member.pod));
   }
 
   boolean hasQuorum() {
@@ -262,10 +343,9 @@ public final class IndexedGroup implements PodGroupState {
     return root.hasMinimum(leaf -> existingIn(leaf) - lost.getOrDefault(leaf, List.of()).size());
   }
 
-  /** Returns whether the root, or a subgroup with running members, lacks its minimum, and no member has succeeded. */
+  /** Returns whether the root, or a subgroup with running members, lacks its minimum, and neither scaling nor a success explains that. */
   public boolean isIncomplete() {
-    return root.tree().anyMatch(
-        node -> !node.hasMinimum(this::placedIn) && (node.equals(root) || node.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0))
+    return root.tree().anyMatch(node -> isShort(node) && (node.equals(root) || node.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0))
         && !runs.anyHasSucceeded();
   }
 
@@ -291,7 +371,7 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns whether members run although the group lacks its minimum. */
   public boolean isBroken() {
-    return !hasMinimum() && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
+    return isShort(root) && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
   }
 
   /** Returns whether upstream's order needs a group cycle: several members are pending, or a failure must show in a group's status. */
@@ -310,7 +390,26 @@ public final class IndexedGroup implements PodGroupState {
   /** Returns why too few pods exist for the member to be placed, or {@code null} if there are enough. */
   public @Nullable String missingQuorum(PodInfo pod) {
     return pathOf(pod).stream().filter(node -> !node.hasMinimum(this::existingIn)).findFirst()
-        .map(node -> "waiting for " + root + " to meet its quorum: " + shortage(node) + stuckMembers()).orElse(null);
+        .map(node -> "waiting for " + root + " to meet its quorum: " + shortage(node) + causeOfShortage(pod)).orElse(null);
+  }
+
+  private String causeOfShortage(PodInfo pod) {
+    String stuck = stuckMembers();
+    return stuck.isEmpty() ? awaitedStart(pod) : stuck;
+  }
+
+  /** Returns an addition to a reason if a JobSet may create the missing pods only after this member has started, or the empty string. */
+  public String awaitedStart(PodInfo pod) {
+    List<PodGroupInfo> path = pathOf(pod);
+    if (path.isEmpty() || !JobSetPods.isMember(pod) || root.count(leaf -> count(leaf, Member.Phase.LEAVING)) > 0) {
+      return "";
+    }
+    if (JobSetPods.hasExclusiveTopology(pod) && !path.get(path.size() - 1).hasMinimum(this::existingIn)) {
+      return JobSetPods.EXCLUSIVE_NOTE;
+    }
+    boolean lacksOtherJobs =
+        path.size() > 1 ? path.get(1).hasMinimum(this::existingIn) : runs.controllers().size() < JobSetPods.jobsOf(pod);
+    return lacksOtherJobs ? JobSetPods.ORDER_NOTE : "";
   }
 
   /** Returns {@link StuckMembers#note}. */
@@ -452,7 +551,7 @@ public final class IndexedGroup implements PodGroupState {
 
   @Override
   public List<PodInfo> stranded() {
-    Set<PodGroupInfo> lacking = root.tree().filter(node -> !node.hasMinimum(this::placedIn)).collect(Collectors.toSet());
+    Set<PodGroupInfo> lacking = root.tree().filter(this::isShort).collect(Collectors.toSet());
     return lacking.isEmpty() || runs.anyHasSucceeded() || root.count(leaf -> count(leaf, Member.Phase.BOUND)) == 0
         ? List.of()
         : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));
@@ -496,7 +595,10 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   private void report(PodGroupInfo node, Status status) {
-    PluginExceptions.run(source.name(), "statusChanged", () -> source.statusChanged(node, status));
+    PodGroupInfo known = asDeclared(node);
+    if (known != null) {
+      PluginExceptions.run(source.name(), "statusChanged", () -> source.statusChanged(known, status));
+    }
   }
 
   /** Runs the action while the gate refuses all members for this reason. They stay gated until they are checked again. */

@@ -40,6 +40,11 @@ final class Member {
   @Nullable IndexedGroup group;
   /** The object of a group with a minimum of one. Its pods are scheduled by themselves, but all after the first are elastic. */
   @Nullable ObjectRef<?> looseGroup;
+  Subdivisions.Part part = Subdivisions.Part.NONE;
+  /** Whether the member has been in a group, or has waited for its {@link Arrivals}. */
+  boolean hasArrived;
+  /** The labels of the nodes that were {@linkplain Scaling intact} until the member began to leave. */
+  List<String> intactBefore = List.of();
   /** The label of the leaf, which outlives versions of the tree. */
   String leaf = "";
   /** The reason why the pod must wait although it has no group; empty if there is none. */
@@ -52,6 +57,10 @@ final class Member {
   /** Returns the name of the pod's Deployment, or the empty string. */
   String deployment() {
     return ReplicaNames.deploymentOf(pod.pod()).orElse("");
+  }
+
+  boolean countsAsBound() {
+    return phase == Phase.BOUND || phase == Phase.SUCCEEDED;
   }
 
   boolean isPlaced() {

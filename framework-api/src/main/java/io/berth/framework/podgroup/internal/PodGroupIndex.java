@@ -54,6 +54,7 @@ public final class PodGroupIndex implements PodGroups {
   private final NodeChanges nodeChanges;
   private final Timers timers;
   private final GroupWakeUps wakeUps;
+  private final Arrivals arrivals;
   private final Map<String, List<PodGroupSource>> sourcesByProfile = new HashMap<>();
   private final Set<String> unknownSources = new HashSet<>();
   private final Set<String> profilesWithPlacementPlugins = new HashSet<>();
@@ -64,6 +65,10 @@ public final class PodGroupIndex implements PodGroups {
   private final Set<Member> marked = new LinkedHashSet<>();
   private final Map<String, Set<Member>> byRun = new HashMap<>();
   private final Map<String, JobState> jobs = new HashMap<>();
+  /** The UIDs of the Jobs that would go on after the loss of a pod. */
+  private final Set<String> tolerantJobs = new HashSet<>();
+  /** The groups whose members have changed since their trees were derived. */
+  private final Set<IndexedGroup> touched = new LinkedHashSet<>();
   private final Map<ObjectRef<?>, Integer> placedByLooseGroup = new HashMap<>();
   private final Map<ObjectRef<?>, Integer> podsByLooseGroup = new HashMap<>();
   private BiConsumer<IndexedGroup, PodInfo> onMemberLost = (group, pod) -> {};
@@ -98,7 +103,8 @@ public final class PodGroupIndex implements PodGroups {
     this.assumedByUid = assumedByUid;
     this.nodeChanges = nodeChanges;
     this.timers = timers;
-    this.wakeUps = new GroupWakeUps(timers, executor, this::resolveMarked);
+    this.wakeUps = new GroupWakeUps(timers, executor, this::resolveMarked, this::updateTree);
+    this.arrivals = new Arrivals(timers, executor, this::mark);
   }
 
   /** Adds the sources of a profile. If it has plugins for placements, all its members go through the group cycle. */
@@ -141,8 +147,13 @@ public final class PodGroupIndex implements PodGroups {
     onMemberLost = onMemberLost.andThen(callback);
   }
 
-  /** Reports the state of a Job, or with {@code null} its deletion. Only its succeeded pods and failed indexes are read. */
+  /** Reports the state of a Job, or with {@code null} its deletion. */
   public void jobChanged(String uid, @Nullable JobState state) {
+    boolean isTolerant = state != null && !state.failsWithNextLoss();
+    if (isTolerant ? tolerantJobs.add(uid) : tolerantJobs.remove(uid)) {
+      byRun.getOrDefault(uid, Set.of()).stream().filter(member -> member.isPlaced() && JobSetPods.isMember(member.pod))
+          .forEach(member -> nodeChanges.changed(member.pod.nodeName())); // cached dry runs of preemption depend on groups
+    }
     JobState known = jobs.get(uid);
     JobState latest = state == null || (state.succeeded() == 0 && state.failedIndexes().isEmpty()) ? null : state;
     if ((known == null || latest == null)
@@ -158,6 +169,11 @@ public final class PodGroupIndex implements PodGroups {
     if (!affected.isEmpty()) {
       wakeUps.post();
     }
+  }
+
+  /** Returns whether the Job is known to go on after the loss of a pod. */
+  boolean outlastsLoss(String jobUid) {
+    return tolerantJobs.contains(jobUid);
   }
 
   int succeededOf(String controllerUid) {
@@ -272,6 +288,12 @@ public final class PodGroupIndex implements PodGroups {
     return groups.getOrDefault(group.id, group);
   }
 
+  /** Returns the group with this ID, or {@code null} if it has no members. */
+  @Nullable IndexedGroup withId(String id) {
+    resolveMarked();
+    return groups.get(id);
+  }
+
   /** Returns whether a source would still put a pod that is gone into a group. */
   public boolean isDeclared(PodInfo pod) {
     return !declaredFor(pod).isEmpty();
@@ -371,14 +393,28 @@ public final class PodGroupIndex implements PodGroups {
       marked.clear();
       batch.forEach(this::update);
     }
+    if (!touched.isEmpty()) {
+      List<IndexedGroup> outdated = touched.stream().filter(IndexedGroup::mayNeedOtherTree).toList();
+      touched.clear();
+      outdated.forEach(this::updateTree);
+    }
+  }
+
+  private void updateTree(IndexedGroup group) {
+    if (group.updateTree()) {
+      wakeUps.treeChanged(group);
+      group.placed().forEach(pod -> nodeChanges.changed(pod.nodeName()));
+    }
   }
 
   private void update(Member member) {
     IndexedGroup oldGroup = member.group;
     Member.Phase oldPhase = member.phase;
     List<String> oldAnswer = List.of(oldGroup == null ? "" : oldGroup.id, member.leaf, member.blocked);
+    List<PodGroupInfo> boundIn = oldGroup != null && member.countsAsBound() ? oldGroup.pathOf(member.pod) : List.of();
     if (oldGroup != null) {
       wakeUps.changing(oldGroup);
+      touched.add(oldGroup);
       oldGroup.remove(member);
       byRun.computeIfPresent(member.run, (run, all) -> all.remove(member) && all.isEmpty() ? null : all);
     }
@@ -401,6 +437,9 @@ public final class PodGroupIndex implements PodGroups {
         && (moved || oldPhase == Member.Phase.PENDING || oldPhase == Member.Phase.LEAVING)) {
       wakeUps.memberChanged(group);
     }
+    if (oldGroup != null) {
+      followScaling(member, oldGroup, boundIn, oldPhase, exists);
+    }
     if (oldGroup != null && member.phase == Member.Phase.LEAVING) {
       leaves(member, oldGroup, oldPhase == Member.Phase.BOUND, exists);
     }
@@ -409,6 +448,18 @@ public final class PodGroupIndex implements PodGroups {
     }
     if (member.links.isEmpty()) {
       byUid.remove(member.pod.uid());
+    }
+  }
+
+  /** Reports a change of a member, which has counted as bound on this path of the group's tree unless that is empty. */
+  private void followScaling(Member member, IndexedGroup group, List<PodGroupInfo> path, Member.Phase oldPhase, boolean exists) {
+    if (!path.isEmpty() && !(member.countsAsBound() && group.equals(member.group))) {
+      group.scaling.leaves(member, path, isVictim.test(member.pod));
+    } else if (oldPhase == Member.Phase.LEAVING && member.phase == Member.Phase.BOUND) {
+      group.scaling.spared(member);
+    }
+    if (!exists) {
+      group.scaling.gone(member, timers.now());
     }
   }
 
@@ -494,6 +545,9 @@ public final class PodGroupIndex implements PodGroups {
       sourcesOf(member.pod).forEach(source -> claims.put(source, ask(source, member.pod)));
     }
     claims.values().removeIf(PodGroupSource.Resolution.None.class::isInstance);
+    if (RayPods.isSubmitter(member.pod)) {
+      claims.values().removeIf(PodGroupIndex::countsTowardsMinimum);
+    }
     if (!claims.values().stream().allMatch(PodGroupIndex::constrainsNothing)) {
       claims.values().removeIf(PodGroupIndex::constrainsNothing);
     }
@@ -509,6 +563,11 @@ public final class PodGroupIndex implements PodGroups {
         member.blocked = blocked.reason().isEmpty() ? "plugin " + source.name() + " blocks the pod" : blocked.reason();
       }
     });
+  }
+
+  /** A RayJob's submitter that counted would make a needed worker look spare. */
+  private static boolean countsTowardsMinimum(PodGroupSource.Resolution claim) {
+    return claim instanceof PodGroupSource.Resolution.Member found && (found.leaf().minPods() > 0 || found.root().minPods() > 0);
   }
 
   /** With the gate WorkloadWithJob, the Job controller puts each Job into such a group, also one that is a gang in another format. */
@@ -527,17 +586,21 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   private void join(Member member, PodGroupSource source, PodGroupSource.Resolution.Member found) {
+    member.part = Subdivisions.Part.of(member.pod, found.leaf(), source);
+    if (!member.hasArrived && awaitsSiblings(member, idOf(source, found), found.root())) {
+      return;
+    }
+    member.hasArrived = true;
     IndexedGroup group = groups.computeIfAbsent(idOf(source, found), id -> new IndexedGroup(this, id, source, found.root()));
     wakeUps.changing(group);
-    if (group.setRoot(found.root())) {
-      wakeUps.treeChanged(group);
-      group.placed().forEach(pod -> nodeChanges.changed(pod.nodeName()));
+    touched.add(group);
+    if (group.declare(found.root())) {
+      updateTree(group);
     }
-    member.leaf = found.leaf().toString();
     OwnerReference controller = OwnerReferences.controllerOf(member.pod.pod());
     member.run = controller == null ? "" : requireNonNullElse(controller.getUid(), controller.getKind() + "/" + controller.getName());
     group.add(member);
-    if (found.leaf().children().isEmpty() && !group.pathOf(member.pod).isEmpty()) {
+    if (found.leaf().children().isEmpty() && group.asDeclared(found.leaf()) != null) {
       member.group = group;
       if (!WatchedJobs.jobOf(member.pod).isEmpty()) {
         byRun.computeIfAbsent(member.run, run -> new LinkedHashSet<>()).add(member);
@@ -548,5 +611,18 @@ public final class PodGroupIndex implements PodGroups {
     group.remove(member);
     groups.computeIfPresent(group.id, (id, known) -> known.isEmpty() ? null : known);
     member.blocked = "plugin " + source.name() + " failed: " + found.leaf() + " is not a leaf of " + found.root();
+  }
+
+  /** Blocks a new pod of a replica of unknown size, or of a further Ray cluster, while its {@link Arrivals} last. */
+  private boolean awaitsSiblings(Member member, String groupId, PodGroupInfo root) {
+    Subdivisions.Part part = member.part;
+    IndexedGroup group = groups.get(groupId);
+    String subgroup = group != null && group.subdivisions.hasOtherCluster(part) ? "cluster " + part.cluster()
+        : !part.replica().isEmpty() && part.size() == 0 ? "replica " + part.replica() : "";
+    if (subgroup.isEmpty() || !root.putsCoreFirst() || !arrivals.holds(member, groupId + " " + subgroup)) {
+      return false;
+    }
+    member.blocked = "waiting for a moment for further pods of " + subgroup;
+    return true;
   }
 }

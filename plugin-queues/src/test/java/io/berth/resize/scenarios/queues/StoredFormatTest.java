@@ -54,7 +54,7 @@ final class StoredFormatTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
-    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers"})
+    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -84,6 +84,7 @@ final class StoredFormatTest {
             "milliCpus": 1, "bytes": 1, "gpus": 1, "loss": {"gang": "s", "devices": {}, "firstGone": "TIME", "lastGone": "TIME",
               "pods": [{"spec": {"nodeName": "n"}, "metadata": {"name": "r", "namespace": "n", "uid": "r",
                 "ownerReferences": [{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "s", "uid": "s", "controller": true}]}}]}}],
+          "grownGangs": [{"gang": "g", "running": 3}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
             "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""
         .replace("TIME", time.now().minus(ofMinutes(60)).toString());

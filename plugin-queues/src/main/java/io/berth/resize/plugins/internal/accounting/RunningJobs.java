@@ -5,10 +5,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.internal.VictimUnit;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.RayPods;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
@@ -24,7 +26,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The placed pods of each PodGroup that are not leaving. A pod without a PodGroup is a job by itself. Valid for one decision. */
+/**
+ * The placed pods of each PodGroup that are not leaving. A pod without a PodGroup is a job by itself, and so is the submitter of
+ * a RayJob. Valid for one decision.
+ */
 public final class RunningJobs {
   private final SchedulerQueues queues;
   private final Handle handle;
@@ -45,8 +50,11 @@ public final class RunningJobs {
     if (known != null) {
       return known;
     }
+    if (RayPods.isSubmitter(queues.info(pod))) {
+      return VictimUnit.of(queues.info(pod)).group();
+    }
     List<PodInfo> pods = queues.accounting().members(pod).stream().filter(QueuePod::placed).map(queues::info)
-        .filter(member -> !member.terminating() && !handle.room().isVictim(member))
+        .filter(member -> !member.terminating() && !handle.room().isVictim(member) && !RayPods.isSubmitter(member))
         .sorted(Comparator.comparing(this::start).thenComparing(PodInfo::key)).toList();
     int min = queues.accounting().minMember(pod);
     Map<Boolean, List<PodInfo>> byLeader = pods.stream().collect(Collectors.partitioningBy(member -> queues.ranks().of(member).leader()));

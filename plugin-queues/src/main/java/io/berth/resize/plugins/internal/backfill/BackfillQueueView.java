@@ -206,6 +206,17 @@ public final class BackfillQueueView {
     return job != null && job.usesQueues() ? job.priority() : pod.priority();
   }
 
+  /** Returns a lost pod with labels for the queue and preemptibility that its owners give it. A JobSet deletes the Job between them. */
+  PodInfo withQueueLabels(PodInfo pod) {
+    Membership member = queues == null ? null : queues.job(pod).membership();
+    if (queues == null || member == null || member.queue().isEmpty() || !member.podGroup().isEmpty()) {
+      return pod;
+    }
+    return PodInfo.of(pod.pod().edit().editMetadata().addToLabels(queues.accounting().rules().queueLabel(), member.queue())
+        .addToLabels("kai.scheduler/preemptibility", member.preemptible() ? "preemptible" : "non-preemptible").endMetadata().build(),
+        handle.effectiveRequests());
+  }
+
   /** Returns the pods whose devices are free in a {@link #nodeView}, although they are not released yet. */
   List<PodInfo> endedPods() {
     return queues == null ? List.of() : queues.ended().all();

@@ -21,6 +21,7 @@ import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IdleAllowance;
 import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.framework.podgroup.internal.JobSetPods;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.Backfill;
@@ -49,6 +50,9 @@ import org.slf4j.event.Level;
  * running gang, before any other pod has a cycle, and grows if the peers crash too. It ends when the gang is whole again, has been evicted,
  * or gets no replacements. Its period counts from the end of the last pod and of its Job's backoff, within an {@link IdleAllowance}.
  *
+ * <p>A JobSet that restarts is whole only when as many pods run as before, whatever its minimum. For example, with {@code InOrder} its
+ * leader alone is the minimum. A worker crashes, all pods are deleted, and the new leader starts. The room of the workers is still held.
+ *
  * <p>A standby follows the losses too. A new leader adds those of the {@link StoredState}, and the members that are still terminating.
  */
 final class GangMemberHolds {
@@ -56,7 +60,6 @@ final class GangMemberHolds {
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   private static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
-  private static final String JOB_SET_LABEL = "jobset.sigs.k8s.io/jobset-name";
 
   private final Handle handle;
   private final BackfillQueueView queues;
@@ -71,9 +74,13 @@ final class GangMemberHolds {
   private final Set<String> withReplicas = new HashSet<>();
   private boolean leading;
 
-  /** The lost members of one gang, and when the first and the last of them are gone. */
+  /**
+   * The lost members of one gang, and when the first and the last of them are gone.
+   *
+   * @param restarting the number of pods that ran when their JobSet began to restart, or 0 for any other loss
+   */
   private record Loss(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone,
-      Predicate<PodInfo> olderEquals) {}
+      Predicate<PodInfo> olderEquals, long restarting) {}
 
   /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
   GangMemberHolds(Handle handle, BackfillQueueView queues, Duration period, Predicate<PodInfo> isServed) {
@@ -111,10 +118,13 @@ final class GangMemberHolds {
   private void lost(IndexedGroup gang, PodInfo pod) {
     Loss earlier = losses.get(gang.id());
     boolean isHeld = earlier != null && earlier.entry.isVacating(pod);
-    if (isHeld || (gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete()))) {
+    boolean restarts = (earlier != null && earlier.restarting > 0) || restartsJobSet(gang, pod);
+    if (isHeld || (!restarts && gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete()))) {
       return;
     }
-    List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(pod)).toList();
+    List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(queues.withQueueLabels(pod)))
+        .toList();
+    long restarting = earlier != null && earlier.restarting > 0 ? earlier.restarting : restartingIn(gang, lost);
     HeldRoom holds = HeldRoom.of(handle);
     Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
     holds.devicesOf(List.of(pod))
@@ -123,8 +133,23 @@ final class GangMemberHolds {
     Instant now = handle.timers().now();
     Instant gone = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
     hold(earlier == null
-        ? new Loss(gang, lost, entry, gone, gone, queues.olderEqualsOf(gang.stranded()))
-        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals));
+        ? new Loss(gang, lost, entry, gone, gone, olderEqualsOf(gang, lost), restarting)
+        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals,
+            restarting));
+  }
+
+  private static boolean restartsJobSet(IndexedGroup gang, PodInfo lost) {
+    return gang.restartsWithout(lost) && restartsItsGroup(lost);
+  }
+
+  /** Returns {@link Loss#restarting}. */
+  private static long restartingIn(IndexedGroup gang, List<PodInfo> lost) {
+    return lost.stream().filter(pod -> restartsJobSet(gang, pod)).findFirst().map(JobSetPods::attemptOf)
+        .map(attempt -> lost.size() + gang.placed().stream().filter(pod -> JobSetPods.attemptOf(pod) == attempt).count()).orElse(0L);
+  }
+
+  private Predicate<PodInfo> olderEqualsOf(IndexedGroup gang, List<PodInfo> lost) {
+    return queues.olderEqualsOf(gang.stranded().isEmpty() ? lost : gang.stranded());
   }
 
   private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
@@ -171,7 +196,7 @@ final class GangMemberHolds {
         Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
         Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
         hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone,
-            queues.olderEqualsOf(gang.stranded().isEmpty() ? lost : gang.stranded())));
+            olderEqualsOf(gang, lost), restartingIn(gang, lost)));
         Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
       }
     }
@@ -274,6 +299,9 @@ final class GangMemberHolds {
     if (gang.wasEvicted() || loss.gang.wasEvicted()) {
       return "the gang was evicted";
     }
+    if (loss.restarting > 0 && JobSetPods.countInLatestAttempt(gang.placed()) < loss.restarting) {
+      return null;
+    }
     boolean hasSurvivors = !gang.stranded().isEmpty();
     if (!gang.isIncomplete() || (!hasSurvivors && gang.hasMinimum())) {
       return "the gang no longer lacks a member";
@@ -292,7 +320,7 @@ final class GangMemberHolds {
       return failed || Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getContainerStatuses().stream())
           .anyMatch(container -> container.getRestartCount() != null && container.getRestartCount() > 0);
     }
-    return failed && pod.labels().containsKey(JOB_SET_LABEL);
+    return failed && JobSetPods.isMember(pod);
   }
 
   /**

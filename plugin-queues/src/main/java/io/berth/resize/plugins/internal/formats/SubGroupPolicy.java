@@ -64,6 +64,11 @@ public record SubGroupPolicy(String name, Selector selector, List<String> keys, 
     return (int) Math.min(Integer.MAX_VALUE, (long) size * needed);
   }
 
+  /** Returns the name of a selected pod's subgroup. */
+  public String subgroupOf(PodInfo pod) {
+    return keys.stream().map(key -> "/" + pod.labels().getOrDefault(key, "")).reduce(name, String::concat);
+  }
+
   /** Returns whether the entry applies to the pod. Without a selector, it applies to the pods that have all its keys. */
   public boolean selects(PodInfo pod) {
     return selector.isEverything() ? !keys.isEmpty() && pod.labels().keySet().containsAll(keys) : selector.matches(pod.labels());

@@ -237,8 +237,10 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (wait.stage() != PodWait.Stage.PRE_ENQUEUE || !wait.isHeldBy(PodGroupSource.GANG_SCHEDULING)) {
       return "";
     }
-    boolean lacksPods = handle.podGroups().of(wait.pod()) instanceof IndexedGroup gang && gang.missingQuorum(wait.pod()) != null;
-    return (lacksPods ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_BLOCKED).text();
+    if (handle.podGroups().of(wait.pod()) instanceof IndexedGroup gang && gang.missingQuorum(wait.pod()) != null) {
+      return (gang.awaitedStart(wait.pod()).isEmpty() ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_AWAITS_ITS_START).text();
+    }
+    return WaitMessage.GANG_BLOCKED.text();
   }
 
   @Override

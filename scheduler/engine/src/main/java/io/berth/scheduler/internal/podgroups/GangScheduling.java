@@ -109,7 +109,9 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
   public @Nullable VictimGroup groupOf(PodInfo pod) {
     IndexedGroup group = index.of(pod);
     PodGroupInfo unit = group == null ? null : unitOf(group, pod);
-    return group == null || unit == null ? null : victimGroup(group, unit, unit.disruptionMode() == PodGroupInfo.DisruptionMode.ALL);
+    return group == null || unit == null
+        ? null
+        : victimGroup(group, unit, unit.disruptionMode() == PodGroupInfo.DisruptionMode.ALL || group.restartsWhole());
   }
 
   private static @Nullable PodGroupInfo unitOf(IndexedGroup group, PodInfo pod) {

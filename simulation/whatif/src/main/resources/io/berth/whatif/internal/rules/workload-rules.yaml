@@ -169,7 +169,8 @@ rules:
             ?'berth.io/preferred-topology-key': given[?'kai.scheduler/topology-preferred-placement']}}}])))
     - &jobset-loss |
       item.job.template.spec.?backoffLimit.or(item.job.template.spec.?backoffLimitPerIndex).orValue(6) > 0
-        && !item.job.template.spec.?podFailurePolicy.rules.orValue([]).exists(rule, rule.action == 'FailJob') ? {}
+        && !item.job.template.spec.?podFailurePolicy.rules.orValue([]).exists(rule, rule.action == 'FailJob')
+        ? {'metadata': {'annotations': {'berth.io/replaced-alone': 'true'}}}
         : {'metadata': {'annotations': {'berth.io/loss-not-simulated': 'has lost a pod, and only that pod is replaced, but a real JobSet '
           + (vars.set.?failurePolicy.hasValue() ? 'restarts all its Jobs or fails, as its failurePolicy says' : 'without a failurePolicy fails')}}}
     # The first jobs are those that wait for no other. KAI's minimum counts replicated jobs; that of the other formats counts all pods.

@@ -1,0 +1,27 @@
+package io.berth.framework.podgroup.internal;
+
+import io.berth.framework.model.PodInfo;
+
+/** The labels that KubeRay gives its pods. Source: ray-operator/controllers/ray/utils/constant.go, KubeRay v1.8.0. */
+public final class RayPods {
+  private RayPods() {}
+
+  /** Returns the name of the pod's RayCluster, or the empty string. */
+  static String clusterOf(PodInfo pod) {
+    return pod.labels().getOrDefault("ray.io/cluster", "");
+  }
+
+  /** Returns the name of the pod's replica if that has several hosts, or else the empty string. */
+  static String replicaOf(PodInfo pod) {
+    return pod.labels().getOrDefault("ray.io/worker-group-replica-name", "");
+  }
+
+  static boolean isHead(PodInfo pod) {
+    return "head".equals(pod.labels().get("ray.io/node-type"));
+  }
+
+  /** Returns whether the pod submits a RayJob. It names the job's PodGroup, but is created only when the cluster runs. */
+  public static boolean isSubmitter(PodInfo pod) {
+    return "RayJob".equals(pod.labels().get("ray.io/originated-from-crd")) && clusterOf(pod).isEmpty();
+  }
+}
