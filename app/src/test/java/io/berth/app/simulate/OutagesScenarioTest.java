@@ -134,11 +134,21 @@ class OutagesScenarioTest {
     assertThat(play(story).minutes("preempted", "guest")).containsExactly(22);
   }
 
-  @Test
-  void aServerDoesNotWait() throws IOException {
-    GpuStory story = besideIdleNodes(Outage.CORDON, 1).step("20m", "cordon: n1").at("20m5s", deployment("web", "research", 8));
+  @ParameterizedTest
+  @CsvSource({"UNREACHABLE, 21", "CORDON, 20"})
+  void aServerWaitsUnlessTheNodeIsCordoned(Outage outage, int start) throws IOException {
+    GpuStory story = outage.of("n1", "20m", "21m", besideIdleNodes(outage, 1)).at("20m5s", deployment("web", "research", 8));
 
-    assertThat(play(story).starts("web")).containsExactly(20);
+    assertThat(play(story).starts("web")).containsExactly(start);
+  }
+
+  @Tag("slow")
+  @Test
+  void aReplicaThatATaintEvictsDoesNotWaitForItsNode() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.TAINT, 1).at("1m", deployment("web", "research", 8).priority("inference"))
+        .step("20m", "patch: node/n1, with: {spec: {taints: [{key: fault, effect: NoExecute}]}}");
+
+    assertThat(play(story).minutes("preempted", "guest")).containsExactly(20);
   }
 
   @Tag("slow")

@@ -12,6 +12,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
+import io.berth.resize.plugins.internal.accounting.ExpectedRooms.Scope;
 import io.berth.resize.plugins.internal.accounting.MemberPlaces;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
@@ -30,8 +31,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * With {@code leastLostWork}, a job waits before a costly eviction if an expected node would have room for it. Every job expects the nodes
- * that are {@linkplain NodeOutages away}. With {@code newNodeHold}, a new job also expects those that are starting. Servers and sessions do
- * not wait, since people wait for them. Each wait counts against the job's {@link WaitAllowance}.
+ * that are {@linkplain NodeOutages away}. With {@code newNodeHold}, a new job also expects those that are starting. Each wait counts against
+ * the job's {@link WaitAllowance}.
+ *
+ * <p>People wait for servers and sessions. So these expect no node that is starting or cordoned, which usually takes minutes, and the
+ * replacement of a replica does not wait at all.
  *
  * <p>For example, a job could evict a borrower that has run for hours, while the driver of an idle node restarts. It waits for that node.
  */
@@ -67,7 +71,10 @@ public final class NodeWaits {
       return null;
     }
     Optional<Instant> forStartingNodes = deadlineForStartingNodes(pod);
-    List<String> nodes = expectedNodesFor(choice, handle.podGroups().of(pod), rooms, forStartingNodes.isPresent());
+    boolean isAwaitedByPeople =
+        membersInPlaceOfVictims(choice).stream().anyMatch(member -> LongRunning.restartsAlways(member) || LongRunning.isSession(member));
+    Scope scope = isAwaitedByPeople ? Scope.UNCORDONED : forStartingNodes.isPresent() ? Scope.AWAY_AND_STARTING : Scope.AWAY;
+    List<String> nodes = expectedNodesFor(choice, handle.podGroups().of(pod), rooms, scope);
     Function<String, Optional<Instant>> ends = node -> queues.outages().endOf(node).or(() -> forStartingNodes);
     boolean isAnyAway = nodes.stream().anyMatch(node -> queues.outages().endOf(node).isPresent());
     return endOfWait(pod, nodes, ends)
@@ -75,14 +82,14 @@ public final class NodeWaits {
   }
 
   /** The members that need no victims keep their places if they can. Otherwise the gang may fit in another way, or in another domain. */
-  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms rooms, boolean withStartingNodes) {
+  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms rooms, Scope scope) {
     List<PodInfo> members = membersInPlaceOfVictims(choice);
     Snapshot snapshot = handle.planning().currentSnapshot();
     PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
     NodeInfo anchor = requireNonNull(snapshot.node(largest.nodeName()));
-    List<String> nodes = rooms.promiseTo(withoutNodes(members), new MemberPlaces(queues, gang, anchor), snapshot, withStartingNodes);
+    List<String> nodes = rooms.promiseTo(withoutNodes(members), new MemberPlaces(queues, gang, anchor), snapshot, scope);
     return !nodes.isEmpty() || gang == null || choice.placed().size() == 1 ? nodes
-        : rooms.promiseBesideOpenNodes(withoutNodes(choice.placed()), gang, anchor, snapshot);
+        : rooms.promiseBesideOpenNodes(withoutNodes(choice.placed()), gang, anchor, snapshot, scope);
   }
 
   private static List<PodInfo> withoutNodes(List<PodInfo> pods) {
@@ -116,7 +123,7 @@ public final class NodeWaits {
       return false;
     }
     List<PodInfo> members = membersInPlaceOfVictims(choice);
-    return !members.isEmpty() && members.stream().noneMatch(member -> LongRunning.restartsAlways(member) || LongRunning.isSession(member));
+    return !members.isEmpty() && members.stream().map(member -> member.withNodeName("")).noneMatch(queues.vacancies()::isReplacement);
   }
 
   private static List<PodInfo> membersInPlaceOfVictims(Choice choice) {
