@@ -272,4 +272,16 @@ class OutagesScenarioTest {
     assertThat(outcome.starts("gang")).containsExactly(21, 21);
     assertThat(outcome.minutes("preempted", "guest")).isEmpty();
   }
+
+  @Tag("slow")
+  @Test
+  void allRequestsOutlastAnOutageOfAllNodes() throws IOException {
+    GpuStory story = withSharedVictim(Outage.UNREACHABLE);
+    Outage.UNREACHABLE.of("n0", "20m10s", "21m20s", Outage.UNREACHABLE.of("n1", "20m10s", "21m30s", story));
+
+    GpuOutcome outcome = play(story);
+
+    assertThat(outcome.minutes("roomAbandoned", "llm")).isEmpty();
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
 }

@@ -11,7 +11,6 @@ import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -26,16 +25,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes of one request that cannot take their winners just now, whichever pods leave. Such a node is <em>away</em>: it is cordoned or
- * not ready, or its devices are missing. It is <em>lost</em> once it has been away for a minute, or at once if it is not
- * {@linkplain #isWorthAWait worth a wait}. Each absence counts against the winners' {@link WaitAllowance}.
+ * not ready, or its devices are missing. It is <em>lost</em> once the winners' {@link WaitAllowance} for it is spent, or at once if it is
+ * not {@linkplain #isWorthAWait worth a wait}.
  *
  * <p>For example, a GPU driver restarts while the victim is stopping, and publishes no devices for eight seconds. The winner keeps its
  * room, and no second victim is chosen.
  */
 public final class AwayNodes {
-  /** How long a node may be away. It covers the restart of a driver, a device plugin or a kubelet. */
-  public static final Duration TIME_TO_RETURN = Duration.ofMinutes(1);
-
   /** A member is tried without its siblings, so an affinity to one of them says nothing about the node. */
   private static final Set<RejectionKind> NOT_ABOUT_THE_NODE =
       Set.of(RejectionKind.QUEUE, RejectionKind.PRECEDENCE, RejectionKind.PLAN, RejectionKind.POD_AFFINITY);
@@ -45,6 +41,7 @@ public final class AwayNodes {
   private final RoomTracker room;
   private final OpenReservation reservation;
   private final Handle handle;
+  private final WaitAllowance allowance;
   private final Set<OpenReservation.Slot> changed = new LinkedHashSet<>();
   private final Map<OpenReservation.Slot, Absence> away = new LinkedHashMap<>();
 
@@ -55,6 +52,7 @@ public final class AwayNodes {
     this.room = room;
     this.reservation = reservation;
     this.handle = handle;
+    this.allowance = WaitAllowance.of(handle);
   }
 
   /** Returns the pod's status on the node that it names, if that were empty. Devices in use, on any node, would make it look unsuitable. */
@@ -139,7 +137,7 @@ public final class AwayNodes {
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
     Instant lostAt = known != null ? known.lostAt
-        : Collections.min(List.of(now.plus(TIME_TO_RETURN), WaitAllowance.of(handle).deadlineOf(slot.pod(), now)));
+        : Collections.min(List.of(now.plus(allowance.forOneNode()), allowance.deadlineOf(slot.pod(), now)));
     boolean isLost = !isWorthAWait(slot, snapshot.node(slot.placement.node()));
     away.put(slot, new Absence(slot, isLost ? now : lostAt, status.message()));
     if (away.size() == 1) { // a further absence ends no sooner, unless it ends the request
@@ -150,7 +148,7 @@ public final class AwayNodes {
   /** The winners wait until the first node is lost, and not at all if none is away. */
   private void chargeWinners(Instant now) {
     Instant until = first().map(Absence::lostAt).orElse(now);
-    reservation.waitingWinners().forEach(winner -> WaitAllowance.of(handle).waits(winner, now, until));
+    reservation.waitingWinners().forEach(winner -> allowance.waits(winner, now, until));
   }
 
   /**

@@ -23,6 +23,7 @@ public final class WaitAllowance {
   private final Handle handle;
   private final Map<String, Wait> byUid = new HashMap<>();
   private int sizeAfterSweep;
+  private Duration forOneNode = Duration.ofMinutes(1);
 
   /** A pod's latest wait, and the sum of those before it. */
   private record Wait(Duration earlier, Instant since, Instant until) {
@@ -38,6 +39,16 @@ public final class WaitAllowance {
   /** Returns the one instance of the handle's scheduler. */
   public static WaitAllowance of(Handle handle) {
     return handle.shared(WaitAllowance.class, () -> new WaitAllowance(handle));
+  }
+
+  /** Lets a request or a turn spend all of the time on one node, as a job does that has yet to evict. Call it while plugins are created. */
+  public void allowAllForOneNode() {
+    forOneNode = IN_ALL;
+  }
+
+  /** Returns how long a request or a turn keeps a node that is away. */
+  public Duration forOneNode() {
+    return forOneNode;
   }
 
   /** Returns when the pod's time is up if it waits from now on. */

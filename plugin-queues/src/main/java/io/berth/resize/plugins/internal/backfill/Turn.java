@@ -13,6 +13,7 @@ import io.berth.framework.disruption.internal.AwayNodes;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.WaitAllowance;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.nodes.NodeStates;
@@ -339,7 +340,7 @@ final class Turn {
   /** Returns whether the hold stays as it is, because one of its nodes is {@linkplain AwayNodes away} and may return. */
   private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
     boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
-    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(AwayNodes.TIME_TO_RETURN));
+    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(WaitAllowance.of(handle).forOneNode()));
     return nodeLostAt != null && now.isBefore(nodeLostAt);
   }
 

@@ -147,7 +147,10 @@ public final class Reclaims {
     failedVictims.values().removeIf(pod -> queues.counted(pod) == null);
   }
 
-  /** Gives up, newest first, the reclaims that have evicted no pod and no longer fit the share of their queue. */
+  /**
+   * Gives up, newest first, the reclaims that have evicted no pod and no longer fit the share of their queue. One whose node is
+   * away stays, since the shares grow again when that returns.
+   */
   void releaseOverShare() {
     List<Progress> open = new ArrayList<>(byWinner.values());
     Collections.reverse(open);
@@ -155,7 +158,8 @@ public final class Reclaims {
       QueueShare share = shared.shares.byName().get(progress.reclaim.queue());
       QueuePod counted = queues.counted(progress.reclaim.pod());
       RoomRequest request = progress.reservation.request();
-      if (request.victims().isEmpty() && !request.isResumed() && share != null && counted != null && !counted.placed()) {
+      boolean isAway = queues.savesWork() && queues.outages().endOf(progress.reclaim.node()).isPresent();
+      if (request.victims().isEmpty() && !request.isResumed() && !isAway && share != null && counted != null && !counted.placed()) {
         QueueAmounts demand = queues.planned().demandBesideWinners(counted, progress.reclaim.node());
         if (exceedsShare(share, demand, true, demand) && !isSurchargeCovered(share, request.placements(), true, true)) {
           progress.reservation.abandon("queue " + share.name() + " would exceed its fair share");

@@ -11,6 +11,7 @@ import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.internal.FurtherLosses;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.disruption.internal.WaitAllowance;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.PodAges;
@@ -118,6 +119,7 @@ public final class SharedFairShare implements QueueListener {
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
+      WaitAllowance.of(handle).allowAllForOneNode();
       FurtherLosses.follow(handle);
       NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
     }
