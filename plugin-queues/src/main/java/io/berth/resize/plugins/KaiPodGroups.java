@@ -69,6 +69,8 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   private final GrouperWaits grouperWaits;
   private final String gracePeriod;
   private final boolean waitForPodGrouper;
+  private @Nullable KaiPodGroup lastChecked;
+  private List<String> lastProblems = List.of();
 
   /** The part that KAI's pod-grouper plays for a pod that names no PodGroup. */
   private enum Grouping {
@@ -197,13 +199,24 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     PodJob job = queues.job(pod);
     NodePools pools = NodePools.of(queues.accounting());
     if (group != null) {
-      IgnoredSettings.ofKai(group, pod, job, pools).forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
+      Stream.concat(problemsOfSpec(group).stream(), IgnoredSettings.ofKai(group, pod, job, pools))
+          .forEach(problem -> warnings.warn(ObjectRef.of(KaiPodGroup.KIND, group), problem));
     } else if (!namesGroup(pod) && queues.knowsOwners(job) && !awaitsPodGrouper(pod, job)) {
       OwnerRef owner = job.topOwner();
       Stream.concat(lackOfGroup(pod, job).stream(), IgnoredSettings.ofKai(pod, job, pools))
           .forEach(problem -> warnings.warn(owner == null ? GroupWarnings.subjectOf(pod) : ref(owner), problem));
     }
     return Status.SUCCESS;
+  }
+
+  /** Remembers the last answer, since each member would read all subgroups again. */
+  @SuppressWarnings("ReferenceEquality") // each version is another object
+  private List<String> problemsOfSpec(KaiPodGroup group) {
+    if (group != lastChecked) {
+      lastChecked = group;
+      lastProblems = IgnoredSettings.ofSpec(group).toList();
+    }
+    return lastProblems;
   }
 
   /** Returns the warning for a pod that goes on without the PodGroup that KAI would have given it. */

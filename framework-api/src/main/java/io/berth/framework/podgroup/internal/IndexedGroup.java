@@ -3,6 +3,7 @@ package io.berth.framework.podgroup.internal;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
@@ -12,10 +13,8 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.resource.ResourceName;
-import io.berth.framework.resource.Resources;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -23,11 +22,12 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,17 +35,19 @@ import org.jspecify.annotations.Nullable;
 
 /** One pod group with its members, counted by leaf. Owned by the scheduler's thread. */
 public final class IndexedGroup implements PodGroupState {
-  private static final Comparator<Resources> LEAST_FIRST = Comparator.comparingLong(IndexedGroup::otherResources)
-      .thenComparingLong(requests -> requests.get(ResourceName.CPU)).thenComparingLong(requests -> requests.get(ResourceName.MEMORY));
-  private static final Comparator<PodInfo> SMALLEST_FIRST = Comparator.comparing(pod -> pod.resources().onNode(), LEAST_FIRST);
-
   final String id;
   final PodGroupSource source;
   final Scaling scaling = new Scaling(this);
   final Subdivisions subdivisions = new Subdivisions();
+  final MissingCore core = new MissingCore(this);
   private final PodGroupIndex index;
   private final Map<String, Member> members = new LinkedHashMap<>();
   private final Map<String, Map<Member.Phase, Integer>> countsByLeaf = new HashMap<>();
+  private final Map<Member.Phase, Integer> countsByPhase = new EnumMap<>(Member.Phase.class);
+  /** The members that are terminating or are victims, the first to be overdue first. */
+  private final NavigableSet<Member> leaving =
+      new TreeSet<>(Comparator.comparing((Member member) -> member.overdueAt).thenComparing(member -> member.pod, Member.ORDER)
+          .thenComparing(member -> member.pod.uid()));
   private final Map<String, List<PodGroupInfo>> paths = new HashMap<>();
   private final Set<String> reportedBound = new HashSet<>();
   /** The UIDs of the controllers that have lost a member since the group was last whole. */
@@ -56,12 +58,16 @@ public final class IndexedGroup implements PodGroupState {
   private final Map<String, PodGroupInfo> declaredNodes = new HashMap<>();
   /** The declared tree with its {@link #subdivisions}, and with the minimums that {@link #scaling} has lowered. */
   private PodGroupInfo root;
-  private @Nullable List<PodInfo> missingCore;
+  private @Nullable Counts counts;
+  private @Nullable List<PodInfo> pending;
   private List<PodInfo> lastFit = List.of();
 
   /** The reason with which the gate refuses all members just now, or {@code null}. */
   @Nullable String hold;
   boolean evicted;
+
+  /** The members of each node that are bound, placed or exist. Each includes the succeeded ones, which are given by leaf. */
+  private record Counts(TreeCounts bound, TreeCounts placed, TreeCounts existing, Map<String, Integer> succeeded) {}
 
   IndexedGroup(PodGroupIndex index, String id, PodGroupSource source, PodGroupInfo root) {
     this.index = index;
@@ -127,7 +133,8 @@ public final class IndexedGroup implements PodGroupState {
     root = latest;
     if (changed) {
       paths.clear();
-      missingCore = null;
+      counts = null;
+      core.forget();
     }
     return changed;
   }
@@ -140,6 +147,7 @@ public final class IndexedGroup implements PodGroupState {
       member.leaf = leaf;
       runs.add(member);
       tally(member, 1);
+      core.forget();
     }
   }
 
@@ -149,6 +157,14 @@ public final class IndexedGroup implements PodGroupState {
     member.leaf = subdivisions.leafOf(member.part);
     runs.add(member);
     tally(member, 1);
+    core.add(member);
+    if (runs.mayHaveSucceeded()) { // a further member may change whose success counts
+      core.forget();
+    }
+    if (member.phase == Member.Phase.LEAVING) {
+      member.overdueAt = LeavingPods.overdueAt(member.pod);
+      leaving.add(member);
+    }
   }
 
   void remove(Member member) {
@@ -156,34 +172,49 @@ public final class IndexedGroup implements PodGroupState {
     subdivisions.tally(member.part, -1);
     runs.remove(member);
     tally(member, -1);
+    core.remove(member);
+    leaving.remove(member);
   }
 
   private void tally(Member member, int difference) {
     countsByLeaf.computeIfAbsent(member.leaf, leaf -> new EnumMap<>(Member.Phase.class)).merge(member.phase, difference, Integer::sum);
-    missingCore = null;
+    countsByPhase.merge(member.phase, difference, Integer::sum);
+    pending = null;
+    if (counts != null) {
+      counts.bound.add(member.leaf, member.phase == Member.Phase.BOUND ? difference : 0);
+      counts.placed.add(member.leaf, member.isPlaced() ? difference : 0);
+      counts.existing.add(member.leaf, member.isPlaced() || member.phase == Member.Phase.PENDING ? difference : 0);
+    }
+  }
+
+  private Counts counts() {
+    if (counts == null || !counts.succeeded.equals(runs.succeededByLeaf())) {
+      counts = new Counts(new TreeCounts(root, this::boundIn), new TreeCounts(root, this::placedIn), new TreeCounts(root, this::existingIn),
+          runs.succeededByLeaf());
+    }
+    return counts;
   }
 
   /** Must be called when a controller reports another number of succeeded pods. */
   void recount() {
     runs.recount();
-    missingCore = null;
-  }
-
-  /** Keeps the core unless the member should leave or enter it. Otherwise opening the gates of a large gang would sort it for each member. */
-  void gateChanged(Member member) {
-    if (missingCore == null || missingCore.size() == root.count(leaf -> count(leaf, Member.Phase.PENDING))) {
-      return;
-    }
-    boolean isInCore = missingCore.stream().anyMatch(pod -> pod.uid().equals(member.pod.uid()));
-    boolean mayEnter = !member.gated && !isInCore
-        && missingCore.stream().anyMatch(pod -> isGated(pod) || SMALLEST_FIRST.compare(member.pod, pod) < 0);
-    if (mayEnter || (member.gated && isInCore) || missingCore.isEmpty()) { // an empty core leaves those of subgroups open
-      missingCore = null;
-    }
+    core.forget();
   }
 
   boolean isEmpty() {
     return members.isEmpty();
+  }
+
+  Member member(PodInfo pod) {
+    return requireNonNull(members.get(pod.uid()));
+  }
+
+  boolean isGated(PodInfo pod) {
+    return member(pod).gated;
+  }
+
+  int count(Member.Phase phase) {
+    return countsByPhase.getOrDefault(phase, 0);
   }
 
   private int count(PodGroupInfo leaf, Member.Phase phase) {
@@ -192,7 +223,7 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns the number of a leaf's members that have succeeded, and count for the present run. */
   public int succeededIn(PodGroupInfo leaf) {
-    return runs.succeededIn(leaf.toString());
+    return runs.succeededByLeaf().getOrDefault(leaf.toString(), 0);
   }
 
   private int boundIn(PodGroupInfo leaf) {
@@ -210,7 +241,7 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns the number of members that are pending or count towards the minimum. */
   int size() {
-    return root.count(this::existingIn);
+    return counts().existing.count(root);
   }
 
   /** Returns the nodes of the tree from the root to the member's leaf; empty for other pods. */
@@ -242,7 +273,10 @@ public final class IndexedGroup implements PodGroupState {
 
   @Override
   public List<PodInfo> pending() {
-    return pods(member -> member.phase == Member.Phase.PENDING);
+    if (pending == null) {
+      pending = pods(member -> member.phase == Member.Phase.PENDING);
+    }
+    return pending;
   }
 
   @Override
@@ -256,7 +290,11 @@ public final class IndexedGroup implements PodGroupState {
 
   @Override
   public boolean hasMinimum() {
-    return root.hasMinimum(this::placedIn);
+    return hasMinimum(root);
+  }
+
+  private boolean hasMinimum(PodGroupInfo node) {
+    return counts().placed.hasMinimum(node);
   }
 
   @Override
@@ -283,7 +321,7 @@ public final class IndexedGroup implements PodGroupState {
       Member own = requireNonNull(members.get(pod.uid()));
       return pods(member -> member.phase == Member.Phase.PENDING && member.run.equals(own.run));
     }
-    return pathOf(pod).stream().filter(node -> !node.hasMinimum(this::placedIn)).findFirst()
+    return pathOf(pod).stream().filter(node -> !hasMinimum(node)).findFirst()
         .map(lacking -> pods(member -> member.phase == Member.Phase.PENDING && pathOf(member.pod).contains(lacking))).orElse(List.of(pod));
   }
 
@@ -309,17 +347,18 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   boolean hasBoundMinimum(PodGroupInfo node) {
-    return node.hasMinimum(this::boundIn);
+    return counts().bound.hasMinimum(node);
   }
 
   /** Returns whether the node lacks its minimum for another reason than {@link Scaling}. */
   private boolean isShort(PodGroupInfo node) {
-    return !node.hasMinimum(this::placedIn) && !scaling.isIntact(node);
+    return !hasMinimum(node) && !scaling.isIntact(node);
   }
 
   /** Returns whether the gang works as it did, although its minimum has been raised above its placed members. */
   boolean hasOutgrownItsMembers() {
-    return !isIncomplete() && root.tree().anyMatch(node -> scaling.isIntact(node) && !node.hasMinimum(this::placedIn));
+    return count(Member.Phase.BOUND) > 0 && !isIncomplete()
+        && root.tree().anyMatch(node -> scaling.isIntact(node) && !hasMinimum(node));
   }
 
   /** Returns whether the loss of this member would fail its Job, and so restart or end its whole JobSet. */
@@ -334,7 +373,11 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   boolean hasQuorum() {
-    return root.hasMinimum(this::existingIn);
+    return hasQuorum(root);
+  }
+
+  boolean hasQuorum(PodGroupInfo node) {
+    return counts().existing.hasMinimum(node);
   }
 
   /** Returns whether enough members would exist without some of the placed and pending ones. */
@@ -358,6 +401,10 @@ public final class IndexedGroup implements PodGroupState {
     lostFrom.add(member.run);
   }
 
+  boolean hasController(String uid) {
+    return runs.controllers().contains(uid) || lostFrom.contains(uid);
+  }
+
   /** Returns the UIDs of the controllers that may bring members, in their natural order. */
   public List<String> controllers() {
     return Stream.concat(runs.controllers().stream(), lostFrom.stream()).distinct().sorted().toList();
@@ -365,19 +412,23 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns the members that are terminating or are victims. */
   public List<PodInfo> leaving() {
-    boolean any = root.count(leaf -> count(leaf, Member.Phase.LEAVING)) > 0; // asked for each member that lacks its quorum
-    return any ? pods(member -> member.phase == Member.Phase.LEAVING) : List.of();
+    return leaving.stream().map(member -> member.pod).sorted(Member.ORDER).toList();
+  }
+
+  /** Returns the members that should have gone by now, the latest last. */
+  List<PodInfo> overdue(Instant now) {
+    return leaving.stream().takeWhile(member -> !member.overdueAt.isAfter(now)).map(member -> member.pod).toList();
   }
 
   /** Returns whether members run although the group lacks its minimum. */
   public boolean isBroken() {
-    return isShort(root) && root.count(leaf -> count(leaf, Member.Phase.BOUND)) > 0;
+    return isShort(root) && count(Member.Phase.BOUND) > 0;
   }
 
   /** Returns whether upstream's order needs a group cycle: several members are pending, or a failure must show in a group's status. */
   boolean sharesCycle(PodInfo pod) {
-    return !root.putsCoreFirst() && (root.count(leaf -> count(leaf, Member.Phase.PENDING)) > 1
-        || !pathOf(pod).stream().allMatch(node -> node.hasMinimum(this::placedIn)));
+    return !root.putsCoreFirst() && (count(Member.Phase.PENDING) > 1
+        || !pathOf(pod).stream().allMatch(node -> hasMinimum(node)));
   }
 
   /** Returns whether the pending member completes each minimum above it by itself, and may go to any node. */
@@ -389,7 +440,7 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns why too few pods exist for the member to be placed, or {@code null} if there are enough. */
   public @Nullable String missingQuorum(PodInfo pod) {
-    return pathOf(pod).stream().filter(node -> !node.hasMinimum(this::existingIn)).findFirst()
+    return pathOf(pod).stream().filter(node -> !hasQuorum(node)).findFirst()
         .map(node -> "waiting for " + root + " to meet its quorum: " + shortage(node) + causeOfShortage(pod)).orElse(null);
   }
 
@@ -401,14 +452,14 @@ public final class IndexedGroup implements PodGroupState {
   /** Returns an addition to a reason if a JobSet may create the missing pods only after this member has started, or the empty string. */
   public String awaitedStart(PodInfo pod) {
     List<PodGroupInfo> path = pathOf(pod);
-    if (path.isEmpty() || !JobSetPods.isMember(pod) || root.count(leaf -> count(leaf, Member.Phase.LEAVING)) > 0) {
+    if (path.isEmpty() || !JobSetPods.isMember(pod) || count(Member.Phase.LEAVING) > 0) {
       return "";
     }
-    if (JobSetPods.hasExclusiveTopology(pod) && !path.get(path.size() - 1).hasMinimum(this::existingIn)) {
+    if (JobSetPods.hasExclusiveTopology(pod) && !hasQuorum(path.get(path.size() - 1))) {
       return JobSetPods.EXCLUSIVE_NOTE;
     }
     boolean lacksOtherJobs =
-        path.size() > 1 ? path.get(1).hasMinimum(this::existingIn) : runs.controllers().size() < JobSetPods.jobsOf(pod);
+        path.size() > 1 ? hasQuorum(path.get(1)) : runs.controllers().size() < JobSetPods.jobsOf(pod);
     return lacksOtherJobs ? JobSetPods.ORDER_NOTE : "";
   }
 
@@ -423,18 +474,35 @@ public final class IndexedGroup implements PodGroupState {
       return node.children().size() + " of " + node.minChildren() + " child groups " + (node.children().size() == 1 ? "exists" : "exist")
           + where;
     }
-    int pods = node.count(this::existingIn);
+    int pods = counts().existing.count(node);
     return pods < node.minPods()
         ? pods + " of " + node.minPods() + " members " + (pods == 1 ? "exists" : "exist") + where
-        : shortage(node.children().stream().filter(child -> !child.hasMinimum(this::existingIn)).findFirst().orElseThrow());
+        : shortage(counts().existing.firstIncompleteChild(node));
   }
 
   @Override
   public List<PodInfo> missingCore() {
-    if (missingCore == null) {
-      missingCore = missingCoreIn(SMALLEST_FIRST);
-    }
-    return missingCore;
+    return core.pods();
+  }
+
+  /** Returns an object that stays the same while the {@link #missingCore} has the same members, and none of them changes its needs. */
+  public Object coreIdentity() {
+    return core.choice();
+  }
+
+  /** Returns a value that stays equal while the same holds for all pending members. */
+  public Object pendingIdentity() {
+    return List.of(core.choice(), count(Member.Phase.PENDING));
+  }
+
+  /** Returns whether the member is in the {@link #missingCore}. */
+  public boolean isInCore(PodInfo pod) {
+    return core.choice().members.contains(member(pod));
+  }
+
+  /** Returns the size of the {@link #missingCore}, without building the list. */
+  public int coreSize() {
+    return core.choice().members.size();
   }
 
   /**
@@ -444,25 +512,8 @@ public final class IndexedGroup implements PodGroupState {
   public static List<PodInfo> missingCorePreferring(PodGroupState gang, Predicate<PodInfo> preferred) {
     List<PodInfo> smallest = gang.missingCore();
     return gang instanceof IndexedGroup group && !smallest.stream().allMatch(preferred)
-        ? group.missingCoreIn(Comparator.comparing((PodInfo pod) -> !preferred.test(pod)).thenComparing(SMALLEST_FIRST))
+        ? group.core.completing(group.root, preferred)
         : smallest;
-  }
-
-  private List<PodInfo> missingCoreIn(Comparator<PodInfo> order) {
-    List<PodInfo> core = new ArrayList<>();
-    if (!hasMinimum() && hasQuorum()) {
-      complete(root, candidatesIn(order), new HashMap<>(), core);
-    }
-    return Collections.unmodifiableList(core); // a new object even if it is empty, since callers see changes of the group by its identity
-  }
-
-  /** Returns the pending members by their leaves. Those that a plugin blocks come last, since no room would let them start. */
-  private Map<PodGroupInfo, List<PodInfo>> candidatesIn(Comparator<PodInfo> order) {
-    return byLeaf(pending().stream().sorted(Comparator.comparing(this::isGated).thenComparing(order)).toList());
-  }
-
-  private boolean isGated(PodInfo pod) {
-    return requireNonNull(members.get(pod.uid())).gated;
   }
 
   @Override
@@ -470,58 +521,8 @@ public final class IndexedGroup implements PodGroupState {
     if (!hasMinimum()) {
       return missingCore();
     }
-    PodGroupInfo lacking = pathOf(pod).stream().filter(node -> !node.hasMinimum(this::placedIn)).findFirst().orElse(null);
-    if (lacking == null) {
-      return List.of(pod);
-    }
-    List<PodInfo> needed = new ArrayList<>();
-    if (lacking.hasMinimum(this::existingIn)) {
-      complete(lacking, candidatesIn(SMALLEST_FIRST), new HashMap<>(), needed);
-    }
-    return needed;
-  }
-
-  private void complete(PodGroupInfo node, Map<PodGroupInfo, List<PodInfo>> pending, Map<PodGroupInfo, Integer> taken, List<PodInfo> core) {
-    ToIntFunction<PodGroupInfo> pods = leaf -> placedIn(leaf) + taken.getOrDefault(leaf, 0);
-    long missing = node.minChildren() - node.children().stream().filter(child -> child.hasMinimum(pods)).count();
-    List<PodGroupInfo> candidates =
-        node.children().stream().filter(child -> !child.hasMinimum(pods) && child.hasMinimum(this::existingIn)).toList();
-    smallest(candidates, missing, pending).forEach(child -> complete(child, pending, taken, core));
-    int lacking = node.minPods() - node.count(pods);
-    for (boolean gated : List.of(false, true)) {
-      for (PodGroupInfo leaf : node.tree().toList()) {
-        List<PodInfo> waiting = pending.getOrDefault(leaf, List.of());
-        for (int i = taken.getOrDefault(leaf, 0); lacking > 0 && i < waiting.size() && isGated(waiting.get(i)) == gated; i++, lacking--) {
-          core.add(waiting.get(i));
-          taken.put(leaf, i + 1);
-        }
-      }
-    }
-  }
-
-  /** Returns so many of the subgroups. Those that a gate blocks come last, and otherwise those whose missing members request the most. */
-  private List<PodGroupInfo> smallest(List<PodGroupInfo> subgroups, long count, Map<PodGroupInfo, List<PodInfo>> pending) {
-    if (count <= 0 || count >= subgroups.size()) {
-      return count <= 0 ? List.of() : subgroups;
-    }
-    Map<PodGroupInfo, Resources> needs = new HashMap<>();
-    Set<PodGroupInfo> blocked = new HashSet<>();
-    for (PodGroupInfo subgroup : subgroups) {
-      List<PodInfo> core = new ArrayList<>();
-      complete(subgroup, pending, new HashMap<>(), core);
-      needs.put(subgroup, core.stream().map(pod -> pod.resources().onNode()).reduce(Resources.EMPTY, Resources::plus));
-      if (core.stream().anyMatch(this::isGated)) {
-        blocked.add(subgroup);
-      }
-    }
-    Comparator<PodGroupInfo> blockedLast = Comparator.comparing(blocked::contains);
-    return subgroups.stream().sorted(blockedLast.thenComparing(subgroup -> needs.getOrDefault(subgroup, Resources.EMPTY), LEAST_FIRST))
-        .limit(count).toList();
-  }
-
-  private static long otherResources(Resources requests) {
-    return requests.names().stream().filter(name -> !name.equals(ResourceName.CPU) && !name.equals(ResourceName.MEMORY))
-        .mapToLong(requests::get).sum();
+    return pathOf(pod).stream().filter(node -> !hasMinimum(node)).findFirst().map(lacking -> core.completing(lacking, any -> true))
+        .orElse(List.of(pod));
   }
 
   @Override
@@ -551,8 +552,8 @@ public final class IndexedGroup implements PodGroupState {
 
   @Override
   public List<PodInfo> stranded() {
-    Set<PodGroupInfo> lacking = root.tree().filter(this::isShort).collect(Collectors.toSet());
-    return lacking.isEmpty() || runs.anyHasSucceeded() || root.count(leaf -> count(leaf, Member.Phase.BOUND)) == 0
+    Set<PodGroupInfo> lacking = count(Member.Phase.BOUND) == 0 ? Set.of() : root.tree().filter(this::isShort).collect(Collectors.toSet());
+    return lacking.isEmpty() || runs.anyHasSucceeded()
         ? List.of()
         : pods(member -> member.phase == Member.Phase.BOUND && pathOf(member.pod).stream().anyMatch(lacking::contains));
   }
@@ -576,7 +577,7 @@ public final class IndexedGroup implements PodGroupState {
   public void failed(Status status, List<PodInfo> fitted) {
     lastFit = fitted;
     boolean runs = hasBoundMinimum();
-    root.tree().filter(node -> !runs || !node.hasMinimum(this::boundIn)).forEach(node -> report(node, status));
+    root.tree().filter(node -> !runs || !hasBoundMinimum(node)).forEach(node -> report(node, status));
   }
 
   /** Passes a change to the source, with the nodes of the tree whose minimum is bound for the first time. */
@@ -589,7 +590,7 @@ public final class IndexedGroup implements PodGroupState {
     PluginExceptions.run(source.name(), "membersChanged", () -> source.membersChanged(this));
     if (hasBoundMinimum()) {
       lastFit = List.of();
-      root.tree().filter(node -> node.hasMinimum(this::boundIn) && reportedBound.add(node.toString()))
+      root.tree().filter(node -> hasBoundMinimum(node) && reportedBound.add(node.toString()))
           .forEach(node -> report(node, Status.SUCCESS));
     }
   }

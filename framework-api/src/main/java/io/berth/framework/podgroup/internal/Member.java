@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,8 @@ final class Member {
   boolean gated;
   /** Whether the member has begun to leave, and its group lacked a minimum without it. */
   boolean missed;
+  /** When a leaving member should have gone. */
+  Instant overdueAt = Instant.MAX;
   List<Link> links = List.of();
   @Nullable IndexedGroup group;
   /** The object of a group with a minimum of one. Its pods are scheduled by themselves, but all after the first are elastic. */

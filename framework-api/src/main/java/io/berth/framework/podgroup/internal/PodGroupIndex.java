@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -65,6 +67,7 @@ public final class PodGroupIndex implements PodGroups {
   private final Set<Member> marked = new LinkedHashSet<>();
   private final Map<String, Set<Member>> byRun = new HashMap<>();
   private final Map<String, JobState> jobs = new HashMap<>();
+  private final SortedMap<String, String> failedIndexesByJob = new TreeMap<>();
   /** The UIDs of the Jobs that would go on after the loss of a pod. */
   private final Set<String> tolerantJobs = new HashSet<>();
   /** The groups whose members have changed since their trees were derived. */
@@ -165,6 +168,7 @@ public final class PodGroupIndex implements PodGroups {
         byRun.getOrDefault(uid, Set.of()).stream().map(member -> member.group).filter(Objects::nonNull).distinct().toList();
     affected.forEach(wakeUps::memberChanged);
     jobs.compute(uid, (key, before) -> latest);
+    failedIndexesByJob.compute(uid, (key, before) -> latest == null || latest.failedIndexes().isEmpty() ? null : latest.failedIndexes());
     affected.forEach(IndexedGroup::recount);
     if (!affected.isEmpty()) {
       wakeUps.post();
@@ -182,7 +186,7 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   String stuckMembersOf(IndexedGroup group) {
-    return StuckMembers.note(group, timers.now(), jobs::get);
+    return StuckMembers.note(group, timers.now(), failedIndexesByJob);
   }
 
   /** Returns the object that stands for the pod's group, also if that is invalid; the pod's controller if it is missing; or {@code null}. */
@@ -220,7 +224,7 @@ public final class PodGroupIndex implements PodGroups {
     if (member != null && member.gated != gated) {
       member.gated = gated;
       if (member.group != null) {
-        member.group.gateChanged(member);
+        member.group.core.gateChanged(member);
       }
     }
   }

@@ -31,6 +31,8 @@ final class Runs {
   private final Map<String, Run> runs = new LinkedHashMap<>();
   private final ToIntFunction<String> reported;
   private @Nullable Map<String, Integer> counted;
+  /** False until a success is seen, so that most groups never count. */
+  private boolean mayHaveSucceeded;
   /** Numbers the changes that this scheduler has seen. For earlier ones, only the times in the pods tell the order. */
   private long changes;
 
@@ -78,6 +80,7 @@ final class Runs {
     Run run = tally(member, 1);
     Pod pod = member.pod.pod();
     run.leaf = member.leaf;
+    mayHaveSucceeded |= member.phase == Member.Phase.SUCCEEDED || reported.applyAsInt(run.uid) > 0;
     if (member.phase == Member.Phase.SUCCEEDED) {
       run.setSucceeded(member.pod.key(), member.leaf);
       if (!run.uid.isEmpty() && !requireNonNullElse(pod.getSpec().getRestartPolicy(), "Always").equals("Always")) {
@@ -138,6 +141,7 @@ final class Runs {
   }
 
   void recount() {
+    mayHaveSucceeded = true;
     counted = null;
   }
 
@@ -145,18 +149,25 @@ final class Runs {
     return runs.values().stream().filter(run -> run.living > 0).toList();
   }
 
-  /** Returns the succeeded members of a leaf that count for the oldest run with unbound members, or else for any that has not ended. */
-  int succeededIn(String leaf) {
+  boolean mayHaveSucceeded() {
+    return mayHaveSucceeded;
+  }
+
+  /** Returns, by leaf, the succeeded members that count for the oldest run with unbound members, or else for any that has not ended. */
+  Map<String, Integer> succeededByLeaf() {
+    if (!mayHaveSucceeded) {
+      return Map.of();
+    }
     if (counted == null) {
       List<Run> living = living();
       counted = countFor(living.stream().filter(run -> run.unbound > 0).findFirst().map(List::of).orElse(living));
     }
-    return counted.getOrDefault(leaf, 0);
+    return counted;
   }
 
   /** Returns whether a succeeded member counts for any run that has not ended. */
   boolean anyHasSucceeded() {
-    return countFor(living()).values().stream().anyMatch(count -> count > 0);
+    return mayHaveSucceeded && countFor(living()).values().stream().anyMatch(count -> count > 0);
   }
 
   private Map<String, Integer> countFor(List<Run> current) {

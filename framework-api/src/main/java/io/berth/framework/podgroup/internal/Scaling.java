@@ -100,7 +100,7 @@ final class Scaling {
 
   /** Follows the group's changes, and returns when it must be called again at the latest, or {@link Instant#MAX}. */
   Instant review(Instant now) {
-    if (group.root().count(group::placedIn) == 0) { // the next start needs the whole declared minimum
+    if (group.count(Member.Phase.BOUND) + group.count(Member.Phase.ASSUMED) == 0) { // the next start needs the whole declared minimum
       intact.clear();
       lowered.clear();
       deletions = null;

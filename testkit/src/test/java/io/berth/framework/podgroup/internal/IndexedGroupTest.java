@@ -45,6 +45,22 @@ class IndexedGroupTest {
   }
 
   @Test
+  void theCoreIsChosenAgainOnlyIfAChangeCouldAlterIt() {
+    handle.pods(launcher(), worker("w1").cpu("2"), worker("w2").cpu("2"));
+    var group = (IndexedGroup) groupOf(launcher());
+    Object first = group.coreIdentity();
+
+    handle.pods(worker("w3").cpu("2"));
+    assertThat(((IndexedGroup) groupOf(launcher())).coreIdentity()).as("after a spare").isSameAs(first);
+    handle.objects(ResourceKind.PODS).update(worker("w1").cpu("2").phase("Pending").obj());
+    assertThat(((IndexedGroup) groupOf(launcher())).coreIdentity()).as("after a new status").isSameAs(first);
+    assertThat(group.missingCore()).anyMatch(pod -> pod.pod().getStatus() != null && "Pending".equals(pod.pod().getStatus().getPhase()));
+
+    handle.pods(worker("w4").cpu("1"));
+    assertThat(groupOf(launcher()).missingCore()).extracting(PodInfo::name).containsExactlyInAnyOrder("launcher", "w1", "w4");
+  }
+
+  @Test
   void thereIsNoCoreWhileASubgroupLacksPods() {
     handle.pods(worker("w1"), worker("w2"), worker("w3"));
 

@@ -34,6 +34,10 @@ public final class PlacedPods {
   }
 
   /** Files the pod anew. */
+  boolean contains(String key) {
+    return places.containsKey(key);
+  }
+
   void podChanged(String key) {
     QueuePod pod = accounting.pod(key);
     PodJob job = pod == null || !pod.placed() ? null : accounting.job(pod);

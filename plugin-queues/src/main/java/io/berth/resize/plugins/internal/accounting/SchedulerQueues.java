@@ -86,6 +86,9 @@ public final class SchedulerQueues implements QueueListener {
   private final QueuePublisher publisher;
   private final List<QueueListener> subscribers = new ArrayList<>();
   private long version;
+  private String lastChangedPod = "";
+  /** The version that the change of that pod has made, or -1 if the pod had or has a node. */
+  private long versionOfPendingChange = -1;
   private boolean savesWork;
 
   private SchedulerQueues(Handle handle) {
@@ -372,6 +375,11 @@ public final class SchedulerQueues implements QueueListener {
     return version;
   }
 
+  /** Returns whether the one change since this version was of this pod, which was and is without a node. */
+  public boolean hasOnlyPendingPodChanged(long since, PodInfo pod) {
+    return version == since + 1 && version == versionOfPendingChange && pod.key().equals(lastChangedPod);
+  }
+
   void outdateAnswers() {
     version++;
   }
@@ -496,6 +504,9 @@ public final class SchedulerQueues implements QueueListener {
   @Override
   public void podChanged(String pod) {
     version++;
+    QueuePod counted = accounting.pod(pod);
+    lastChangedPod = pod;
+    versionOfPendingChange = counted != null && !counted.placed() && !placed.contains(pod) ? version : -1;
     planned.podChanged(pod);
     jobRoom.podChanged(pod);
     vacancies.podChanged(pod);
@@ -503,7 +514,6 @@ public final class SchedulerQueues implements QueueListener {
     placed.podChanged(pod);
     pending.podChanged(pod);
     dependents.podChanged(pod);
-    QueuePod counted = accounting.pod(pod);
     if (counted != null && counted.placed()) { // it is charged anew when one of its resources begins or ceases to count as a GPU
       nodes.nodeChanged(counted.node());
     }

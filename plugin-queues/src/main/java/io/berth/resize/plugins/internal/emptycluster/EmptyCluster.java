@@ -43,7 +43,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -71,7 +70,7 @@ public final class EmptyCluster {
   private final ShortcutCheck check;
   private final Map<Question, Verdict> answers = new HashMap<>();
   /** By the identity of a gang's core, which each of its members asks about. */
-  private final IdentityHashMap<List<PodInfo>, Verdict> ofCores = new IdentityHashMap<>();
+  private final Map<Object, Verdict> ofCores = new HashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
   private @Nullable Lister<ResourceClaim> claims;
   private @Nullable SchedulerQueues queues;
@@ -189,15 +188,15 @@ public final class EmptyCluster {
 
   /** Returns the verdict on the missing core of the pod's gang, or on the pod if there is no such core. */
   public Verdict ofJob(PodInfo member) {
-    PodGroupState gang = GangLookup.gangOf(handle.podGroups(), member);
-    if (gang == null || gang.missingCore().isEmpty() || !member.nodeName().isEmpty()) {
+    if (!(GangLookup.gangOf(handle.podGroups(), member) instanceof IndexedGroup gang) || gang.coreSize() == 0
+        || !member.nodeName().isEmpty()) {
       return ofPod(member);
     }
     dropExpired();
-    Verdict verdict = ofCores.get(gang.missingCore());
+    Verdict verdict = ofCores.get(gang.pendingIdentity());
     if (verdict == null && EnginePlanning.canBeginTrial(handle)) {
       verdict = ofGang(gang);
-      ofCores.put(gang.missingCore(), verdict);
+      ofCores.put(gang.pendingIdentity(), verdict);
       if (verdict instanceof Verdict.Hopeless) {
         check.run(() -> checkFitsNowhere(gang.pending(), gang));
       }

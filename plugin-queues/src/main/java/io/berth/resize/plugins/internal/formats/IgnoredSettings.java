@@ -91,16 +91,16 @@ public final class IgnoredSettings {
     return unknown(group.getSpec(), SCHEDULER_PLUGINS_FIELDS);
   }
 
-  /** Returns the problems of a PodGroup and of one of its pods. The annotations of the owners are the pod-grouper's matter. */
+  /** Returns the problems of a PodGroup's metadata and of one of its pods. The owners' annotations are the pod-grouper's matter. */
   public static Stream<String> ofKai(KaiPodGroup group, PodInfo pod, PodJob job, NodePools pools) {
     Map<String, String> labels = requireNonNullElse(group.getMetadata().getLabels(), Map.of());
     Stream<String> annotations = Stream.of(group.getMetadata(), pod.pod().getMetadata())
         .flatMap(meta -> Stream.ofNullable(meta.getAnnotations())).flatMap(all -> all.keySet().stream());
-    return Stream.of(ofSpec(group), unreadLabels(Stream.concat(labels.keySet().stream(), pod.labels().keySet().stream())),
+    return Stream.of(unreadLabels(Stream.concat(labels.keySet().stream(), pod.labels().keySet().stream())),
         misspelt(annotations), otherPool(labels, job, pools), otherPool(pod.labels(), job, pools)).flatMap(problems -> problems);
   }
 
-  private static Stream<String> ofSpec(KaiPodGroup group) {
+  public static Stream<String> ofSpec(KaiPodGroup group) {
     Map<String, String> spec = group.otherSettings();
     Stream<Map<?, ?>> constraints = Stream.concat(Stream.ofNullable(group.getSpec().topologyConstraint()),
         Stream.ofNullable(group.getSpec().subGroups()).flatMap(List::stream).map(sub -> GroupObjects.object(sub, "topologyConstraint")));

@@ -27,9 +27,11 @@ import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,7 +62,7 @@ public final class Gangs {
   private @Nullable Answer last;
   private @Nullable CoreInputs lastInputs;
 
-  private record CoreInputs(List<PodInfo> core, @Nullable Object inputs) {}
+  private record CoreInputs(Object core, @Nullable Object inputs) {}
 
   /** The GPUs that a pod is charged may depend on the node that it names. */
   private record PodOnNode(String uid, String node) {}
@@ -68,8 +70,13 @@ public final class Gangs {
   /** The standing of a pod's job. It holds as long as the group has this core. */
   private record Standing(List<PodInfo> core, QuotaStanding standing) {}
 
-  /** The check of the chosen members. It holds as long as the group has this core. */
-  private record Answer(List<PodInfo> core, List<PodInfo> chosen, @Nullable Hold hold, QueueAmounts demand) {}
+  /**
+   * The check of the chosen members. It holds as long as the group has a core of this identity.
+   *
+   * @param chosen their keys
+   * @param mayPreferSpares whether a preemptible spare could take the place of a chosen member
+   */
+  private record Answer(Object core, Set<String> chosen, boolean mayPreferSpares, @Nullable Hold hold, QueueAmounts demand) {}
 
   Gangs(Handle handle, SchedulerQueues queues, LimitPreemption preemption) {
     this.preemption = preemption;
@@ -88,12 +95,32 @@ public final class Gangs {
     standings.clear();
   }
 
-  private void invalidateIfOutdated() {
+  private void invalidateIfOutdated(PodInfo pod) {
+    if (queues.hasOnlyPendingPodChanged(version, pod) && isMereSpare(pod)) { // each spare would otherwise check the whole core again
+      version = queues.version();
+      standings.clear();
+    }
     if (version != queues.version() || !countsSameHolds(held.view())) {
       view = held.view();
       version = queues.version();
       invalidate();
     }
+  }
+
+  private boolean isMereSpare(PodInfo pod) {
+    return last != null && !last.chosen.contains(pod.key()) && !(last.mayPreferSpares && isPreemptible(pod))
+        && handle.podGroups().of(pod) instanceof IndexedGroup gang && !gang.isInCore(pod) && last.core.equals(gang.coreIdentity());
+  }
+
+  private boolean isPreemptible(PodInfo pod) {
+    return queues.job(pod).membership().preemptible();
+  }
+
+  /** Returns the pod's gang if it lacks several members, or {@code null}. */
+  private @Nullable IndexedGroup gangWithCore(PodInfo pod) {
+    PodGroupState group = handle.podGroups().of(pod);
+    invalidateIfOutdated(pod);
+    return group instanceof IndexedGroup gang && gang.coreSize() > 1 ? gang : null;
   }
 
   private boolean countsSameHolds(TrialView other) {
@@ -103,7 +130,7 @@ public final class Gangs {
 
   private List<PodInfo> missingCoreOf(PodInfo pod) {
     PodGroupState group = handle.podGroups().of(pod);
-    invalidateIfOutdated();
+    invalidateIfOutdated(pod);
     return group == null ? List.of() : group.missingCore();
   }
 
@@ -158,25 +185,25 @@ public final class Gangs {
   }
 
   /** Returns everything of the pod and its gang that {@link #hold} and the order of waking depend on, or {@code null} if that is unique. */
-  @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
   @Nullable Object inputsOfHold(PodInfo pod, QueuePod counted) {
     Object own = minResources.startOf(pod) == null ? inputsOf(pod, counted) : null;
-    List<PodInfo> core = own == null ? List.of() : missingCoreOf(pod);
-    if (core.size() < 2) {
+    IndexedGroup gang = own == null ? null : gangWithCore(pod);
+    if (gang == null) {
       return own;
     }
-    if (lastInputs == null || lastInputs.core != core) {
-      lastInputs = inputsOfCore(pod, core);
+    if (lastInputs == null || !lastInputs.core.equals(gang.coreIdentity())) {
+      lastInputs = inputsOfCore(gang);
     } else if (shortcuts.isOn()) {
-      shortcuts.expectSame("the inputs of the gang of pod " + pod.key(), lastInputs, () -> inputsOfCore(pod, core));
+      shortcuts.expectSame("the inputs of the gang of pod " + pod.key(), lastInputs, () -> inputsOfCore(gang));
     }
     return lastInputs.inputs == null ? null : List.of(requireNonNull(own), lastInputs.inputs);
   }
 
-  private CoreInputs inputsOfCore(PodInfo pod, List<PodInfo> core) {
+  private CoreInputs inputsOfCore(IndexedGroup gang) {
+    List<PodInfo> core = gang.missingCore();
     List<@Nullable Object> all = core.stream().map(member -> inputsOf(member, queues.counted(member))).toList();
-    boolean unique = all.contains(null) || !preemptibleCoreOf(pod).equals(core);
-    return new CoreInputs(core, unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
+    boolean unique = all.contains(null) || !preemptibleCoreOf(gang).equals(core);
+    return new CoreInputs(gang.coreIdentity(), unique ? null : List.of(requireNonNull(all.get(0)), countEach(all)));
   }
 
   private static Map<Object, Long> countEach(List<@Nullable Object> values) {
@@ -210,7 +237,8 @@ public final class Gangs {
       queues.pathOf(other).forEach(queue -> kept.merge(queue, usage, QueueUsage::plus));
     });
     Answer gang = answer(pod);
-    List<QueuePod> core = (gang == null ? missingCoreOf(pod) : gang.chosen).stream().map(queues::counted).filter(Objects::nonNull).toList();
+    List<QueuePod> core = (gang == null ? missingCoreOf(pod).stream().map(PodInfo::key) : gang.chosen.stream())
+        .flatMap(key -> Stream.ofNullable(queues.accounting().pod(key))).toList();
     Hold hold = new CapacityCheck(
         queues.accounting(), (unused, queue) -> queues.planned().reserved(queue).plus(kept.getOrDefault(queue, QueueUsage.ZERO)))
         .holdTogether(core.isEmpty() ? List.of(counted) : core, queues.accounting().amountsOf(start.toCome()));
@@ -253,36 +281,36 @@ public final class Gangs {
     return gang == null ? null : gang.demand;
   }
 
-  @SuppressWarnings("ReferenceEquality") // a group returns the same list until it changes
   private @Nullable Answer answer(PodInfo pod) {
-    List<PodInfo> core = missingCoreOf(pod);
-    if (core.size() < 2) {
+    IndexedGroup gang = gangWithCore(pod);
+    if (gang == null) {
       return null;
     }
-    if (last == null || last.core != core) {
-      last = checkBothCores(pod, core);
+    if (last == null || !last.core.equals(gang.coreIdentity())) {
+      last = checkBothCores(gang);
     } else if (shortcuts.isOn()) {
-      shortcuts.expectSame("the admission of the gang of pod " + pod.key(), last, () -> checkBothCores(pod, core));
+      shortcuts.expectSame("the admission of the gang of pod " + pod.key(), last, () -> checkBothCores(gang));
     }
     return last;
   }
 
-  private Answer checkBothCores(PodInfo pod, List<PodInfo> core) {
-    Answer smallest = check(core, core);
-    List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(pod);
-    return preemptible.equals(core) ? smallest : better(smallest, check(core, preemptible));
+  private Answer checkBothCores(IndexedGroup gang) {
+    List<PodInfo> core = gang.missingCore();
+    Answer smallest = check(gang, core);
+    List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(gang);
+    return preemptible.equals(core) ? smallest : better(smallest, check(gang, preemptible));
   }
 
   /** Returns the missing core with as few members as possible that count against a quota. */
-  private List<PodInfo> preemptibleCoreOf(PodInfo pod) {
-    return IndexedGroup.missingCorePreferring(
-        requireNonNull(handle.podGroups().of(pod)), member -> queues.job(member).membership().preemptible());
+  private List<PodInfo> preemptibleCoreOf(IndexedGroup gang) {
+    return IndexedGroup.missingCorePreferring(gang, this::isPreemptible);
   }
 
-  private Answer check(List<PodInfo> core, List<PodInfo> chosen) {
+  private Answer check(IndexedGroup gang, List<PodInfo> chosen) {
     List<QueuePod> pods = chosen.stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
         .filter(member -> !member.placed() && !queues.planned().isReserved(member)).toList();
-    return new Answer(core, chosen, queues.planned().newCapacityCheck().holdTogether(pods),
+    return new Answer(gang.coreIdentity(), new LinkedHashSet<>(chosen.stream().map(PodInfo::key).toList()),
+        !gang.missingCore().stream().allMatch(this::isPreemptible), queues.planned().newCapacityCheck().holdTogether(pods),
         queues.demandOf(pods.stream().map(queues::info).toList()));
   }
 
