@@ -9,6 +9,7 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.Reservations;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
+import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.List;
@@ -29,6 +30,7 @@ final class ClaimReserve {
   private final ExtendedResources extendedResources;
   private final Handle handle;
   private final DevicePreemption preemption;
+  private final AllowedAlternatives allowed;
 
   ClaimReserve(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
     this.tracker = manager.claims();
@@ -36,6 +38,7 @@ final class ClaimReserve {
     this.preemption = manager.preemption();
     this.extendedResources = extendedResources;
     this.handle = handle;
+    this.allowed = AllowedAlternatives.of(handle);
   }
 
   Status reserve(ClaimsState state, PodInfo pod, String nodeName) {
@@ -60,6 +63,7 @@ final class ClaimReserve {
         if (!status.isSuccess()) {
           return status;
         }
+        allowed.rule().decided(pod, state.claim(i).key(), allocation.result(), nodeName);
       }
     }
     return Status.SUCCESS;

@@ -338,7 +338,7 @@ public final class DynamicResources
 
   /** A pod whose queues have ruled out some alternatives is also retried when they may afford more. */
   private PostFilterResult awaitingQueues(PostFilterResult result, Stream<ClaimInfo> claims) {
-    if (result.status().code() != Code.UNSCHEDULABLE || claims.allMatch(claim -> allowed.rule().ceilingsOf(claim.key()).isEmpty())) {
+    if (result.status().code() != Code.UNSCHEDULABLE || claims.allMatch(claim -> allowed.rule().restrictionsOf(claim.key()).isEmpty())) {
       return result;
     }
     Set<String> plugins = new LinkedHashSet<>(result.waitsFor());

@@ -58,7 +58,7 @@ final class FilterSignatures {
         return null;
       }
       parts.add(spec);
-      parts.addAll(allowed.rule().ceilingsOf(claim.key()));
+      parts.addAll(allowed.rule().restrictionsOf(claim.key()));
       for (DeviceRequest request : spec.getDevices().getRequests()) {
         addClasses(request, parts);
         if (search.pools().mayHaveUnusablePool() && asksForAll(request)) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.devices.DeviceSelectors;
+import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.gpus.GpuPart;
 import io.berth.framework.internal.gpus.GpuPool;
@@ -41,6 +42,7 @@ final class GpuCatalog {
   private final Map<String, Claim> claims = new HashMap<>();
   /** For each unallocated claim with alternatives, the ceilings of its requests, or an empty list. */
   private final Map<String, List<BigDecimal>> ceilings = new HashMap<>();
+  private final Map<String, ClaimCeilings.Size> sizes = new HashMap<>();
   private final PodIndex claimsByPool = new PodIndex();
   private final Map<String, DeviceClass> classes = new TreeMap<>();
   private final Map<ResourceName, Ask> classByResource = new HashMap<>();
@@ -97,10 +99,35 @@ final class GpuCatalog {
     }
     List<BigDecimal> most = ceilingsOf(key);
     List<RequestCosts> requests = new ArrayList<>(1);
-    for (List<GpuClaim.Option> options : claim.content.requests()) {
+    for (List<GpuClaim.Option> options : leftTo(key, claim)) {
       requests.add(new RequestCosts(options, most.isEmpty() ? null : most.get(requests.size()), estimates));
     }
     return requests;
+  }
+
+  /** Returns the alternatives of each request that the claim's size leaves. */
+  private List<List<GpuClaim.Option>> leftTo(String key, Claim claim) {
+    ClaimCeilings.Size size = sizeOf(key);
+    return size == null ? claim.content.requests() : claim.content.requests().stream().map(all -> GpuClaim.within(size, all)).toList();
+  }
+
+  /** Returns all alternatives of each request of an unallocated claim. */
+  List<List<GpuClaim.Option>> listedBy(String key) {
+    Claim claim = claims.get(key);
+    return claim == null ? List.of() : claim.content.requests();
+  }
+
+  ClaimCeilings.@Nullable Size sizeOf(String claim) {
+    return sizes.isEmpty() ? null : sizes.get(claim);
+  }
+
+  /** Returns whether this is a change. The ceilings were chosen among other alternatives, and end with it. */
+  boolean setSize(String claim, ClaimCeilings.@Nullable Size size) {
+    if (!ceilings.containsKey(claim) || Objects.equals(size, size == null ? sizes.remove(claim) : sizes.put(claim, size))) {
+      return false;
+    }
+    ceilings.put(claim, List.of());
+    return true;
   }
 
   boolean hasAlternatives() {
@@ -178,7 +205,7 @@ final class GpuCatalog {
         uses.add(new GpuUse(key, pool.gpuOf(held.device()), claim.charges.get(i).doubleValue(), 0, 0));
       }
     }
-    claim.content.requests().stream().filter(options -> !options.isEmpty()).forEach(options -> uses.add(leastOf(key, options)));
+    leftTo(key, claim).stream().filter(options -> !options.isEmpty()).forEach(options -> uses.add(leastOf(key, options)));
     return !claim.charges.isEmpty();
   }
 
@@ -270,6 +297,7 @@ final class GpuCatalog {
     }
     claimsByPool.move(key, before == null ? List.of() : before.poolKeys(), after == null ? List.of() : after.poolKeys());
     ceilings.compute(key, (unused, earlier) -> after != null && after.hasAlternatives() ? List.of() : null);
+    sizes.remove(key);
     if (after == null) {
       claims.remove(key);
     } else {
@@ -282,7 +310,7 @@ final class GpuCatalog {
     return true;
   }
 
-  private BigDecimal charge(GpuClaim.Held held, BigDecimal ifUnpublished) {
+  BigDecimal charge(GpuClaim.Held held, BigDecimal ifUnpublished) {
     if (!supply.names().isDriver(held.driver())) {
       return BigDecimal.ZERO;
     }

@@ -2,6 +2,7 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.internal.gpus.GpuPart;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -118,6 +120,21 @@ record GpuClaim(List<List<Option>> requests, List<Held> devices) {
 
   private static <T> List<T> orEmpty(@Nullable List<T> list) {
     return requireNonNullElse(list, List.of());
+  }
+
+  /** Returns the alternatives of a request that a size leaves. */
+  static List<Option> within(ClaimCeilings.Size size, List<Option> options) {
+    int last = lastAmong(options, size.alternatives());
+    if (last < 0) {
+      return options;
+    }
+    List<Option> noLater = options.subList(0, last + 1);
+    return size.mayGrow() ? noLater : noLater.stream().dropWhile(option -> !size.alternatives().contains(option.name())).toList();
+  }
+
+  /** Returns the index of the last option that has one of these names, or -1. */
+  static int lastAmong(List<Option> options, Set<String> names) {
+    return IntStream.range(0, options.size()).filter(i -> names.contains(options.get(i).name())).max().orElse(-1);
   }
 
   boolean hasAlternatives() {

@@ -16,6 +16,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
@@ -323,6 +324,17 @@ public final class QueueAccounting {
   }
 
   /**
+   * Returns the GPUs of these allocations, whether or not their claims still exist.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public BigDecimal gpusIn(List<AllocationResult> allocations) {
+    return allocations.stream().flatMap(each -> Stream.ofNullable(each.getDevices())).flatMap(devices -> devices.getResults().stream())
+        .map(device -> gpus.charge(GpuClaim.Held.of(device), BigDecimal.ONE)).reduce(BigDecimal.ZERO, BigDecimal::add);
+  }
+
+  /**
    * Returns the ceilings on the alternatives of claims.
    *
    * @hidden not API
@@ -330,6 +342,10 @@ public final class QueueAccounting {
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
   public ClaimCeilings ceilings() {
     return new CatalogCeilings(this);
+  }
+
+  void rechargeUsersOf(String claim) {
+    recharge(byClaim.get(claim));
   }
 
   boolean hasPlacedUser(String claim) {

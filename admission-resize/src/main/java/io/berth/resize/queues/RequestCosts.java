@@ -3,6 +3,7 @@ package io.berth.resize.queues;
 import io.berth.resize.queues.GpuClaim.Option;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,13 @@ record RequestCosts(List<Option> options, @Nullable BigDecimal ceiling, GpuEstim
     }
     return offeredOn(node).filter(option -> allows(option, node)).map(option -> cost(option, node)).reduce(BigDecimal::max)
         .orElseGet(this::least);
+  }
+
+  /** Returns the cost of the alternative among these that the request lists, or else its cost on the node; at most the ceiling. */
+  BigDecimal costOf(Set<String> alternatives, String node) {
+    BigDecimal chosen = options.stream().filter(option -> alternatives.contains(option.name())).map(option -> cost(option, node))
+        .findAny().orElseGet(() -> on(node));
+    return ceiling == null ? chosen : chosen.min(ceiling);
   }
 
   boolean allows(Option option, String node) {

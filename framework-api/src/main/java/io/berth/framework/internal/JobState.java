@@ -3,12 +3,15 @@ package io.berth.framework.internal;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +50,18 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
         orZero(status.getActive()), succeeded, orZero(status.getFailed()), failedIndexes,
         suspended ? Instant.MAX : deadline(status, spec.getActiveDeadlineSeconds()), awaitsTermination,
         failsWithNextLoss(spec, orZero(status.getFailed())));
+  }
+
+  /** Returns whether the pod's index gets no further pod. */
+  public boolean hasGivenUpOn(PodInfo pod) {
+    Map<String, String> annotations = requireNonNullElse(pod.pod().getMetadata().getAnnotations(), Map.of());
+    Matcher own = INTERVAL.matcher(annotations.getOrDefault("batch.kubernetes.io/job-completion-index", ""));
+    if (!own.matches()) {
+      return false;
+    }
+    int index = Integer.parseInt(own.group(1));
+    return INTERVAL.matcher(failedIndexes).results().anyMatch(
+        it -> Integer.parseInt(it.group(1)) <= index && index <= Integer.parseInt(requireNonNullElse(it.group(2), it.group(1))));
   }
 
   private static boolean failsWithNextLoss(JobSpec spec, int failed) {

@@ -104,6 +104,15 @@ class ComingRoomScenarioTest {
     assertThat(world.delete("agent-old").create(waiting("new")).after(5).evicted()).hasSize(evictions);
   }
 
+  @Test
+  void aDaemonSetsPodDoesNotCountBesideItsPendingSuccessor() {
+    cluster(pod("agent-old").cpu("2").ownerReference("apps/v1", "DaemonSet", "agent"), 30).create(pod("old").cpu("6").on("n1"));
+    PodFixture successor = pod("agent-new").cpu("2").ownerReference("apps/v1", "DaemonSet", "agent").nodeSelector("agents", "here");
+    world.world.cluster().update(node("n1").cpu("8").label("agents", "here").obj());
+
+    assertThat(world.delete("agent-old").delete("old").create(successor).create(waiting("new")).after(5).evicted()).isEmpty();
+  }
+
   private static ReplicaSet revision(String name, int replicas, int replicasOfDeployment) {
     return replicaSet(name, replicas, "app", name).edit().editMetadata()
         .addToAnnotations("deployment.kubernetes.io/desired-replicas", "" + replicasOfDeployment)

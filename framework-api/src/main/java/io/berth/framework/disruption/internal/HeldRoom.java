@@ -112,6 +112,11 @@ public final class HeldRoom {
     deviceReader = reader;
   }
 
+  /** Returns the allocation of each claim of a placed pod, in the order of its claims. */
+  public List<AllocationResult> devicesOf(PodInfo placed) {
+    return deviceReader.apply(placed);
+  }
+
   /** Returns the devices of these placed pods by node, in a trial or in the cluster. A claim that they share counts once. */
   public Map<String, List<AllocationResult>> devicesOf(List<PodInfo> placed) {
     Map<String, List<AllocationResult>> devices = new TreeMap<>();

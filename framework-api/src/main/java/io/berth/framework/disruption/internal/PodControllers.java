@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceEventHandler;
@@ -34,6 +35,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -308,23 +310,32 @@ public final class PodControllers {
    * or a DaemonSet.
    */
   List<PodInfo> comingBackAmong(List<PodInfo> terminating, WatchedJobs jobs) {
+    boolean hasDaemons = terminating.stream().anyMatch(PodControllers::isDaemon);
+    List<PodInfo> waitingDaemons = !hasDaemons ? List.of()
+        : handle.podWaits().stream().filter(wait -> !wait.isHeld()).map(PodWait::pod).filter(PodControllers::isDaemon).toList();
     return terminating.stream().filter(pod -> {
       OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
       return owner != null && switch (String.valueOf(owner.getKind())) {
         case "StatefulSet" -> isWantedByStatefulSet(pod, owner);
         case "ReplicaSet" -> isBeingRecreated(pod);
-        case "DaemonSet" -> !hasSuccessorOnNode(pod, owner);
+        case "DaemonSet" -> !hasSuccessorOnNode(pod, owner, waitingDaemons);
         case "Job" -> isAwaitedByJob(pod, jobs);
         default -> false;
       };
     }).toList();
   }
 
-  /** With {@code maxSurge}, a DaemonSet deletes a pod only when the next one runs beside it. */
-  private boolean hasSuccessorOnNode(PodInfo pod, OwnerReference owner) {
+  private static boolean isDaemon(PodInfo pod) {
+    return OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
+  }
+
+  /** With {@code maxSurge}, a DaemonSet deletes a pod only when the next one runs beside it, and replaces an evicted one at once. */
+  private boolean hasSuccessorOnNode(PodInfo pod, OwnerReference owner, List<PodInfo> waiting) {
     NodeInfo node = handle.snapshot().node(pod.nodeName());
-    return node != null && node.pods().stream().anyMatch(
-        other -> !other.terminating() && !other.uid().equals(pod.uid()) && owner.equals(OwnerReferences.controllerOf(other.pod())));
+    Predicate<PodInfo> isSibling =
+        other -> !other.terminating() && !other.uid().equals(pod.uid()) && owner.equals(OwnerReferences.controllerOf(other.pod()));
+    return node != null && (node.pods().stream().anyMatch(isSibling)
+        || waiting.stream().filter(isSibling).anyMatch(other -> other.requiredNodeAffinity().matches(node.name(), node.labels())));
   }
 
   /** The StatefulSet of a LeaderWorkerSet's workers is deleted with their leader. They come back if that leader does. */

@@ -53,7 +53,8 @@ public final class WaitAllowance {
 
   /** Returns when the pod's time is up if it waits from now on. */
   public Instant deadlineOf(PodInfo pod, Instant now) {
-    return now.plus(IN_ALL).minus(spentBy(pod, now));
+    Duration left = IN_ALL.minus(spentBy(pod, now));
+    return left.toSeconds() < 1 ? now : now.plus(left); // the moments between a pod's waits would otherwise leave a rest for ever
   }
 
   private Duration spentBy(PodInfo pod, Instant now) {

@@ -2,6 +2,7 @@ package io.berth.framework.internal.gpus;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +21,13 @@ public final class AllowedAlternatives {
       return true;
     }
 
-    /** Returns the most GPUs for each request, or nothing. Equal claims with equal ceilings get the same answers. */
-    default List<BigDecimal> ceilingsOf(String claim) {
+    /** Returns the values that restrict the claim, if any do. Equal claims with equal restrictions get the same answers. */
+    default List<?> restrictionsOf(String claim) {
       return List.of();
     }
+
+    /** Must be called when a pod's cycle has reserved these devices for a claim. */
+    default void decided(PodInfo pod, String claim, AllocationResult devices, String node) {}
 
     /**
      * Returns, by UID, the most GPUs for the claims that replace those of the pods which a plan moves. Pods without a bound are left out.

@@ -2,13 +2,23 @@ package io.berth.framework.internal.gpus;
 
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ceilings of unallocated claims in the accounting of queues. An alternative that costs more GPUs than its request's ceiling is ruled
- * out on the nodes that have a cheaper one. A ceiling does not change the least demand of a claim, so pending pods keep their charges.
- * Claims are given as {@code namespace/name}.
+ * out on the nodes that have a cheaper one. A ceiling does not change the least demand of a claim, so pending pods keep their charges. A
+ * {@link Size} does. Claims are given as {@code namespace/name}, and alternatives as {@code request/subrequest}.
  */
 public interface ClaimCeilings {
+
+  /**
+   * The alternatives that an earlier claim of the same template had. Each request that lists one of them gets no later one.
+   *
+   * @param mayGrow whether it may get an earlier one
+   */
+  record Size(Set<String> alternatives, boolean mayGrow) {}
+
   /** Returns whether any unallocated claim has alternatives. */
   boolean mayBeNeeded();
 
@@ -29,6 +39,17 @@ public interface ClaimCeilings {
 
   /** Sets the ceilings of a claim that {@link #canChange}. They last until it is allocated. */
   void set(String claim, List<BigDecimal> ceilings);
+
+  /** Lowers the ceilings to the costs of these alternatives on a node, and charges the claim's placed pods accordingly. */
+  void lowerTo(String claim, Set<String> alternatives, String node);
+
+  /** Sets or removes the size of an unallocated claim with alternatives, and returns whether that is a change. Its pods are charged anew. */
+  boolean keepTo(String claim, @Nullable Size size);
+
+  @Nullable Size sizeOf(String claim);
+
+  /** Returns whether a request of the claim lists one of the first alternatives after all of the others that it lists. */
+  boolean isLater(String claim, Set<String> alternatives, Set<String> others);
 
   boolean allows(String claim, String alternative, String node);
 }

@@ -27,13 +27,18 @@ import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.VirtualTime;
+import io.berth.testkit.DeviceFixtures;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodResourceClaimBuilder;
+import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSetBuilder;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -388,5 +393,35 @@ final class LostReplicasScenarioTest {
 
   private static PodFixture wholeQuota(String name) {
     return small(name).request(GPU, "4").label("kai.scheduler/preemptibility", "non-preemptible");
+  }
+
+  /** Creates a replica of {@code llm}, and its claim for two devices or else one. */
+  private void addWithAlternatives(String claimName) {
+    Pod pod = in("owner", "llm-0", 0).withoutUid().ownerReference("apps/v1", "StatefulSet", "llm").terminationGracePeriodSeconds(30)
+        .podResourceClaims(new PodResourceClaimBuilder().withName("gpu").withResourceClaimTemplateName("sizes").build()).obj();
+    pod.getStatus().setResourceClaimStatuses(List.of(new PodResourceClaimStatus("gpu", claimName)));
+    add(pod);
+    add(new ResourceClaimBuilder().withNewMetadata().withNamespace("default").withName(claimName).addNewOwnerReference()
+        .withApiVersion("v1").withKind("Pod").withName("llm-0").withUid(requireNonNull(cluster.pod("llm-0")).getMetadata().getUid())
+        .withController(true).endOwnerReference().endMetadata().withNewSpec().withNewDevices().addNewRequest().withName("gpu")
+        .addNewFirstAvailable().withName("two").withDeviceClassName("gpu").withCount(2L).endFirstAvailable()
+        .addNewFirstAvailable().withName("one").withDeviceClassName("gpu").withCount(1L).endFirstAvailable()
+        .endRequest().endDevices().endSpec().build());
+  }
+
+  @Test
+  void aReplacementThatGetsASmallerAlternativeSaysSo() {
+    begin(set(1), node("n2").obj(), node("n3").obj(), DeviceFixtures.deviceClass("gpu"), DeviceFixtures.slice("n2", "a", "b"),
+        DeviceFixtures.slice("n3", "a"));
+    addWithAlternatives("first");
+    assertThat(bound()).contains("llm-0");
+    cluster.update(node("n2").unschedulable(true).obj());
+
+    end("llm-0");
+    cluster.list(ResourceKind.RESOURCE_CLAIMS).forEach(cluster::remove);
+    addWithAlternatives("second");
+
+    assertThat(cluster.events()).filteredOn(event -> event.reason().equals("SmallerAlternative")).singleElement()
+        .matches(event -> event.note().contains("gpu/one instead of its predecessor's gpu/two"));
   }
 }

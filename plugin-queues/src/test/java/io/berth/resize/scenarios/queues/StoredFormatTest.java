@@ -54,7 +54,7 @@ final class StoredFormatTest {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"victimBrake", "winnerBrake", "queues", "lostQueues", "jobs", "evictions", "protections", "allocations",
-    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs"})
+    "newNodes", "givenUpNodes", "replicaHeirs", "lostReplicas", "lostMembers", "grownGangs", "lostJobs"})
   void eachPartOfVersionOneKeepsItsName(String part) throws IOException {
     String opening = "\"" + part + "\": [";
 
@@ -84,6 +84,8 @@ final class StoredFormatTest {
             "milliCpus": 1, "bytes": 1, "gpus": 1, "loss": {"gang": "s", "devices": {}, "firstGone": "TIME", "lastGone": "TIME",
               "pods": [{"spec": {"nodeName": "n"}, "metadata": {"name": "r", "namespace": "n", "uid": "r",
                 "ownerReferences": [{"apiVersion": "apps/v1", "kind": "StatefulSet", "name": "s", "uid": "s", "controller": true}]}}]}}],
+          "lostJobs": [{"gang": "j", "pods": [{"metadata": {"name": "q", "namespace": "n", "uid": "q"}, "spec": {"nodeName": "n"}}],
+            "devices": {"q": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}],
           "grownGangs": [{"gang": "g", "running": 3}],
           "lostMembers": [{"gang": "g", "pods": [{"metadata": {"name": "p", "namespace": "n", "uid": "u"}, "spec": {"nodeName": "n"}}],
             "devices": {"n": [{"devices": {"results": [{"device": "d"}]}}]}, "firstGone": "TIME", "lastGone": "TIME"}]}}"""

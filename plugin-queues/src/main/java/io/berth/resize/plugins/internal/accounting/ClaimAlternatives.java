@@ -1,8 +1,12 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.internal.EnginePlanning;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.model.PodInfo;
@@ -15,13 +19,16 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -38,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  * attempt. The allocator skips the alternatives above it, and the charge leaves them out. The searches for victims read that charge, and
  * their trials run that allocator.
  *
- * <p>The ceiling stays as it is once a pod of the claim is placed, since its queues have then admitted that charge. That of a winner of room
- * changes only if its bounds no longer cover it. An outdated ceiling can only delay a pod: Filter still compares the charge with the bounds.
+ * <p>Once a cycle or the trial of a request has decided on devices, the ceiling falls to their cost. So the pod is charged what it gets, and
+ * gets no more. A winner's ceiling falls further if its bounds no longer cover it. An outdated ceiling can only delay a pod: Filter still
+ * compares the charge with the bounds.
  */
 public final class ClaimAlternatives implements AllowedAlternatives.Rule {
   private static final int DECIMALS_OF_CHARGES = 6;
@@ -58,13 +66,69 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
 
   @Override
   public boolean allows(String claim, String alternative, String node) {
-    return ceilingsOf(claim).isEmpty() || ceilings.allows(claim, alternative, node);
+    return restrictionsOf(claim).isEmpty() || ceilings.allows(claim, alternative, node);
   }
 
   /** The check that a job could ever run must not depend on what its queues have left now. */
   @Override
-  public List<BigDecimal> ceilingsOf(String claim) {
-    return held.view().assumes(Assumption.EMPTY_CLUSTER) ? List.of() : ceilings.of(claim);
+  public List<?> restrictionsOf(String claim) {
+    if (held.view().assumes(Assumption.EMPTY_CLUSTER)) {
+      return List.of();
+    }
+    ClaimCeilings.Size size = ceilings.sizeOf(claim);
+    return size == null ? ceilings.of(claim) : List.of(ceilings.of(claim), size);
+  }
+
+  @Override
+  public void decided(PodInfo pod, String claim, AllocationResult devices, String node) {
+    if (ceilings.mayBeNeeded()) {
+      Set<String> alternatives = Predecessor.alternativesAt(0, List.of(devices));
+      queues.sizes().decided(pod, claim, alternatives);
+      ceilings.lowerTo(claim, alternatives, node);
+      queues.outdateAnswers();
+    }
+  }
+
+  /**
+   * Keeps the winners of a request to the alternatives that they get once the leaving pods have gone. Otherwise a pod that evicts for one
+   * GPU would be charged the eight of its largest alternative, and its siblings would have to wait for its start.
+   *
+   * @param winner the request's first winner stands for all, and any other is ignored
+   */
+  public void keepToWonRoom(PodInfo winner) {
+    Reservation request = ceilings.mayBeNeeded() ? handle.room().reservationOf(winner) : null;
+    Handle profile = queues.profileOf(winner);
+    if (request == null || profile == null || request.request().cause().isPlan() || !EnginePlanning.canBeginTrial(handle)
+        || !request.request().placements().get(0).pod().uid().equals(winner.uid())) {
+      return;
+    }
+    List<PodInfo> winners = request.placements().stream().filter(place -> LivePods.isPending(handle, place.pod()))
+        .map(place -> place.pod().withNodeName(place.node())).toList();
+    if (winners.stream().flatMap(this::claimsOf).anyMatch(ceilings::canChange)) {
+      devicesInWonRoom(winners, profile).forEach(this::lowerTo);
+      recountWinnersWith(winners.stream().flatMap(this::claimsOf).toList());
+    }
+  }
+
+  private void lowerTo(PodInfo winner, List<AllocationResult> devices) {
+    List<String> claims = claimsOf(winner).toList();
+    for (int i = 0; i < claims.size() && devices.size() >= claims.size(); i++) {
+      if (ceilings.canChange(claims.get(i))) {
+        ceilings.lowerTo(claims.get(i), Predecessor.alternativesAt(i, devices), winner.nodeName());
+      }
+    }
+  }
+
+  /** Returns the allocation of each claim of each winner, or nothing unless all winners fit. */
+  private Map<PodInfo, List<AllocationResult>> devicesInWonRoom(List<PodInfo> winners, Handle profile) {
+    TrialView view = queues.questions().nodeView().assuming(Assumption.ONLY_A_CHECK).without(queues.planned().leaving());
+    return view.trial(profile, trial -> {
+      Map<PodInfo, List<AllocationResult>> devices = new LinkedHashMap<>();
+      if (winners.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess())) {
+        winners.forEach(pod -> devices.put(pod, held.devicesOf(pod)));
+      }
+      return devices;
+    });
   }
 
   @Override
@@ -173,7 +237,11 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     Function<String, List<BigDecimal>> evenly = evenly(spare, claims);
     List<String> changed = claims.stream().filter(claim -> !ceilings.of(claim).equals(evenly.apply(claim))).toList();
     set(changed, evenly);
-    for (String winner : queues.planned().winnersWithAnyOf(changed).toList()) {
+    recountWinnersWith(changed);
+  }
+
+  private void recountWinnersWith(List<String> changed) {
+    for (String winner : queues.planned().winnersWithAnyOf(changed).distinct().toList()) {
       queues.podChanged(winner);
       Stream.ofNullable(handle.pod(winner)).flatMap(queues::pathOf).forEach(queue -> queues.usageChanged(queue, true));
     }

@@ -10,6 +10,7 @@ import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.LivePods;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
@@ -48,6 +49,9 @@ public final class JobRoomInQueues {
   private final Map<String, Set<JobRoom>> byGoneKey = new HashMap<>();
   /** The holds with a demand in each queue. */
   private final Map<String, HoldSamples> byQueue = new HashMap<>();
+  /** The same, for the holds of the lost pods of jobs. */
+  private final Map<String, Set<JobRoom>> ofLostPods = new HashMap<>();
+  private final Set<JobRoom> uncreated = new HashSet<>();
   private final UsageSums<JobRoom, Alike> kept = new UsageSums<>(this::keptBy);
   private Function<PodInfo, Optional<JobRoom>> lostMembersOf = pod -> Optional.empty();
 
@@ -78,6 +82,8 @@ public final class JobRoomInQueues {
     }
     if (after != null) {
       index(hold, after);
+    } else {
+      uncreated.remove(hold);
     }
     boolean same = before != null && after != null && before.demand.equals(after.demand) && before.gone.equals(after.gone);
     return same ? List.of()
@@ -88,6 +94,9 @@ public final class JobRoomInQueues {
     hold.arriving().forEach(member -> SetMaps.add(byMemberUid, member.pod().uid(), hold));
     sums.gone.forEach(key -> SetMaps.add(byGoneKey, key, hold));
     sums.demand.keySet().forEach(queue -> byQueue.computeIfAbsent(queue, unused -> new HoldSamples()).add(hold));
+    if (hold.arriving().get(0).standIn() && !hold.isOfVacancies() && !LongRunning.restartsAlways(hold.arriving().get(0).pod())) {
+      sums.demand.keySet().forEach(queue -> SetMaps.add(ofLostPods, queue, hold));
+    }
     kept.put(hold);
   }
 
@@ -95,6 +104,7 @@ public final class JobRoomInQueues {
     hold.arriving().forEach(member -> SetMaps.remove(byMemberUid, member.pod().uid(), hold));
     sums.gone.forEach(key -> SetMaps.remove(byGoneKey, key, hold));
     sums.demand.keySet().forEach(queue -> requireNonNull(byQueue.get(queue)).remove(hold));
+    sums.demand.keySet().forEach(queue -> SetMaps.remove(ofLostPods, queue, hold));
     kept.remove(hold);
   }
 
@@ -115,7 +125,21 @@ public final class JobRoomInQueues {
         toCome = QueueAmounts.ZERO;
       }
     }
+    addGpusOfDeletedClaims(hold, demand);
     return new Sums(demand, gone);
+  }
+
+  /** The claims of lost pods are deleted with them, so only the hold's devices still show their GPUs. A vacancy has its own charge. */
+  private void addGpusOfDeletedClaims(JobRoom hold, Map<String, QueueUsage> demand) {
+    PodInfo first = hold.arriving().get(0).pod();
+    if (hold.devices().isEmpty() || demand.isEmpty()
+        || !hold.arriving().stream().allMatch(member -> member.standIn() && vacancies.leftBy(member.pod()) == null)) {
+      return;
+    }
+    Membership member = accounting.membership(QueuePod.of(first));
+    BigDecimal counted = demand.getOrDefault(member.queue(), QueueUsage.ZERO).allocated().get(QueueResource.GPU);
+    BigDecimal held = accounting.gpusIn(hold.devices().values().stream().flatMap(List::stream).toList());
+    add(demand, member, QueueAmounts.ZERO.plusGpus(held.subtract(counted).max(BigDecimal.ZERO)));
   }
 
   /** The hold of a gang keeps no quota that the replica's service keeps or that its heir has. */
@@ -146,6 +170,7 @@ public final class JobRoomInQueues {
   void queuesEdited() {
     byHold.replaceAll((hold, sums) -> read(hold));
     byQueue.clear();
+    ofLostPods.clear();
     byHold.forEach(this::index);
   }
 
@@ -222,6 +247,25 @@ public final class JobRoomInQueues {
   /** Returns the hold that keeps room for this pod, other than one that awaits starting nodes. */
   public Optional<JobRoom> holdFor(PodInfo pod) {
     return byMemberUid.getOrDefault(pod.uid(), Set.of()).stream().filter(hold -> hold.awaitsNodesUntil() == null).findFirst();
+  }
+
+  /** Returns a planned usage by queue, with the lost pods of the pod's own team whose places are kept from it. */
+  public Function<String, QueueUsage> withLostPodsAhead(PodInfo pod, String team, Function<String, QueueUsage> usage) {
+    List<Sums> ahead = ofLostPods.getOrDefault(team, Set.of()).stream().filter(hold -> isAgainst(hold, pod)).map(byHold::get).toList();
+    return ahead.isEmpty() ? usage : queue -> ahead.stream().map(sums -> sums.demand.getOrDefault(queue, QueueUsage.ZERO))
+        .reduce(usage.apply(queue), QueueUsage::plus);
+  }
+
+  /** Notes that the pods of a hold do not exist yet. */
+  public void awaitsCreation(JobRoom hold) {
+    uncreated.add(hold);
+  }
+
+  /** Returns the requests of those pods. They keep their queue its fair share. */
+  public QueueUsage requestedByLostPodsIn(String queue) {
+    QueueAmounts sum = ofLostPods.getOrDefault(queue, Set.of()).stream().filter(uncreated::contains)
+        .map(hold -> demandOf(hold, queue)).reduce(QueueAmounts.ZERO, QueueAmounts::plus);
+    return new QueueUsage(QueueAmounts.ZERO, QueueAmounts.ZERO, sum);
   }
 
   /** Returns the room that one hold keeps in a queue. */

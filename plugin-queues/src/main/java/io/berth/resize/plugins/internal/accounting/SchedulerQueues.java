@@ -16,6 +16,7 @@ import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -71,6 +72,7 @@ public final class SchedulerQueues implements QueueListener {
   private final Usage<QueuePod> books;
   private final PodGpus gpus;
   private final ClaimAlternatives alternatives;
+  private final ReplacementSizes sizes;
   private final JobRanks ranks;
   private final List<Consumer<PodInfo>> jobListeners = new ArrayList<>();
   private final PodsOnUnreachableNodes lost;
@@ -95,6 +97,7 @@ public final class SchedulerQueues implements QueueListener {
     this.handle = handle;
     held = HeldRoom.of(handle);
     pending = new PendingJobs(handle, this);
+    sizes = new ReplacementSizes(handle, this);
     dependents = new Dependents(handle, this);
     nodes = new NodeGpus(this, held.shortcutCheck());
     ranks = new JobRanks(this, held.shortcutCheck());
@@ -173,6 +176,10 @@ public final class SchedulerQueues implements QueueListener {
 
   public ClaimAlternatives alternatives() {
     return alternatives;
+  }
+
+  public ReplacementSizes sizes() {
+    return sizes;
   }
 
   public JobRanks ranks() {
@@ -274,11 +281,15 @@ public final class SchedulerQueues implements QueueListener {
 
   private void holdChanged(RoomHold hold, boolean inForce) {
     version++;
+    sizes.reviewLater();
     if (hold instanceof JobRoom job) {
       holdInQueues(job, inForce);
     } else {
       PodInfo winner = hold.arriving().get(0).pod();
       planned.reserve(hold.arriving().get(0), inForce);
+      if (inForce && accounting.ceilings().mayBeNeeded() && !handle.planning().isInTrial()) {
+        handle.schedulingExecutor().execute(() -> alternatives.keepToWonRoom(winner));
+      }
       notify(each -> each.podChanged(winner.key()));
       pathOf(winner).forEach(queue -> notify(each -> each.usageChanged(queue, !inForce && winner.nodeName().isEmpty())));
     }
@@ -433,6 +444,9 @@ public final class SchedulerQueues implements QueueListener {
       if (object instanceof Node node) {
         outages.nodeChanged(node.getMetadata().getName(), after == null ? null : node);
         starting.nodeChanged(node, after != null);
+        if (after == null || NodeStates.isClosed(node)) {
+          sizes.reviewLater();
+        }
         nodes.nodeChanged(node.getMetadata().getName());
       } else if (object instanceof ResourceClaim) {
         claimChanged(object);
@@ -463,7 +477,10 @@ public final class SchedulerQueues implements QueueListener {
   }
 
   private void claimChanged(HasMetadata claim) {
-    String key = claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName();
+    claimChanged(claim.getMetadata().getNamespace() + "/" + claim.getMetadata().getName());
+  }
+
+  void claimChanged(String key) {
     nodes.claimChanged(key);
     pending.claimChanged(key);
     planned.recountStandIns();
@@ -514,6 +531,7 @@ public final class SchedulerQueues implements QueueListener {
     placed.podChanged(pod);
     pending.podChanged(pod);
     dependents.podChanged(pod);
+    sizes.podChanged(pod);
     if (counted != null && counted.placed()) { // it is charged anew when one of its resources begins or ceases to count as a GPU
       nodes.nodeChanged(counted.node());
     }

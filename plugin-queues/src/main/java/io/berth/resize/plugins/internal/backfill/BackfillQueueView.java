@@ -18,6 +18,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.plugins.internal.accounting.Predecessor;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
 import io.berth.resize.plugins.internal.formats.MinResources;
@@ -44,6 +45,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -59,6 +61,7 @@ public final class BackfillQueueView {
   private @Nullable SchedulerQueues queues;
   private @Nullable Limits limits;
   private @Nullable SharedFairShare fairShare;
+  private BiConsumer<SchedulerQueues, SharedFairShare> forSavingWork = (unusedQueues, unusedShares) -> {};
 
   private BackfillQueueView(Handle handle) {
     this.handle = handle;
@@ -75,6 +78,7 @@ public final class BackfillQueueView {
 
   public void use(SharedFairShare shares) {
     fairShare = shares;
+    whenSavingWork(forSavingWork);
   }
 
   /** Returns the queues for an argument that has no meaning without them, or throws IllegalArgumentException. */
@@ -373,9 +377,19 @@ public final class BackfillQueueView {
     }
   }
 
-  void findLostMembersWith(Function<PodInfo, Optional<JobRoom>> function) {
+  /** Runs a step if fair share has {@code leastLostWork}, as soon as that plugin exists. */
+  void whenSavingWork(BiConsumer<SchedulerQueues, SharedFairShare> step) {
+    forSavingWork = step;
+    if (queues != null && fairShare != null && queues.savesWork()) {
+      forSavingWork = (unusedQueues, unusedShares) -> {};
+      step.accept(queues, fairShare);
+    }
+  }
+
+  void findLostMembersWith(Function<PodInfo, Optional<JobRoom>> holds, Function<PodInfo, @Nullable Predecessor> predecessors) {
     if (queues != null) {
-      queues.jobRoom().findLostMembersWith(function);
+      queues.jobRoom().findLostMembersWith(holds);
+      queues.sizes().findWith(predecessors);
     }
   }
 }

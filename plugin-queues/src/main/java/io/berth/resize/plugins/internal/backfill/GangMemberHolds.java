@@ -14,10 +14,13 @@ import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.JobState;
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.internal.state.StoredState;
+import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IdleAllowance;
 import io.berth.framework.podgroup.internal.IndexedGroup;
@@ -25,11 +28,14 @@ import io.berth.framework.podgroup.internal.JobSetPods;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.internal.accounting.Predecessor;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,7 +66,7 @@ final class GangMemberHolds {
   private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
-  private static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
+  static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
 
   private final Handle handle;
   private final BackfillQueueView queues;
@@ -204,7 +211,8 @@ final class GangMemberHolds {
 
   /** Holds the room of the members that have begun to terminate before this scheduler could see it. Call it before the first cycle. */
   void takeOver() {
-    queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(Loss::entry));
+    queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(Loss::entry),
+        this::predecessorOf);
     if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
       for (IndexedGroup gang : index.brokenGroups()) {
         List<PodInfo> leaving = gang.leaving().stream().filter(pod -> !pod.nodeName().isEmpty() && handle.room().isLeaving(pod)).toList();
@@ -246,6 +254,33 @@ final class GangMemberHolds {
 
   private String gangOf(PodInfo pod) {
     return handle.podGroups().of(pod) instanceof IndexedGroup gang ? gang.id() : "";
+  }
+
+  /** Pairs the pending and the lost members that have the same claims, in the order of their names. */
+  private @Nullable Predecessor predecessorOf(PodInfo pod) {
+    Loss loss = losses.isEmpty() ? null : losses.get(gangOf(pod));
+    if (loss == null) {
+      return null;
+    }
+    long earlier = index().current(loss.gang).pending().stream()
+        .filter(other -> Predecessor.haveSameClaims(pod, other) && other.name().compareTo(pod.name()) < 0).count();
+    return loss.lost.stream().filter(each -> Predecessor.haveSameClaims(pod, each)).sorted(Comparator.comparing(PodInfo::name))
+        .skip(earlier).findFirst()
+        .map(lost -> new Predecessor(devicesOf(lost, loss), runsOrHasItsNode(lost), loss.lost.size() > 1)).orElse(null);
+  }
+
+  /** A node's devices are in the order of the losses. If members share a claim, it is unknown which are whose. */
+  private static List<AllocationResult> devicesOf(PodInfo lost, Loss loss) {
+    List<PodInfo> onNode = loss.lost.stream().filter(each -> each.nodeName().equals(lost.nodeName())).toList();
+    List<AllocationResult> all = loss.entry.devices().getOrDefault(lost.nodeName(), List.of());
+    ToIntFunction<PodInfo> claims = each -> each.pod().getSpec().getResourceClaims().size();
+    int first = onNode.stream().takeWhile(each -> !each.uid().equals(lost.uid())).mapToInt(claims).sum();
+    return all.size() == onNode.stream().mapToInt(claims).sum() ? all.subList(first, first + claims.applyAsInt(lost)) : List.of();
+  }
+
+  private boolean runsOrHasItsNode(PodInfo lost) {
+    Node node = Optional.ofNullable(handle.snapshot().node(lost.nodeName())).map(NodeInfo::node).orElse(null);
+    return node != null && (!NodeStates.isClosed(node) || (LivePods.latest(handle, lost) != null && !NodeStates.isUnreachable(node)));
   }
 
   /** Returns whether the pod's gang or service keeps the room of a lost pod. Such a pod comes before the job whose turn it is. */
@@ -327,11 +362,11 @@ final class GangMemberHolds {
    * Only a Job tells whether it goes on. Any other controller that ends its job deletes the pods that still run, and the PodGroup. Without
    * survivors, it is therefore awaited only for a pod that has crashed or was disrupted.
    */
-  private boolean mayBeReplaced(PodInfo pod, boolean hasSurvivors) {
+  boolean mayBeReplaced(PodInfo pod, boolean hasSurvivors) {
     String uid = WatchedJobs.jobOf(pod);
     JobState job = jobs.state(uid);
     if (job != null) {
-      return job.goesOn();
+      return job.goesOn() && !job.hasGivenUpOn(pod);
     }
     boolean crashed = !pod.terminating() && !LongRunning.restartsAlways(pod);
     return hasSurvivors || (uid.isEmpty() && OwnerReferences.controllerOf(pod.pod()) != null

@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 
 /**
  * The rule for how long a replica's room is held: {@code replicaHold} counts from when its controller may create the replacement. That is
- * when the old pod has gone, unless the controller is held up. The extension ends 20 minutes after the old pod has gone, which covers the
- * longest delay of a controller after a refusal, 1,000 seconds. Both times are stored, so a restart renews neither.
+ * when the old pod has gone, unless the controller is held up, as by an old pod that hangs. The extension ends 20 minutes after the old pod
+ * should have gone, which covers the longest delay of a controller after a refusal, 1,000 seconds. Both times are stored, so a restart
+ * renews neither.
  *
  * <p>For example, both pods of an ordered StatefulSet are drained, and each needs five minutes to become available. {@code llm-1} is
  * created after five minutes, so with a {@code replicaHold} of two its quota is held for up to seven.
@@ -45,7 +46,7 @@ final class ReplicaDeadlines {
     List<Instant> before = endsOfHeld(places);
     updateDueTimes(places, now);
     for (Vacancy each : places) {
-      if (vacancies.isGone(each) && isControllerHeldUp.test(each)) {
+      if (isControllerHeldUp.test(each)) {
         vacancies.awaitControllerUntil(each, each.due().plus(LONGEST_EXTENSION));
       } else {
         vacancies.markCreatable(each, now);

@@ -109,6 +109,7 @@ final class ReplicaHolds {
     sizes = new ReplicaSizes(handle, queues, pods);
     matcher = new VacancyMatcher(handle, queues, pods, sizes, this::retry);
     heirs = new ReplicaHeirs(handle, vacancies, sizes, matcher);
+    queues.sizes().findWith(new ReplicaPredecessors(handle, queues, pods, matcher, sizes)::of);
     pods.addListener(this::charged);
     HeldRoom.of(handle).onChange(this::holdChanged);
     StoredState.of(handle).add("givenUpNodes", GivenUpNode.class,
@@ -340,14 +341,19 @@ final class ReplicaHolds {
     }
   }
 
+  /** {@code Recreate} and StatefulSets wait for old pods. One that was created after a place's loss does not count for that place. */
   private void removeExpired(String service) {
     Map<Replica, Boolean> lacksClaim = new HashMap<>();
+    Optional<PodInfo> oldestLeft = vacancies.of(service).stream().filter(place -> !isGone(place)).map(Vacancy::pod)
+        .min(Comparator.comparing(ReplicaHolds::creationOf));
+    boolean isAnyAwaited = vacancies.of(service).stream().anyMatch(place -> place.state() == Vacancy.State.AWAITS_CREATION);
     List<Vacancy> expired = deadlines.expiredAmong(vacancies.of(service), place -> switch (place.state()) {
-      case AWAITS_CREATION -> controllers.reportsMissingPods(place.replica, place.pod());
-      case AWAITS_START ->
-          lacksClaim.computeIfAbsent(place.replica, key -> matcher.waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
-      case AWAITS_OTHER_SIZE -> true; // the rollout has yet to reach the pod that needs it
-      case NEEDLESS, GIVEN_UP -> false;
+      case AWAITS_CREATION -> oldestLeft.filter(old -> !place.precedes(old)).isPresent()
+          || controllers.reportsMissingPods(place.replica, place.pod());
+      case AWAITS_START -> isGone(place)
+          && lacksClaim.computeIfAbsent(place.replica, key -> matcher.waitingIn(key).stream().anyMatch(PodControllers::awaitsClaim));
+      case AWAITS_OTHER_SIZE -> isGone(place); // the rollout has yet to reach the pod that needs it
+      case NEEDLESS, GIVEN_UP -> !isGone(place) && place.heir() == null && isAnyAwaited;
     });
     expired.forEach(vacancies::remove);
     expired.stream().map(each -> each.replica).distinct().forEach(matcher::retryAllIn);

@@ -153,6 +153,11 @@ final class ReplicaPosition {
     return pending == null ? null : pending.pod;
   }
 
+  @Nullable Vacancy placeOf(PodInfo pod) {
+    Pending pending = byUid.get(pod.uid());
+    return pending == null || pending.place == null ? null : starting.get(pending.place);
+  }
+
   boolean waitsWithoutPlace(PodInfo pod) {
     Pending pending = byUid.get(pod.uid());
     return pending != null && pending.place == null;

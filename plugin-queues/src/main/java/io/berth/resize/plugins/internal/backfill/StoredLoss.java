@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link GangMemberHolds} of one gang in the stored state. No object shows the node and the size of a pod that was deleted.
+ * The lost pods of a gang, a service or a job in the stored state. No object shows the node and the size of a pod that was deleted.
  *
  * @param devices by node
  */

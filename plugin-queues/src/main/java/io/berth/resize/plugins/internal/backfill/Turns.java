@@ -105,6 +105,10 @@ public final class Turns implements HeldRoom.TurnGiver {
     obstacles = new TurnObstacles(handle, queues, args.holdAfter());
     memberHolds = new GangMemberHolds(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
     replicaHolds = args.replicaHold().isZero() ? null : new ReplicaHolds(handle, args.replicaHold(), memberHolds);
+    if (!args.lostMemberHold().isZero()) {
+      queues.whenSavingWork(
+          (all, shares) -> shares.onNodeLoss(new LostJobHolds(handle, queues, all, memberHolds, args.lostMemberHold())::lost));
+    }
     parts = new Turn.Parts(handle, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, queues));
     newNodes = args.newNodeHold().isZero() ? null : new NewNodes(parts, waiting, pod -> turnOf(pod) != null);
     HoldMetrics.publish(handle, queues, turns);

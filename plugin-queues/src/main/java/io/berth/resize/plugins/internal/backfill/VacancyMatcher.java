@@ -13,6 +13,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.internal.accounting.Batch;
+import io.berth.resize.plugins.internal.accounting.Predecessor;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
@@ -100,6 +101,13 @@ final class VacancyMatcher {
     boolean isSurplus =
         position != null && position.matching.waitsWithoutPlace(pod) && position.surplusRevision.equals(RoomService.workloadOf(pod));
     return isSurplus ? null : replica;
+  }
+
+  /** Returns the place that is held for a pending pod. */
+  @Nullable Vacancy placeOf(PodInfo pod, Replica replica) {
+    Position position = positionOf(replica);
+    Vacancy place = position == null ? null : position.matching.placeOf(pod);
+    return place != null && place.isHeld() && vacancies.contains(place) ? place : null;
   }
 
   private @Nullable Position positionOf(Replica replica) {
@@ -216,7 +224,13 @@ final class VacancyMatcher {
   /** A larger pod may need several places. It makes a request for them, so that its siblings do not wait for the same ones. */
   private boolean hasGpusFor(Vacancy place, PodInfo replacement) {
     QueueAmounts demand = queues.demandOf(List.of(replacement));
-    return demand.get(QueueResource.GPU).compareTo(place.room().get(QueueResource.GPU)) <= 0;
+    return demand.get(QueueResource.GPU).compareTo(place.room().get(QueueResource.GPU)) <= 0 || getsSizeOf(place, replacement);
+  }
+
+  /** The pod may still have the size of the place that it was matched with before. */
+  private static boolean getsSizeOf(Vacancy place, PodInfo replacement) {
+    return !place.isPartlyFilled() && Predecessor.haveSameClaims(replacement, place.pod())
+        && replacement.resources().onNode().equals(place.pod().resources().onNode());
   }
 
   /** A smaller pod shares the place with its siblings, and a gang shares all its places. A new pod shows no GPUs until its claim exists. */
@@ -224,7 +238,7 @@ final class VacancyMatcher {
     BigDecimal size = queues.demandOf(List.of(claimant)).get(place.measure());
     boolean isAsLarge = size.signum() > 0 ? size.compareTo(place.room().get(place.measure())) >= 0
         : claimant.pod().getSpec().getResourceClaims().equals(place.pod().pod().getSpec().getResourceClaims());
-    return isAsLarge && claimant.schedulingGates().isEmpty()
+    return (isAsLarge || getsSizeOf(place, claimant)) && claimant.schedulingGates().isEmpty()
         && handle.podGroups().canBePlacedAlone(claimant);
   }
 

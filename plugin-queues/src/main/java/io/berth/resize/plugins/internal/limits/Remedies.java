@@ -161,6 +161,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   /** A smaller alternative of a claim comes before all remedies. A larger one that leaving pods make affordable comes before evictions. */
   public void fitAlternatives(PodInfo pod) {
     ClaimAlternatives alternatives = queues.alternatives();
+    queues.sizes().prepare(pod);
     alternatives.fitWinnerToBounds(pod);
     alternatives.fitToBounds(pod, this::fitsFreeRoom);
     PendingJob job = alternatives.restrictedJobOf(pod);

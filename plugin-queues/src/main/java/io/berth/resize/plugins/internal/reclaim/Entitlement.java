@@ -4,7 +4,6 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
-import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueUsage;
 import java.util.HashMap;
@@ -40,9 +39,14 @@ final class Entitlement {
     this.job = job;
     this.demand = demand;
     this.scope = scope;
-    Vacancies vacancies = shared.queues.vacancies();
-    usage = readOnce(shared.shares.inPoolOf(job.queue(), vacancies.addedFor(job.head(), starting.addedTo(shared.queues.planned()::of))));
-    reserved = readOnce(vacancies.addedFor(job.head(), starting.addedTo(shared.queues.planned()::reserved)));
+    usage = readOnce(shared.shares.inPoolOf(job.queue(), withKeptPlaces(starting.addedTo(shared.queues.planned()::of))));
+    reserved = readOnce(withKeptPlaces(starting.addedTo(shared.queues.planned()::reserved)));
+  }
+
+  /** Adds the replicas and, with {@code leastLostWork}, the team's jobs that await their replacements. */
+  private Function<String, QueueUsage> withKeptPlaces(Function<String, QueueUsage> planned) {
+    Function<String, QueueUsage> withReplicas = shared.queues.vacancies().addedFor(job.head(), planned);
+    return shared.args.savesWork() ? shared.queues.jobRoom().withLostPodsAhead(job.head(), job.queue().name(), withReplicas) : withReplicas;
   }
 
   private static Function<String, QueueUsage> readOnce(Function<String, QueueUsage> usage) {

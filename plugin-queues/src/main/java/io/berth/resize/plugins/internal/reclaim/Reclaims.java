@@ -107,6 +107,7 @@ public final class Reclaims {
       });
       return ReclaimRefusals.of(refused);
     }
+    queues.alternatives().keepToWonRoom(reclaims.get(0).pod()); // the round's next job must see this charge
     if (!overBudget.isEmpty()) {
       handle.metrics().preemptionPdbViolations(false, overBudget.size());
     }

@@ -56,6 +56,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -92,6 +93,7 @@ public final class SharedFairShare implements QueueListener {
   /** The UIDs of the placeholders that have a node. */
   private final Set<String> placedPlaceholders = new HashSet<>();
   private Runnable afterRound = () -> {};
+  private Consumer<PodInfo> onNodeLoss = pod -> {};
   private boolean divided;
   private boolean pathsChanged;
 
@@ -255,10 +257,16 @@ public final class SharedFairShare implements QueueListener {
   private void left(PodInfo pod) {
     boolean isVictim = PreemptionExecutor.isVictim(pod) || handle.room().isVictim(pod);
     if (!isVictim && keepsAgeAfterNodeLoss(pod)) {
+      onNodeLoss.accept(pod);
       replaced.lostItsNode(pod, handle.timers().now());
     } else {
       replaced.left(pod, isVictim, handle.timers().now());
     }
+  }
+
+  /** Sets the callback for a pod that has {@linkplain NodeLosses lost its node}. It is called while the pod still has its inherited age. */
+  public void onNodeLoss(Consumer<PodInfo> callback) {
+    onNodeLoss = callback;
   }
 
   boolean keepsAgeAfterNodeLoss(PodInfo pod) {

@@ -8,6 +8,7 @@ import io.berth.resize.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.internal.accounting.JobRoomInQueues;
 import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
@@ -44,6 +45,7 @@ public final class Shares {
   private final QueueTree tree;
   private final PlannedUsage planned;
   private final Vacancies vacancies;
+  private final JobRoomInQueues jobRoom;
   private final NodePools nodePools;
   private final FairShareArgs args;
   private final Runnable onNewAllocation;
@@ -58,6 +60,7 @@ public final class Shares {
     tree = queues.accounting().tree();
     planned = queues.planned();
     vacancies = queues.vacancies();
+    jobRoom = queues.jobRoom();
     nodePools = NodePools.of(queues.accounting());
     pools.put(NodePools.DEFAULT, new PoolShares(args, start, onNewAllocation));
   }
@@ -78,7 +81,8 @@ public final class Shares {
       assignPools(now);
     }
     Function<String, QueueUsage> earning =
-        queue -> withoutRequests(planned.of(queue).plus(vacancies.requestedIn(queue)), ignored.get(queue));
+        queue -> withoutRequests(planned.of(queue).plus(vacancies.requestedIn(queue)).plus(jobRoom.requestedByLostPodsIn(queue)),
+            ignored.get(queue));
     for (Map.Entry<String, PoolShares> pool : pools.entrySet()) {
       String name = pool.getKey();
       changed |= pool.getValue().record(tree, available(name, totals), queue -> nodePools.partIn(name, queue, earning), now);
