@@ -17,6 +17,10 @@ rules:
   - apiGroups: [node.k8s.io]
     resources: [runtimeclasses]
     verbs: [list, watch]
+  # Without this, a plan may evict a pod whose replacement a ResourceQuota refuses.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list, watch]
   # Optional, for movable: [jobs]. Without it, a plan cannot see a Job's template or whether the Job has a retry left.
   - apiGroups: [batch]
     resources: [jobs]

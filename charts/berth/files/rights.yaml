@@ -39,6 +39,7 @@
     - {apiGroups: [resource.k8s.io], resources: [resourceclaimtemplates], verbs: [list, watch]}
     - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
     - {apiGroups: [node.k8s.io], resources: [runtimeclasses], verbs: [list, watch]}
+    - {apiGroups: [""], resources: [resourcequotas], verbs: [list, watch]}
 - for: [DynamicResources, GpuPacking]
   rules:
     - {apiGroups: [resource.k8s.io], resources: [devicetaintrules], verbs: [list, watch]}

@@ -92,6 +92,16 @@ class PlanVictimsTest {
     assertThat(victims("--max-moves 1", edited("ordered-set", from, to))).containsExactly("default/db-1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"11:49, 1", "11:51, 0"})
+  void aMemberMovesOnlyOnceTheLowerOnesAreAvailable(String readySince, int moves) throws IOException {
+    String input = edited("ordered-set", "'False'", "'True', lastTransitionTime: '2026-01-01T" + readySince + ":00Z'");
+    Files.writeString(Path.of(input), Files.readString(Path.of(input)).replace("replicas: 2", "replicas: 2\n    minReadySeconds: 600")
+        .replace("  spec: {nodeName: n2,", "  status: {phase: Running, startTime: '2026-01-01T12:00:00Z'}\n  spec: {nodeName: n2,"));
+
+    assertThat(victims("--max-moves 1", input)).hasSize(moves);
+  }
+
   @Test
   void theOutputSaysWhenAReplacementHasAnotherSize() throws IOException {
     assertThat(run("plan --empty n1", edited("resized", "cpu: '3'", "cpu: '2'"))).contains("from n1; requests cpu 2 instead of 1");

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The size, the charge and the place in line of a pod that replaces another, mostly at minute 20. */
@@ -259,5 +260,46 @@ class ReplacementsScenarioTest {
         .step("19m50s", "lose: n0").apply("20m", web.get().spec(NEW_VERSION)).step("24m", "recover: n0");
 
     assertThat(play(story).starts("web")).hasSize(8);
+  }
+
+  /** The server runs on n0, which has four GPUs. A pod that needs all CPUs of n0 fits if the server moves to n1. */
+  private static GpuStory besideSmallerNode(int gpusOfN1, String template) {
+    return cluster(List.of(4, gpusOfN1), 4, 1).template("all", "deviceClassName: gpu, allocationMode: All").queue("serving", 8)
+        .at("0s", deployment("llm", "serving", 0).claim(template).preferring("n0"));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"sizes, 1, 0", "all, 1, 0", "sizes, 4, 1", "all, 4, 1"})
+  void aPlanMovesOnlyAPodThatGetsItsDevicesBack(String template, int gpusOfN1, int moves) throws IOException {
+    GpuStory story = besideSmallerNode(gpusOfN1, template).withPlans().at("20m", job("large", "serving", 0).cpus(64).on("n0"));
+
+    assertThat(play(story).starts("large")).hasSize(moves);
+  }
+
+  @Tag("slow")
+  @Test
+  void aDrainReportsAPodThatGetsFewerOfAllDevices() {
+    Sample dump = new Sample().add("{apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}")
+        .node("n0", "zone").node("n1", "zone").add(GpuStory.slice("n0", 2)).add(GpuStory.slice("n1", 1)).add("""
+            {apiVersion: resource.k8s.io/v1, kind: ResourceClaimTemplate, metadata: {name: all}, spec: {spec: %2$s}}
+            ---
+            {apiVersion: apps/v1, kind: ReplicaSet, metadata: {name: llm, uid: set}, spec: {selector: {matchLabels: {app: llm}},
+             template: {metadata: {labels: {app: llm}}, spec: {%1$s}}}}
+            ---
+            {apiVersion: v1, kind: Pod, metadata: {name: llm-0, uid: pod, labels: {app: llm},
+              ownerReferences: [{apiVersion: apps/v1, kind: ReplicaSet, name: llm, uid: set, controller: true}]}, spec: {nodeName: n0, %1$s},
+             status: {phase: Running, resourceClaimStatuses: [{name: gpus, resourceClaimName: own}]}}
+            ---
+            {apiVersion: resource.k8s.io/v1, kind: ResourceClaim, metadata: {name: own,
+              ownerReferences: [{apiVersion: v1, kind: Pod, name: llm-0, uid: pod, controller: true}]}, spec: %2$s,
+             status: {reservedFor: [{resource: pods, name: llm-0, uid: pod}], allocation: {devices: {results: [
+               {request: gpu, driver: gpu.example.com, pool: n0, device: gpu-0}, {request: gpu, driver: gpu.example.com, pool: n0, device: gpu-1}]},
+              nodeSelector: {nodeSelectorTerms: [{matchFields: [{key: metadata.name, operator: In, values: [n0]}]}]}}}}"""
+            .formatted("containers: [{name: c, image: app}], resourceClaims: [{name: gpus, resourceClaimTemplateName: all}]",
+                "{devices: {requests: [{name: gpu, exactly: {deviceClassName: gpu, allocationMode: All}}]}}"));
+
+    assertThat(dump.run("simulate", "--drain=n0").err()).contains("gets gpu (1 device) instead of gpu (2 devices)");
+    assertThat(dump.run("plan", "--empty=n0").out()).contains("it would get gpu (1 device) instead of gpu (2 devices)");
   }
 }

@@ -27,7 +27,7 @@ class AllowedDependenciesTest {
       plugin-defaultpreemption  scenario-runner:test scheduler:test simulator:test plugins-default:test
       plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
                                 scenario-runner:test scheduler:test simulator:test plugins-default:test plugin-defaultpreemption:test
-      plugin-opsche             tools.jackson.core:*
+      plugin-opsche             api-defaults tools.jackson.core:*
                                 scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       resize-accounting         *.jackson.core:jackson-databind
       plugin-queues             resize-accounting *.jackson.core:jackson-databind io.fabric8:kubernetes-client-api:test

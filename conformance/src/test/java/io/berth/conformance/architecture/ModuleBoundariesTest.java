@@ -62,7 +62,7 @@ final class ModuleBoundariesTest {
   /** For each other module, the modules that may use its internal packages. */
   private static final Map<String, Set<String>> FRIENDS = Map.of(
       "scheduler", Set.of("fit-check"),
-      "api-defaults", Set.of("simulator", "fit-check", "whatif"),
+      "api-defaults", Set.of("simulator", "fit-check", "whatif", "plugin-opsche"),
       "manifests", Set.of("config", "whatif", "app"),
       "simulator", Set.of("whatif", "conformance"),
       "plugin-opsche", Set.of("whatif"),

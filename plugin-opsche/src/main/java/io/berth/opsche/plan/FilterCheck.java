@@ -1,6 +1,7 @@
 package io.berth.opsche.plan;
 
 import io.berth.opsche.internal.PlanChecks;
+import io.berth.opsche.plan.internal.MovedDevices;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Code;
@@ -34,14 +35,16 @@ final class FilterCheck {
   private final Trial trial;
   private final PlanSnapshot snapshot;
   private final Plan plan;
+  private final MovedDevices devices;
   private final Set<SnapshotPod> removed = new HashSet<>();
   private final Set<String> admittedGangs = new HashSet<>();
 
-  FilterCheck(Handle handle, Trial trial, PlanSnapshot snapshot, Plan plan) {
+  FilterCheck(Handle handle, Trial trial, PlanSnapshot snapshot, Plan plan, Goal goal) {
     this.handle = handle;
     this.trial = trial;
     this.snapshot = snapshot;
     this.plan = plan;
+    this.devices = new MovedDevices(handle, plan.moves().stream().map(Step::pod), goal.emptiesNodes());
   }
 
   /** Applies the plan to the trial. Like the scheduler, it tries a rejected pod again after other pods have arrived. */
@@ -81,7 +84,7 @@ final class FilterCheck {
 
   private Status start(Step step) {
     Status gate = admit(step.pod());
-    Status status = gate.isSuccess() ? trial.place(step.pod().replacement(), step.to()) : gate;
+    Status status = gate.isSuccess() ? devices.place(step.pod(), step.to(), trial) : gate;
     if (status.isError() && step.isPlacement()) {
       SearchFailures.of(handle).searchFailed(step.pod().info(), status.message());
     }
@@ -108,7 +111,7 @@ final class FilterCheck {
   /** Returns the verdict for each node. A refusal at PreEnqueue holds for all of them. */
   private Map<String, Status> fits(SnapshotPod pod, Set<String> nodes) {
     Status gate = admit(pod);
-    return gate.isSuccess() ? trial.fits(pod.replacement(), nodes) : onAll(nodes, gate);
+    return gate.isSuccess() ? devices.fits(pod, nodes, trial) : onAll(nodes, gate);
   }
 
   private static Map<String, Status> onAll(Set<String> nodes, Status status) {
@@ -177,7 +180,7 @@ final class FilterCheck {
   /** Returns whether other victims on the destination could help. Leaves the trial without that node's movable pods. */
   private boolean fitsAfterClearing(Step step) {
     movable(Objects.requireNonNull(snapshot.node(step.to()))).toList().forEach(this::remove);
-    return admit(step.pod()).isSuccess() && trial.fits(step.pod().replacement(), step.to()).isSuccess();
+    return fits(step.pod(), Set.of(step.to())).values().stream().allMatch(Status::isSuccess);
   }
 
   private Stream<SnapshotPod> movable(SnapshotNode node) {

@@ -8,6 +8,7 @@ import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.plan.internal.MovedDevices;
 import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
@@ -36,6 +37,7 @@ public final class Obstacles {
   private final List<SnapshotPod> victims;
   private final Set<SnapshotNode> emptied;
   private final Constraints constraints;
+  private final MovedDevices devices;
   private final Map<SnapshotNode, Resources> used = new HashMap<>();
 
   /** Creates the explanation of a plan, which may be empty, for a snapshot that is still current. */
@@ -45,6 +47,7 @@ public final class Obstacles {
     this.goal = goal;
     this.plan = plan;
     constraints = new Constraints(snapshot);
+    devices = new MovedDevices(handle, snapshot.nodes().stream().flatMap(node -> node.pods().stream()), goal.emptiesNodes());
     planned = plan.steps().stream().map(step -> step.pod().uid()).collect(Collectors.toSet());
     victims = plan.victims().stream().map(Step::pod).toList();
     emptied = Set.copyOf(goal.emptied(snapshot, plan));
@@ -92,7 +95,7 @@ public final class Obstacles {
 
   private <T> T afterPlan(Function<Trial, T> question) {
     return handle.planning().trial(trial -> {
-      new FilterCheck(handle, trial, snapshot, plan).run();
+      new FilterCheck(handle, trial, snapshot, plan, goal).run();
       return question.apply(trial);
     });
   }
@@ -164,7 +167,7 @@ public final class Obstacles {
         ? "its pods fit elsewhere, but the search reached its time limit first"
         : "its pods fit elsewhere, but the solver did not move them";
     for (SnapshotPod pod : pods) {
-      Optional<String> host = trial.fits(pod.replacement(), others).entrySet().stream()
+      Optional<String> host = devices.fits(pod, others, trial).entrySet().stream()
           .filter(each -> each.getValue().isSuccess()).map(Map.Entry::getKey).findFirst();
       if (host.isEmpty() || !trial.place(pod.replacement(), host.get()).isSuccess()) {
         reason = "each of its pods fits elsewhere, but no room for all together was found; after the others, pod " + pod + " finds "
@@ -192,12 +195,12 @@ public final class Obstacles {
   }
 
   /** Returns the plugins' reasons with the number of nodes for each; empty if the pod fits on one of the nodes. */
-  private static Optional<String> rejections(Trial trial, SnapshotPod pod, List<String> nodes) {
+  private Optional<String> rejections(Trial trial, SnapshotPod pod, List<String> nodes) {
     if (nodes.isEmpty()) {
       return Optional.of("no usable node remains");
     }
     Map<String, Integer> counts = new TreeMap<>();
-    for (Status status : trial.fits(pod.replacement(), nodes).values()) {
+    for (Status status : devices.fits(pod, nodes, trial).values()) {
       if (status.isSuccess()) {
         return Optional.empty();
       }

@@ -87,7 +87,7 @@ public final class Validator {
         .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
         .or(() -> objectionOfQueues(current, fresh))
         .or(() -> goal.emptiesNodes() ? Optional.empty() : new WaitCheck(handle, fresh, current).run())
-        .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(handle, trial, fresh, current).run(), trial)));
+        .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(handle, trial, fresh, current, goal).run(), trial)));
   }
 
   /** Has queues restrict the claims of each pending job, as before a cycle. A job may have had none since its queues last changed. */

@@ -11,6 +11,7 @@ import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.opsche.snapshot.internal.ClaimsOfPods;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -26,7 +27,6 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -44,7 +44,7 @@ final class ReplacementNeeds {
   private static final ResourceKind<PriorityClass> PRIORITY_CLASSES = ResourceKind.of(PriorityClass.class);
   static final ResourceKind<RuntimeClass> RUNTIME_CLASSES = ResourceKind.of(RuntimeClass.class);
   static final List<ResourceKind<?>> KINDS = List.of(PRIORITY_CLASSES, RUNTIME_CLASSES, ResourceKind.RESOURCE_CLAIM_TEMPLATES,
-      ResourceKind.RESOURCE_CLAIMS, ResourceKind.DEVICE_CLASSES);
+      ResourceKind.RESOURCE_CLAIMS, ResourceKind.DEVICE_CLASSES, ReplacementQuotas.KIND);
 
   private static final String MISSING = "does not exist";
   private static final String DELETING = "is being deleted";
@@ -102,7 +102,7 @@ final class ReplacementNeeds {
   }
 
   private Optional<Pin> ofResourceClaim(PodInfo pod, PodResourceClaim entry, boolean isComplete) {
-    Optional<ResourceClaim> claim = claimName(pod, entry).map(name -> claims.get(pod.namespace(), name));
+    Optional<ResourceClaim> claim = ClaimsOfPods.find(claims, pod, entry);
     if (entry.getResourceClaimName() != null && claim.filter(HasMetadata::isMarkedForDeletion).isPresent()) {
       return pin("ResourceClaim", entry.getResourceClaimName(), DELETING);
     }
@@ -111,13 +111,6 @@ final class ReplacementNeeds {
         .check(pod.namespace(), entry.getResourceClaimTemplateName(), isComplete, found -> held.isEmpty() || asksFor(found, held.get()))
         .or(() -> held.stream().flatMap(devices -> devices.getRequests().stream()).flatMap(ReplacementNeeds::classNames)
             .flatMap(name -> deviceClasses.check("", name, isComplete, found -> true).stream()).findFirst());
-  }
-
-  private static Optional<String> claimName(PodInfo pod, PodResourceClaim entry) {
-    return Optional.ofNullable(entry.getResourceClaimName()).or(() -> Stream.ofNullable(pod.pod().getStatus())
-        .flatMap(status -> status.getResourceClaimStatuses().stream())
-        .filter(status -> Objects.equals(status.getName(), entry.getName()))
-        .findFirst().map(status -> status.getResourceClaimName()));
   }
 
   /** The configuration for the driver may differ, since it does not affect the allocation. */

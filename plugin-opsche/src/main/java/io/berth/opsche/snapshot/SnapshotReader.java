@@ -71,6 +71,7 @@ public final class SnapshotReader {
   private final PodFacts.Cache facts = new PodFacts.Cache();
   private final ReplacingControllers owners;
   private final ReplacementNeeds needs;
+  private final ReplacementQuotas.Listers quotaListers;
   private final PlanPremises premises;
   private final MissingReplacements missingReplacements;
   private final SearchFailures failures;
@@ -110,6 +111,7 @@ public final class SnapshotReader {
     missingReplacements = MissingReplacements.of(handle);
     owners = new ReplacingControllers(handle, facts, lifted.contains(Pin.JOB));
     needs = new ReplacementNeeds(handle);
+    quotaListers = ReplacementQuotas.Listers.of(handle);
     premises = PlanPremises.of(handle);
     ComingRoom.of(handle); // validation needs its watches
   }
@@ -246,6 +248,7 @@ public final class SnapshotReader {
   private final class Reading {
     private final Instant now;
     private final OrderedSets orderedSets;
+    private final ReplacementQuotas quotas;
     private final MoveCosts moveCosts;
     private final VolumeReader volumes;
     private final Map<String, Pin> blocked;
@@ -263,6 +266,7 @@ public final class SnapshotReader {
       List<PodInfo> running = nodes.stream().flatMap(node -> node.pods().stream()).toList();
       moveCosts = new MoveCosts(outages == Outages.COUNTED ? running : List.of(), now);
       orderedSets = new OrderedSets(owners, facts, Stream.concat(running.stream(), handle.podWaits().stream().map(PodWait::pod)));
+      quotas = new ReplacementQuotas(handle, quotaListers, running, now);
       Stream<PodInfo> candidates = nodes.stream().flatMap(node -> node.pods().stream().filter(pod -> ownPin(pod, node) == null));
       blocked = BlockedReplacements.among(candidates, owners, handle);
       if (lifted.contains(Pin.JOB.name())) {
@@ -304,6 +308,7 @@ public final class SnapshotReader {
         refusalForReplacement(next, node).ifPresent(pins::add);
       }
       needs.unmet(next.replacement(), next.owner() == null && !owners.isOfUnknownKind(pod)).ifPresent(pins::add);
+      quotas.pinOf(pod, next.replacement()).ifPresent(pins::add);
       if (missingReplacements.concern(pod)) {
         pins.add(Pin.REPLACEMENT_MISSING);
       }
@@ -381,7 +386,9 @@ public final class SnapshotReader {
         ProtectionEnds.of(handle).reportProtection(restsUntil);
         return Pin.RECENTLY_MOVED;
       }
-      if (orderedSets.waitsForLowerMember(pod)) {
+      Instant replacedFrom = orderedSets.lowerMembersAvailableAt(pod);
+      if (now.isBefore(replacedFrom)) {
+        Stream.of(replacedFrom).filter(Instant.MAX::isAfter).forEach(ProtectionEnds.of(handle)::reportProtection);
         return Pin.ORDERED_SET;
       }
       return isUndisrupted(node) ? Pin.NO_DISRUPTION_OF_NODE : devices.pin(pod);

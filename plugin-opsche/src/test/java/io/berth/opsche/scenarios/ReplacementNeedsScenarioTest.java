@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClassBuilder;
@@ -110,6 +111,35 @@ class ReplacementNeedsScenarioTest {
     w.world.cluster().create(object);
 
     webStaysBecause(object.getKind() + " that has changed");
+  }
+
+  private static HasMetadata quota(String resource, String hard, String used) {
+    var quota = new ResourceQuotaBuilder().withNewMetadata().withNamespace("default").withName("team").endMetadata()
+        .withNewSpec().addToHard(resource, new Quantity(hard)).endSpec();
+    return (used.isEmpty() ? quota : quota.withNewStatus().addToUsed(resource, new Quantity(used)).endStatus()).build();
+  }
+
+  /** The quota is created last, since it would refuse the large pod too. */
+  private PlanWorld largePodWaitsBeside(HasMetadata quota) {
+    w.world.cluster()
+        .createAll(List.of(node("n2").cpu("4").obj(), DeviceFixtures.slice("n2", "a", "b"), pod("alone").cpu("2").on("n2").obj(),
+            pod("large").namespace("other").cpu("4").obj(), quota));
+    return w.settle();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"requests.cpu, 3, ''", "requests.cpu, 4, 5", "limits.memory, 1Ti, ''", "gpu.deviceclass.resource.k8s.io/devices, 1, ''"})
+  void aQuotaThatWouldRefuseTheReplacementKeepsThePod(String resource, String hard, String used) {
+    startWeb();
+
+    assertThat(largePodWaitsBeside(quota(resource, hard, used)).evicted()).isEmpty();
+  }
+
+  @Test
+  void aQuotaThatIsExactlyFullLetsThePodMove() {
+    startWeb();
+
+    assertThat(largePodWaitsBeside(quota("requests.cpu", "4", "")).evicted()).hasSize(1);
   }
 
   @Test

@@ -363,7 +363,7 @@ public final class PodControllers {
   }
 
   /** Returns whether the pod's Deployment still has pods of another revision, which it may be about to delete. */
-  boolean isInRollout(PodInfo pod) {
+  public boolean isInRollout(PodInfo pod) {
     ReplicaSet set = replicaSetOf(pod);
     return set != null && otherRevisionsOf(set).anyMatch(
         other -> !isScaledToZero(other) || (other.getStatus() != null && requireNonNullElse(other.getStatus().getReplicas(), 0) > 0));

@@ -59,7 +59,8 @@ final class ReplicaPredecessors {
     if (place != null) {
       return Predecessor.haveSameClaims(pod, place.pod()) ? inPlace(place) : null;
     }
-    return controllers.isSurge(pod) ? ofSurgePod(pod, replica) : ofBorrower(pod);
+    Predecessor borrower = ofBorrower(pod);
+    return borrower != null || !controllers.isInRollout(pod) ? borrower : ofSurgePod(pod, replica);
   }
 
   /** A drained replica has lost its place, but its queue's limit counts it until it has stopped. */
@@ -81,8 +82,9 @@ final class ReplicaPredecessors {
   }
 
   /**
-   * The controller will delete any of the old pods, so the largest counts. If their sizes differ, the latest new pods stand for some of
-   * them. For example, old pods have eight GPUs and two. The first new pod needs eight, and the second two.
+   * A pod also counts as a surge pod in the moment before the controller deletes an old one. It will delete any of them, so the
+   * largest counts. If their sizes differ, the latest new pods stand for some of them. For example, old pods have eight GPUs and two. The
+   * first new pod needs eight, and the second two.
    */
   private @Nullable Predecessor ofSurgePod(PodInfo pod, Replica replica) {
     Map<Boolean, List<PodInfo>> byRevision = pods.charges(replica).stream().filter(Charge::allocated).map(Charge::pod)

@@ -5,7 +5,7 @@ import io.berth.app.workload.internal.PodHistory.Replica;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Plurals;
+import io.berth.framework.internal.gpus.ChosenDevices;
 import io.berth.whatif.result.PlanCost;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -19,19 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The alternatives that the claims of running pods have at one time. A replacement may run with a later one, such as fewer GPUs. */
+/** The devices that the claims of running pods have at one time. A replacement may get a later alternative, or fewer of "all" devices. */
 final class ChosenAlternatives {
   private final ControlPlane plane;
   private final Map<Replica, List<Choice>> before = new LinkedHashMap<>();
 
-  /** The alternative at an index of a request, and the number of its devices. The claim is given by its name in the pod. */
-  private record Choice(String pod, String claim, DeviceRequest request, int index, long devices) {
+  /** The devices of a request. The claim is given by its name in the pod. */
+  private record Choice(String pod, String claim, String request, ChosenDevices devices) {
     boolean isWorseThan(Choice other) {
-      return claim.equals(other.claim) && request.getName().equals(other.request.getName()) && index > other.index;
-    }
-
-    String describe() {
-      return nameOf(request, index) + " (" + Plurals.count(devices, "device") + ")";
+      return claim.equals(other.claim) && request.equals(other.request)
+          && (devices.areLaterThan(other.devices) || devices.areFewerThan(other.devices));
     }
   }
 
@@ -40,13 +37,13 @@ final class ChosenAlternatives {
     plane.history().all().forEach(replica -> before.put(replica, choicesOf(replica)));
   }
 
-  /** Returns a cost for each request that has a later alternative by now. */
+  /** Returns a cost for each request that has less by now. */
   List<PlanCost> lost() {
     List<PlanCost> costs = new ArrayList<>();
     before.forEach((replica, choices) -> {
       for (Choice old : choices) {
         choicesOf(replica).stream().filter(now -> now.isWorseThan(old))
-            .map(now -> "its replacement on " + PodStates.node(replica.pod()) + " gets " + now.describe() + " instead of " + old.describe()
+            .map(now -> "its replacement on " + PodStates.node(replica.pod()) + " gets " + now.devices + " instead of " + old.devices
                 + " for claim " + old.claim)
             .forEach(text -> costs.add(new PlanCost(PlanCost.Kind.LOST_PREFERENCE, old.pod, text)));
       }
@@ -76,17 +73,7 @@ final class ChosenAlternatives {
       return;
     }
     for (DeviceRequest request : claim.getSpec().getDevices().getRequests()) {
-      for (int index = 0; index < request.getFirstAvailable().size(); index++) {
-        String name = nameOf(request, index);
-        long devices = allocation.getDevices().getResults().stream().filter(result -> name.equals(result.getRequest())).count();
-        if (devices > 0) {
-          choices.add(new Choice(Workloads.key(pod), entry.getName(), request, index, devices));
-        }
-      }
+      choices.add(new Choice(Workloads.key(pod), entry.getName(), request.getName(), ChosenDevices.of(request, allocation)));
     }
-  }
-
-  private static String nameOf(DeviceRequest request, int index) {
-    return request.getName() + "/" + request.getFirstAvailable().get(index).getName();
   }
 }

@@ -1,0 +1,112 @@
+package io.berth.opsche.plan.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.cluster.Lister;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.HeldRoom;
+import io.berth.framework.internal.gpus.ChosenDevices;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.opsche.snapshot.SnapshotReader;
+import io.berth.opsche.snapshot.internal.ClaimsOfPods;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a moved pod gets the devices back that it has. A request for "all" devices gets those of its node, and one with alternatives
+ * the first that fits. So a pod with eight devices could return with one.
+ */
+public final class MovedDevices {
+  private final HeldRoom held;
+  private final Lister<ResourceClaim> claims;
+  private final boolean allowsLaterAlternatives;
+  private final Map<String, List<AllocationResult>> before = new HashMap<>();
+
+  /**
+   * Reads the devices of pods that may move. No trial may have removed them yet.
+   *
+   * @param allowsLaterAlternatives true for a plan that empties nodes, whose user reads that cost before any pod moves
+   */
+  public MovedDevices(Handle handle, Stream<SnapshotPod> pods, boolean allowsLaterAlternatives) {
+    this.held = HeldRoom.of(handle);
+    this.claims = handle.lister(ResourceKind.RESOURCE_CLAIMS);
+    this.allowsLaterAlternatives = allowsLaterAlternatives;
+    pods.map(SnapshotPod::info).filter(this::hasChoice).forEach(pod -> before.put(pod.uid(), held.devicesOf(pod)));
+  }
+
+  private boolean hasChoice(PodInfo pod) {
+    return claimsOf(pod).flatMap(MovedDevices::requestsOf)
+        .anyMatch(request -> request.getExactly() == null || "All".equals(request.getExactly().getAllocationMode()));
+  }
+
+  private Stream<ResourceClaim> claimsOf(PodInfo pod) {
+    return pod.pod().getSpec().getResourceClaims().stream().flatMap(entry -> ClaimsOfPods.find(claims, pod, entry).stream());
+  }
+
+  private static Stream<DeviceRequest> requestsOf(ResourceClaim claim) {
+    return Stream.ofNullable(claim.getSpec()).flatMap(spec -> Stream.ofNullable(spec.getDevices()))
+        .flatMap(all -> all.getRequests().stream());
+  }
+
+  /** Returns the verdict on the pod's replacement for each node. A node on which it would lose devices refuses it. */
+  public Map<String, Status> fits(SnapshotPod pod, Collection<String> nodes, Trial trial) {
+    Map<String, Status> statuses = new LinkedHashMap<>(trial.fits(pod.replacement(), nodes));
+    if (before.containsKey(pod.uid())) {
+      statuses.replaceAll((node, status) -> status.isSuccess() ? tryOut(pod, node, trial) : status);
+    }
+    return statuses;
+  }
+
+  private Status tryOut(SnapshotPod pod, String node, Trial trial) {
+    Status status = place(pod, node, trial);
+    if (status.isSuccess()) {
+      trial.remove(pod.replacement().withNodeName(node));
+    }
+    return status;
+  }
+
+  /** Places the pod's replacement in the trial, unless it would lose devices there. */
+  public Status place(SnapshotPod pod, String node, Trial trial) {
+    Status status = trial.place(pod.replacement(), node);
+    if (!status.isSuccess() || !before.containsKey(pod.uid())) {
+      return status;
+    }
+    PodInfo placed = pod.replacement().withNodeName(node);
+    Status loss = compare(pod.info(), held.devicesOf(placed));
+    if (!loss.isSuccess()) {
+      trial.remove(placed);
+    }
+    return loss;
+  }
+
+  private Status compare(PodInfo old, List<AllocationResult> after) {
+    List<ResourceClaim> own = claimsOf(old).distinct().toList();
+    List<AllocationResult> earlier = before.getOrDefault(old.uid(), List.of());
+    for (int i = 0; i < Math.min(own.size(), Math.min(earlier.size(), after.size())); i++) {
+      for (DeviceRequest request : requestsOf(own.get(i)).toList()) {
+        ChosenDevices had = ChosenDevices.of(request, earlier.get(i));
+        ChosenDevices gets = ChosenDevices.of(request, after.get(i));
+        if (gets.areFewerThan(had)) {
+          return rejection(Status.unresolvable("it would get " + gets + " instead of " + had));
+        }
+        if (gets.areLaterThan(had) && !allowsLaterAlternatives) { // other victims on the node might leave it its alternative
+          return rejection(Status.unschedulable("it would get " + gets + " instead of " + had));
+        }
+      }
+    }
+    return Status.SUCCESS;
+  }
+
+  private static Status rejection(Status status) {
+    return status.withPlugin(SnapshotReader.PLUGIN);
+  }
+}
