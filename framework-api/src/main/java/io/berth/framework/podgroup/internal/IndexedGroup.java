@@ -415,7 +415,7 @@ public final class IndexedGroup implements PodGroupState {
     return leaving.stream().map(member -> member.pod).sorted(Member.ORDER).toList();
   }
 
-  /** Returns the members that should have gone by now, the latest last. */
+  /** Returns the members that should have gone by now, in the order in which they were due. */
   List<PodInfo> overdue(Instant now) {
     return leaving.stream().takeWhile(member -> !member.overdueAt.isAfter(now)).map(member -> member.pod).toList();
   }

@@ -106,6 +106,9 @@ final class Scaling {
       deletions = null;
       return Instant.MAX;
     }
+    Set<String> labels = group.root().tree().map(PodGroupInfo::toString).collect(Collectors.toSet());
+    intact.retainAll(labels); // a later replica may get the name of a deleted one
+    lowered.keySet().retainAll(labels);
     group.root().tree().filter(group::hasBoundMinimum).forEach(node -> intact.add(node.toString()));
     Set<String> shrunk = deletions == null ? shrunkWithoutLoss() : Set.of();
     if (!shrunk.isEmpty()) {
