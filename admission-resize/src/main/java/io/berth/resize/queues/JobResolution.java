@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.LabelWarnings;
+import io.berth.framework.internal.LeaderLabels;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -191,11 +192,8 @@ final class JobResolution {
   }
 
   private String leaderLabel() {
-    String role = own.label("training.kubeflow.org/job-role");
-    if (role.equals("master") || role.equals("launcher")) {
-      return "label training.kubeflow.org/job-role of the pod";
-    }
-    return own.label("ray.io/node-type").equals("head") ? "label ray.io/node-type of the pod" : "";
+    String key = LeaderLabels.find(own::label);
+    return key.isEmpty() ? "" : "label " + key + " of the pod";
   }
 
   private Value ofGroup(String field, @Nullable String text) {

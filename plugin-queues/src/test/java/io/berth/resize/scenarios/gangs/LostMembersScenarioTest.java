@@ -182,6 +182,13 @@ class LostMembersScenarioTest {
   }
 
   @Test
+  void aVolcanoJobKeepsItsRoomForOnePeriodWithoutItsPodGroup() {
+    running("VolcanoJob", pod -> pod.label("volcano.sh/job-name", "train")).when("both crash", crash(0, 1))
+        .when("it restarts", stage -> stage.cluster().delete(ObjectRef.of(KaiPodGroup.KIND, kaiGroup("g", 2)))).after(MINUTE)
+        .then(LostMembersScenarioTest::isHeld).after(Duration.ofMinutes(2)).then(RELEASED).run();
+  }
+
+  @Test
   void anOperatorsGangWhosePodsAreDeletedKeepsNothing() {
     running("PyTorchJob").when("the job is suspended", stage -> Stream.of("g-0", "g-1").forEach(stage::delete)).after(SETTLE)
         .then(RELEASED).run();

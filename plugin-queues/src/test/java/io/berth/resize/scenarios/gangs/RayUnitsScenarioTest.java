@@ -58,6 +58,14 @@ class RayUnitsScenarioTest {
         .after(LONG).then(evicted()).run();
   }
 
+  @Test
+  void theHeadOfAGangWithoutSubgroupsIsNoSpareEvenIfItIsTheYoungest() {
+    RayFormat format = RayFormat.SCHEDULER_PLUGINS;
+    cluster(1, 2).with(format.group(1, 1)).running(format.worker("ray", "0").on("n1"), format.worker("ray", "1").on("n1"))
+        .arrives(format.head("ray").cpu("1")).after(SETTLE).arrives(urgent().nodeSelector("kubernetes.io/hostname", "n0")).after(LONG)
+        .then(evicted("ray-head", "ray-gpu-0", "ray-gpu-1")).run();
+  }
+
   private static Scenario serving(RayFormat format, int cpus) {
     return cluster(cpus).with(format.group(2, 1)).arrives(format.head("old"), format.worker("old", "0"), format.worker("old", "1"))
         .after(SETTLE).then(bound("old", 3));

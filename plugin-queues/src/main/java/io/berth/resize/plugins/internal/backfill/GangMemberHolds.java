@@ -67,6 +67,7 @@ final class GangMemberHolds {
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
+  private static final String VOLCANO_JOB_LABEL = "volcano.sh/job-name";
 
   private final Handle handle;
   private final BackfillQueueView queues;
@@ -347,7 +348,8 @@ final class GangMemberHolds {
 
   /**
    * Returns whether the pod has failed under an owner that recovers by deleting all pods and creating them again. A JobSet lets the pod's
-   * Job fail for that, and a LeaderWorkerSet reacts to the restart of a container. Job and PodGroup may be gone in between.
+   * Job fail for that, a Volcano Job may have a policy for it, and a LeaderWorkerSet reacts to the restart of a container. Job and
+   * PodGroup may be gone in between.
    */
   private static boolean restartsItsGroup(PodInfo pod) {
     boolean failed = !pod.terminating() || Evictor.isDisrupted(pod);
@@ -355,7 +357,7 @@ final class GangMemberHolds {
       return failed || Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getContainerStatuses().stream())
           .anyMatch(container -> container.getRestartCount() != null && container.getRestartCount() > 0);
     }
-    return failed && JobSetPods.isMember(pod);
+    return failed && (JobSetPods.isMember(pod) || pod.labels().containsKey(VOLCANO_JOB_LABEL));
   }
 
   /**

@@ -16,6 +16,7 @@ import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.LeaderLabels;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
@@ -118,7 +119,10 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     return group.pathOf(pod).stream().filter(node -> node.disruptionMode() != PodGroupInfo.DisruptionMode.SINGLE).findFirst().orElse(null);
   }
 
-  /** In a tree the oldest members of each leaf are the leaders, which is safe for any search. {@code GroupLosses} has the exact rule. */
+  /**
+   * In a tree the oldest members of each leaf are the leaders, which is safe for any search. {@code GroupLosses} has the exact rule. In a
+   * gang without subgroups, labels name the leaders.
+   */
   private @Nullable VictimGroup victimGroup(IndexedGroup group, PodGroupInfo unit, boolean whole) {
     List<PodInfo> running =
         group.placed().stream().filter(pod -> group.pathOf(pod).contains(unit) && !handle.room().isVictim(pod)).toList();
@@ -127,6 +131,8 @@ public final class GangScheduling implements PreEnqueuePlugin, EnqueueExtensions
     Set<PodInfo> ordered = new LinkedHashSet<>();
     if (!whole && !unit.children().isEmpty()) {
       group.byLeaf(running).forEach((leaf, pods) -> pods.stream().limit(needed.applyAsInt(leaf)).forEach(ordered::add));
+    } else if (!whole) {
+      running.stream().filter(pod -> !LeaderLabels.find(key -> pod.labels().getOrDefault(key, "")).isEmpty()).forEach(ordered::add);
     }
     int leaders = ordered.size();
     ordered.addAll(running);
