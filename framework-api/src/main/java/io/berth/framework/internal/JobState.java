@@ -55,7 +55,7 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
   /** Returns whether the pod's index gets no further pod. */
   public boolean hasGivenUpOn(PodInfo pod) {
     Map<String, String> annotations = requireNonNullElse(pod.pod().getMetadata().getAnnotations(), Map.of());
-    Matcher own = INTERVAL.matcher(annotations.getOrDefault("batch.kubernetes.io/job-completion-index", ""));
+    Matcher own = INTERVAL.matcher(annotations.getOrDefault(AnnotationKeys.COMPLETION_INDEX, ""));
     if (!own.matches()) {
       return false;
     }
