@@ -446,7 +446,16 @@ public final class IndexedGroup implements PodGroupState {
 
   private String causeOfShortage(PodInfo pod) {
     String stuck = stuckMembers();
-    return stuck.isEmpty() ? awaitedStart(pod) : stuck;
+    if (!stuck.isEmpty()) {
+      return stuck;
+    }
+    return lacksOnlyMpiLauncher(pod) ? MpiPods.LAUNCHER_NOTE : awaitedStart(pod);
+  }
+
+  /** The MPI Operator's minimum counts the launcher, even if it creates that pod only after the workers have started. */
+  private boolean lacksOnlyMpiLauncher(PodInfo pod) {
+    return MpiPods.isWorker(pod) && root.count(this::existingIn) == root.minPods() - 1 && root.count(this::placedIn) == 0
+        && members.values().stream().allMatch(member -> MpiPods.isWorker(member.pod));
   }
 
   /** Returns an addition to a reason if a JobSet may create the missing pods only after this member has started, or the empty string. */

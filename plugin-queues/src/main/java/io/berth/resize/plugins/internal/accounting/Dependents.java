@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
@@ -123,6 +124,10 @@ public final class Dependents {
   private static Parent workloadOf(PodInfo pod, PodJob job) {
     String queue = job.membership().queue();
     OwnerRef top = job.topOwner();
+    String simulated = job.topOwnerAnnotations().get(AnnotationKeys.CUSTOM_WORKLOAD); // each role has a Deployment of its own there
+    if (simulated != null) {
+      return new Parent(queue, List.of(pod.namespace(), simulated));
+    }
     if (top != null && WITH_SEVERAL_CONTROLLERS.contains(top.kind())) {
       return new Parent(queue, List.of(top.kind(), top.namespace(), top.name()));
     }

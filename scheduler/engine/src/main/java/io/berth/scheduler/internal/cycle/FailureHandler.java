@@ -57,14 +57,16 @@ final class FailureHandler {
             failure.unschedulable() ? "unschedulable" : "error",
             attempt.profile().name(),
             context.timers().nanoTime() - attempt.start());
+    PodInfo latest = context.pods().get(pod.key());
     if (failure.unschedulable()) {
       LOG.debug("pod {} does not fit: {}", pod.key(), failure.message());
+    } else if (failure.cause() == null && (latest == null || latest.terminating() || !latest.uid().equals(attempt.uid()))) {
+      LOG.debug("pod {} was deleted during its attempt: {}", pod.key(), failure.message());
     } else {
       Level level = context.thread().wasReported(failure.cause()) ? Level.DEBUG : Level.ERROR;
       DecisionLog.at(level, LOG, context.timers()).setCause(failure.cause())
           .log("pod {} could not be scheduled and is retried: {}", pod.key(), failure.message());
     }
-    PodInfo latest = context.pods().get(pod.key());
     if (latest == null || !latest.nodeName().isEmpty() || !latest.uid().equals(attempt.uid())) {
       LOG.debug("pod {} is gone, has a node or is another one by now, and does not go back to the queue", pod.key());
       context.queue().done(attempt.uid());
