@@ -137,6 +137,58 @@ class OperatorWorkloadsTest {
         .allSatisfy(pod -> assertThat(pod.message()).contains("dependsOn", "podGroupPolicy"));
   }
 
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"volcano, 3, 3", "volcano, 2, 0", "scheduler-plugins, 3, 3", "kai-scheduler, 3, 0"})
+  void anMpiJobWaitsIfItsPodGroupCountsALateLauncher(String scheduler, int minAvailable, int pending) {
+    String job = object("kubeflow.org/v2beta1", "MPIJob", "train", "", """
+        launcherCreationPolicy: WaitForWorkersReady, runPolicy: {schedulingPolicy: {minAvailable: %d}},
+          mpiReplicaSpecs: {Launcher: {template: %s}, Worker: {replicas: 2, template: %2$s}}"""
+        .formatted(minAvailable, template(scheduler, 1)));
+
+    assertThat(cluster(1, "operators", job).run().pending()).hasSize(pending)
+        .allSatisfy(pod -> assertThat(pod.message()).contains("WaitForWorkersReady", "set minAvailable to 2"));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      volcano | {} | 1
+      volcano | {resources: {nvidia.com/gpu: '1'}} | 0
+      scheduler-plugins | {resources: {nvidia.com/gpu: '1'}} | 1
+      """)
+  void theGpusOfASparkGangAreAGuessUnlessItsPodGroupCountsThem(String scheduler, String options, int guesses) {
+    String application = object("sparkoperator.k8s.io/v1beta2", "SparkApplication", "etl", "", """
+        type: Scala, batchScheduler: %s, batchSchedulerOptions: %s, driver: {}, executor: {gpu: {name: nvidia.com/gpu, quantity: 1}}"""
+        .formatted(scheduler, options));
+
+    assertThat(cluster(1, "operators", application).run().warnings())
+        .filteredOn(warning -> warning.contains("its PodGroup counts no GPUs")).hasSize(guesses);
+  }
+
+  @Tag("slow")
+  @Test
+  void theLaterJobOfAnOrderedJobSetStartsWholeOrNotAtAll() {
+    String train = jobSet("train", minimum(1), IN_ORDER, jobs("server", 1, "", "", template("berth", 1)),
+        jobs("clients", 1, "", "", template("berth", 2)));
+
+    assertThat(cluster(1, "gpu-cluster", train).run().placements()).hasSize(2).allMatch(each -> each.pod().startsWith("train-server"));
+  }
+
+  @Tag("slow")
+  @Test
+  void aReclaimTakesAWorkerAndNotTheHeadOfARayCluster() throws IOException {
+    String ray = object("ray.io/v1", "RayCluster", "tune", minimum(2), rayCluster("berth", "replicas: 2").replace("gpu: '0'", "gpu: '1'"));
+    String queue = """
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: owners},
+          spec: {resources: {gpu: {quota: 4, limit: -1}, cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}}}}""";
+    String owner = simpleJobSet("owner", "").replace("queue: a", "queue: owners");
+
+    SimulationResult result = play(cluster(3, "gpu-cluster", queue, ray), "{at: 10m, create: " + owner + "}");
+
+    assertThat(result.preemptions()).singleElement().asString().contains("tune-gpu-worker").doesNotContain("tune-head");
+  }
+
   @Test
   void eachJobStaysInTheRackThatItsTemplateRequires() {
     String rack = "kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack";
@@ -161,6 +213,33 @@ class OperatorWorkloadsTest {
     SimulationResult result = play(cluster, "{at: 1m, finish: pod/" + pod + ", exitCode: " + exitCode + "}");
 
     assertThat(result.warnings()).singleElement().asString().contains("JobSet default/train", guess);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"0, 1", "1, 0"})
+  void aCrashRestartsTheWholeJobSet(int maxRestarts, int guesses) throws IOException {
+    WhatIf cluster = cluster(1, "gpu-cluster", simpleJobSet("train", "failurePolicy: {maxRestarts: " + maxRestarts + "},"));
+    List<String> pods = cluster.run().placements().stream().map(Placement::pod).toList();
+
+    SimulationResult result = play(cluster, "{at: 1m, finish: pod/" + pods.get(0) + ", exitCode: 1}");
+
+    assertThat(result.placements()).hasSize(2).extracting(Placement::pod).doesNotContainAnyElementsOf(pods);
+    assertThat(result.warnings()).hasSize(guesses).allSatisfy(warning -> assertThat(warning).contains("more often than maxRestarts"));
+  }
+
+  @Tag("slow")
+  @Test
+  void theJobSetOfTheGuideMovesToAnotherRackAfterADrain() throws IOException {
+    String guide = Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
+    WhatIf cluster = cluster(6, "gpu-cluster", guide.replace("maxRestarts: 3", "maxRestarts: 0"));
+    String node = cluster.run().placements().get(0).node();
+
+    SimulationResult result = play(cluster, "{at: 1m, drain: " + node + "}");
+
+    assertThat(result.placements()).hasSize(4).noneMatch(each -> each.node().startsWith(node.split("-")[0]));
+    assertThat(result.preemptions()).isEmpty();
+    assertThat(result.warnings()).isEmpty();
   }
 
   @Tag("slow")

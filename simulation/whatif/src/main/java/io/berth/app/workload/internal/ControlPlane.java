@@ -58,7 +58,7 @@ public final class ControlPlane {
   private final ControllerLoop loop;
   private final SharedInformers informers;
   private final InjectedContainers injected;
-  private final OperatorPods operators;
+  private final OperatorReactions operators;
   private final PodCreator creator;
   private final RefusedPods refusedPods;
   private final Cluster client;
@@ -91,8 +91,8 @@ public final class ControlPlane {
     kubelets = new Kubelets(cluster, informers.asCluster(), time, pod -> !informers.isOmitted(pod));
     var admission = new KubeletAdmission(cluster, kubelets);
     refusedPods = new RefusedPods(cluster, time::now);
-    operators = new OperatorPods(cluster, problems);
-    creator = new PodCreator(cluster, informers, injected, operators, admission, refusedPods);
+    operators = new OperatorReactions(cluster, informers, loop, problems);
+    creator = new PodCreator(cluster, informers, injected, new OperatorPods(cluster, operators), admission, refusedPods);
     client = new ControllerClient(informers, creator);
     nodes = new NodeOperations(cluster, kubelets, client, loop);
     applier = new Applier(cluster, ownership, admission, kinds, problems);
@@ -123,7 +123,7 @@ public final class ControlPlane {
     history.start(informers);
     kubelets.start();
     nodes.start(informers);
-    operators.start(informers);
+    operators.start();
     new StandInController(cluster, creator, nodes).start(informers);
     startFor(ResourceKind.REPLICA_SETS, new ReplicaSetController(client, loop, loop, Duration.ZERO));
     startFor(Workloads.DEPLOYMENTS, new DeploymentController(client, loop, loop, Duration.ZERO, PodCreator::templateHash));

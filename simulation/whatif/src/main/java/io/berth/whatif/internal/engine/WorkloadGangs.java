@@ -41,6 +41,7 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   /** A pod with one of these names a PodGroup, which then decides. */
   private static final List<String> OWN_GROUPS = List.of(KaiPodGroup.ANNOTATION, AnnotationKeys.VOLCANO_POD_GROUP);
   private static final String OWN_GROUP_LABEL = "scheduling.x-k8s.io/pod-group";
+  private static final Set<String> JOB_SETS = Set.of("JobSet", "TrainJob");
 
   private final Handle handle;
   private final GangGaps.Setup setup;
@@ -171,11 +172,19 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
       return Resolution.NONE;
     }
     int gang = first < 0 ? -1 : first + seatOf(pod, minimum(own));
-    List<PodGroupInfo> leaves =
+    List<Deployment> parts =
         requireNonNull(byObject.get(objectOf(own))).values().stream().filter(part -> part.equals(own) || isIn(part, gang))
-            .map(this::leaf)
-            .sorted(Comparator.comparing(PodGroupInfo::name)).toList();
-    return member(own, gang, leaves, leaf(own), inFormat(own, CustomWorkloads.TOTAL_MINIMUM));
+            .sorted(Comparator.comparing(this::isLaterJob).thenComparing(part -> part.getMetadata().getName())).toList();
+    int needed = (int) parts.stream().filter(part -> !isLaterJob(part)).count();
+    PodGroupInfo.Builder root = root(own, gang).minPods(inFormat(own, CustomWorkloads.TOTAL_MINIMUM))
+        .children(parts.stream().map(this::leaf).toList(), Math.max(1, needed));
+    return memberOf(root.build(), leaf(own));
+  }
+
+  /** A Job that its JobSet creates only after others have started is no part of the minimum. In KAI's format it still starts whole. */
+  private boolean isLaterJob(Deployment part) {
+    return formatOf(part) == GangFormat.KAI && isDeclared(part) && minimum(part) == 0 && Workloads.replicas(part) > 0
+        && JOB_SETS.contains(kindOf(part));
   }
 
   /** Returns whether a cluster has this gang too. In KAI's format, that takes an annotation or the pod-grouper. */
@@ -197,16 +206,19 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
     Predicate<Deployment> isLate = part -> ruleHasGang && minimum(part) == 0;
     PodGroupInfo core = PodGroupInfo.builder("part", "pods").minPods(number(own, CustomWorkloads.ANNOTATED_MINIMUM, 1)).build();
     Stream<PodGroupInfo> late = parts.stream().filter(isLate).map(this::leaf).sorted(Comparator.comparing(PodGroupInfo::name));
-    return member(own, -1, Stream.concat(Stream.of(core), late).toList(), isLate.test(own) ? leaf(own) : core, 0);
+    List<PodGroupInfo> leaves = Stream.concat(Stream.of(core), late).toList();
+    return memberOf(root(own, -1).minPods(0).children(leaves, leaves.size()).build(), isLate.test(own) ? leaf(own) : core);
   }
 
-  private Resolution member(Deployment own, int gang, List<PodGroupInfo> leaves, PodGroupInfo leaf, int total) {
+  private PodGroupInfo.Builder root(Deployment own, int gang) {
     String[] object = objectOf(own).split("/", 2);
     Map<String, String> annotations = own.getMetadata().getAnnotations();
-    PodGroupInfo root = PodGroupInfo.builder(object[0], object[1] + (gang < 0 ? "" : "-" + gang)).minPods(total)
-        .children(leaves, leaves.size())
-        .topology(keys(annotations, CustomWorkloads.REQUIRED_KEY), keys(annotations, CustomWorkloads.PREFERRED_KEY)).build();
-    boolean isGang = Math.max(total, root.count(PodGroupInfo::minPods)) > 1 || root.hasTopology();
+    return PodGroupInfo.builder(object[0], object[1] + (gang < 0 ? "" : "-" + gang))
+        .topology(keys(annotations, CustomWorkloads.REQUIRED_KEY), keys(annotations, CustomWorkloads.PREFERRED_KEY));
+  }
+
+  private static Resolution memberOf(PodGroupInfo root, PodGroupInfo leaf) {
+    boolean isGang = Math.max(root.minPods(), root.count(PodGroupInfo::minPods)) > 1 || root.tree().anyMatch(PodGroupInfo::hasTopology);
     return isGang ? new Resolution.Member(root, leaf) : Resolution.NONE;
   }
 
@@ -285,7 +297,8 @@ final class WorkloadGangs implements PodGroupSource, LifecycleExtensions, EventS
   }
 
   private PodGroupInfo leaf(Deployment deployment) {
-    return PodGroupInfo.builder("part", deployment.getMetadata().getName()).minPods(minimum(deployment))
+    return PodGroupInfo.builder("part", deployment.getMetadata().getName())
+        .minPods(isLaterJob(deployment) ? Workloads.replicas(deployment) : minimum(deployment))
         .topology(keys(ofPods(deployment), CustomWorkloads.REQUIRED_KEY), keys(ofPods(deployment), CustomWorkloads.PREFERRED_KEY)).build();
   }
 

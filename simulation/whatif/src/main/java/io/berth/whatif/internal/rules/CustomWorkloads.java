@@ -9,6 +9,7 @@ import io.berth.app.workload.internal.CustomSteps;
 import io.berth.app.workload.internal.IdleWorkloads;
 import io.berth.app.workload.internal.ManifestMerger;
 import io.berth.app.workload.internal.Namesakes;
+import io.berth.app.workload.internal.OperatorPods;
 import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Shortfall;
 import io.berth.app.workload.internal.TemplateDrift;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CustomWorkloads {
   /** The label by which a Deployment selects its pods. */
-  public static final String SELECTOR_LABEL = "berth.io/workload";
+  public static final String SELECTOR_LABEL = OperatorPods.SELECTOR_LABEL;
 
   /** The annotation with the number of a Deployment's pods that its gang needs. */
   public static final String MINIMUM = AnnotationKeys.CUSTOM_MINIMUM;

@@ -1,5 +1,5 @@
 # The pods that operators create for their custom objects. docs/reference/simulation.md describes the format.
-# The annotations berth.io/... of the overlays are internal; OperatorPods, CustomWorkloads and WorkloadGangs explain them.
+# The annotations berth.io/... of the overlays are internal; OperatorPods, OperatorReactions, CustomWorkloads and WorkloadGangs explain them.
 rules:
 # Operators that leave running pods alone when their template changes have the strategy Recreate, which is what their users do.
 - group: ray.io
@@ -109,6 +109,12 @@ rules:
       cel.bind(policy, vars.roles[item].?restartPolicy.orValue(vars.restartPolicy),
         [{'spec': {'restartPolicy': policy.replace('ExitCode', 'Never')}}, policy != 'Never' ? {} : {'metadata': {'annotations':
           {'berth.io/loss-not-simulated': 'has lost a pod, and that pod is replaced, but with restartPolicy Never the real job may fail'}}}])
+    - |
+      cel.bind(workers, vars.roles.?Worker.replicas.orValue(0),
+        spec.?launcherCreationPolicy.orValue('') != 'WaitForWorkersReady'
+          || spec.?runPolicy.schedulingPolicy.minAvailable.orValue(workers + 1) <= workers ? {}
+        : {'metadata': {'annotations': ['volcano', 'scheduler-plugins'].transformMapEntry(i, name, {'berth.io/never-starts.' + name:
+          'the gang counts the launcher, which WaitForWorkersReady creates only after its start; set minAvailable to ' + string(workers)})}})
 - group: kubeflow.org
   versions: [v1]
   kind: MPIJob
@@ -129,7 +135,7 @@ rules:
     spec.?suspend.orValue(false) ? 'the object is suspended' : status.?terminalState.orValue('') != '' ? 'the job has finished' : ''
   vars: |
     {'jobs': spec.replicatedJobs, 'set': spec, 'annotations': metadata.?annotations.orValue({}), 'restarts': status.?restarts.orValue(0),
-      'countAllPods': []}
+      'counted': status.?restartsCountTowardsMax.orValue(0), 'countAllPods': []}
   pods:
   - forEach: |
       vars.jobs.filter(job, !vars.jobs.exists(other, other.?dependsOn.orValue([]).exists(d, d.name == job.name && d.status == 'Complete')))
@@ -167,12 +173,20 @@ rules:
           {'metadata': {'annotations': !('kai.scheduler/topology' in given) ? {} : {
             ?'berth.io/required-topology-key': given[?'kai.scheduler/topology-required-placement'],
             ?'berth.io/preferred-topology-key': given[?'kai.scheduler/topology-preferred-placement']}}}])))
+    # A lost pod fails a Job that has no retries, or a rule for that. The JobSet then fails or restarts.
     - &jobset-loss |
-      item.job.template.spec.?backoffLimit.or(item.job.template.spec.?backoffLimitPerIndex).orValue(6) > 0
-        && !item.job.template.spec.?podFailurePolicy.rules.orValue([]).exists(rule, rule.action == 'FailJob')
-        ? {'metadata': {'annotations': {'berth.io/replaced-alone': 'true'}}}
-        : {'metadata': {'annotations': {'berth.io/loss-not-simulated': 'has lost a pod, and only that pod is replaced, but a real JobSet '
-          + (vars.set.?failurePolicy.hasValue() ? 'restarts all its Jobs or fails, as its failurePolicy says' : 'without a failurePolicy fails')}}}
+      cel.bind(failing, item.job.template.spec.?podFailurePolicy.rules.orValue([]).filter(rule, rule.action == 'FailJob'),
+      cel.bind(rules, vars.set.?failurePolicy.rules.orValue([]),
+      cel.bind(retries, item.job.template.spec.?backoffLimit.or(item.job.template.spec.?backoffLimitPerIndex).orValue(6),
+        {'metadata': {'annotations': retries > 0 && size(failing) == 0 ? {'berth.io/replaced-alone': 'true'}
+          : !has(vars.set.failurePolicy) ? {'berth.io/loss-not-simulated':
+            'has lost a pod, and that pod is replaced, but a real JobSet without a failurePolicy fails'}
+          : retries > 0 || rules.exists(rule, !rule.action.startsWith('RestartJobSet'))
+              || vars.set.failurePolicy.?restartStrategy.orValue('') == 'InPlaceRestart' ? {'berth.io/loss-not-simulated':
+            'has lost a pod, and only that pod is replaced, since its failure policies are not simulated'}
+          : {'berth.io/restarts': string(math.greatest(0, vars.set.failurePolicy.?maxRestarts.orValue(0) - vars.counted)),
+            ?'berth.io/free-disruptions': failing.exists(rule, has(rule.onPodConditions))
+              && rules.exists(rule, rule.action == 'RestartJobSetAndIgnoreMaxRestarts') ? optional.of('true') : optional.none()}}})))
     # The first jobs are those that wait for no other. KAI's minimum counts replicated jobs; that of the other formats counts all pods.
     - &jobset-gaps |
       cel.bind(inOrder, vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder',
@@ -214,7 +228,7 @@ rules:
   vars: |
     {'step': 'trainer.kubeflow.org/trainjob-ancestor-step', 'mpi': ref.?spec.mlPolicy.mpi.hasValue(),
       'launcherIsNode': ref.?spec.mlPolicy.mpi.runLauncherAsNode.orValue(false),
-      'set': ref.?spec.template.spec.orValue({}), 'annotations': ref.?spec.template.metadata.annotations.orValue({}), 'restarts': 0,
+      'set': ref.?spec.template.spec.orValue({}), 'annotations': ref.?spec.template.metadata.annotations.orValue({}), 'restarts': 0, 'counted': 0,
       'countAllPods': ref.?spec.podGroupPolicy.orValue({}).map(policy, policy == 'coscheduling' ? 'scheduler-plugins' : policy),
       'nodes': spec.?trainer.numNodes.or(ref.?spec.mlPolicy.numNodes).orValue(1),
       'jobs': ref.?spec.template.spec.replicatedJobs.orValue([{'name': 'node', 'template': {
@@ -341,8 +355,12 @@ rules:
     template: spec[item].?template.orValue({})
     overlays:
     - |
-      item != 'driver' ? {} : {'metadata': {'annotations': {'berth.io/loss-not-simulated':
-        'has lost its driver, and only that pod is replaced, but the real application fails or starts again'}}}
+      {'metadata': {'annotations': item == 'driver' ? {'berth.io/loss-not-simulated':
+          'has lost its driver, and only that pod is replaced, but the real application fails or starts again'}
+        : spec.?batchScheduler.orValue('') in ['', 'yunikorn'] ? {} : {
+          'berth.io/loss-not-simulated': 'has lost an executor, which a simulation takes for a required member, but real ones are elastic',
+          ?'berth.io/not-simulated': !has(spec.executor.gpu) || spec.batchScheduler == 'volcano' && spec.?batchSchedulerOptions.resources.hasValue()
+            ? optional.none() : optional.of('waits for the GPUs of its executors only in a simulation, since its PodGroup counts no GPUs')}}}
     - |
       {'spec': {'nodeSelector': spec.?sparkConf.orValue({}).transformMapEntry(key, value,
         key.startsWith('spark.kubernetes.node.selector.'), {key.split('.node.selector.', 2)[1]: value})}}
