@@ -4,8 +4,13 @@ import os
 import socket
 import subprocess
 import time
+from pathlib import Path
 
 from api_client import ApiClient
+
+
+class Stuck(Exception):
+    pass
 
 
 def free_port():
@@ -44,6 +49,13 @@ class Plane(ApiClient):
         with open(os.path.join(self.folder, name + ".log"), "a") as log:
             self.processes[name] = subprocess.Popen(command, cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                                     env={**os.environ, **environment})
+
+    def start_program(self, name, program, *flags, ready="Starting workers", **environment):
+        """Starts a controller of conformance/upstream, and waits for these words in its log."""
+        self.start(name, [os.environ["BIN_DIR"] + "/" + program, *flags], KUBECONFIG=self.kubeconfig, **environment)
+        log, process = Path(self.folder, name + ".log"), self.processes[name]
+        if not wait(lambda: process.poll() is not None or ready in log.read_text(), 120) or process.poll() is not None:
+            raise Stuck(f"{name} did not start: {log.read_text()[-600:]}")
 
     def stop(self, name, patience=20):
         process = self.processes.pop(name)

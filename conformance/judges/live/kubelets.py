@@ -6,12 +6,14 @@ import collections
 import concurrent.futures
 import dataclasses
 import datetime
+import itertools
 import threading
 import time
 import traceback
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 NOTE = "judge.example.com/"
+REVISIONS = ["pod-template-hash", "controller-revision-hash", "rollouts-pod-template-hash", "ray.io/cluster", "jobset.sigs.k8s.io/restart-attempt"]
 
 
 def stamp(fraction=""):
@@ -43,6 +45,7 @@ class Kubelets:
     def __init__(self, plane):
         self.plane, self.nodes, self.lives, self.pods = plane, set(), collections.defaultdict(dict), {}
         self.pool, self.sets = concurrent.futures.ThreadPoolExecutor(4), collections.defaultdict(list)
+        self.addresses = itertools.count()
         for work in self.follow, self.beat, self.follow_sets:
             threading.Thread(target=work, daemon=True).start()
 
@@ -73,10 +76,17 @@ class Kubelets:
             return
         started = pod["status"].get("startTime") or stamp()
         state = {"running": {"startedAt": started}} if code is None else {"terminated": {"exitCode": code, "startedAt": started, "finishedAt": stamp()}}
+        address = pod["status"].get("podIP") or f"192.0.2.{next(self.addresses) % 250 + 1}"  # only for EndpointSlices; nothing connects to it
         self.plane.call("PATCH", self.path(pod) + "/status", {"metadata": {"uid": uid}, "status": {"phase": phase, "startTime": started,
+            "podIP": address,
             "conditions": [{"type": kind, "status": str(ready), "lastTransitionTime": stamp()} for kind in ("Ready", "ContainersReady")],
             "containerStatuses": [{"name": "main", "image": "app", "imageID": "", "ready": ready, "restartCount": 0, "state": state}]}},
             tolerate=[404, 409, 422])
+
+    def start(self, uid, ready_after):
+        """The second report waits for the first, which would otherwise undo it on a busy machine."""
+        self.report(uid, "Running", False)
+        self.later(max(0, ready_after - 0.2), self.report, uid, "Running", True)
 
     def end(self, uid, code):
         self.report(uid, "Failed" if code else "Succeeded", False, code)
@@ -107,15 +117,14 @@ class Kubelets:
             notes, labels = metadata.get("annotations", {}), metadata.get("labels", {})
             conditions = {each["type"]: each for each in pod["status"].get("conditions", [])}
             life = self.lives[metadata["namespace"]].setdefault(uid, Life(metadata["name"], labels.get("app", ""),
-                labels.get("pod-template-hash") or labels.get("controller-revision-hash", ""), now, gpus=int(notes.get(NOTE + "gpus", 0))))
+                next((labels[key] for key in REVISIONS if key in labels), ""), now, gpus=int(notes.get(NOTE + "gpus", 0))))
             self.pods[uid] = pod
             message = conditions.get("PodScheduled", {}).get("message")
             if message and message not in [each[1] for each in life.messages[-1:]]:
                 life.messages.append((now, message, conditions["PodScheduled"].get("reason")))
             if pod["spec"].get("nodeName") and life.bound is None:
                 life.node, life.bound = pod["spec"]["nodeName"], now
-                self.later(0.2, self.report, uid, "Running", False)
-                self.later(float(notes.get(NOTE + "ready-after", 1)), self.report, uid, "Running", True)
+                self.later(0.2, self.start, uid, float(notes.get(NOTE + "ready-after", 1)))
             if conditions.get("Ready", {}).get("status") == "True" and life.ready is None:
                 life.ready = now
             if conditions.get("DisruptionTarget", {}).get("status") == "True" and not life.cause:
