@@ -93,10 +93,11 @@ class PlanVictimsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"11:49, 1", "11:51, 0"})
-  void aMemberMovesOnlyOnceTheLowerOnesAreAvailable(String readySince, int moves) throws IOException {
+  @CsvSource({"11:49, 12:00, 1", "11:51, 12:00, 0", "11:51, 13:00, 1"})
+  void aMemberMovesOnlyOnceTheLowerOnesAreAvailable(String readySince, String dumpedAfter, int moves) throws IOException {
     String input = edited("ordered-set", "'False'", "'True', lastTransitionTime: '2026-01-01T" + readySince + ":00Z'");
     Files.writeString(Path.of(input), Files.readString(Path.of(input)).replace("replicas: 2", "replicas: 2\n    minReadySeconds: 600")
+        .replace("{name: big}", "{name: big, creationTimestamp: '2026-01-01T" + dumpedAfter + ":00Z'}")
         .replace("  spec: {nodeName: n2,", "  status: {phase: Running, startTime: '2026-01-01T12:00:00Z'}\n  spec: {nodeName: n2,"));
 
     assertThat(victims("--max-moves 1", input)).hasSize(moves);

@@ -167,8 +167,7 @@ public final class Obstacles {
         ? "its pods fit elsewhere, but the search reached its time limit first"
         : "its pods fit elsewhere, but the solver did not move them";
     for (SnapshotPod pod : pods) {
-      Optional<String> host = devices.fits(pod, others, trial).entrySet().stream()
-          .filter(each -> each.getValue().isSuccess()).map(Map.Entry::getKey).findFirst();
+      Optional<String> host = devices.firstHost(pod, others, trial);
       if (host.isEmpty() || !trial.place(pod.replacement(), host.get()).isSuccess()) {
         reason = "each of its pods fits elsewhere, but no room for all together was found; after the others, pod " + pod + " finds "
             + rejections(trial, pod, others).orElse("no node");
@@ -199,11 +198,11 @@ public final class Obstacles {
     if (nodes.isEmpty()) {
       return Optional.of("no usable node remains");
     }
+    if (devices.firstHost(pod, nodes, trial).isPresent()) {
+      return Optional.empty();
+    }
     Map<String, Integer> counts = new TreeMap<>();
     for (Status status : devices.fits(pod, nodes, trial).values()) {
-      if (status.isSuccess()) {
-        return Optional.empty();
-      }
       status.reasons().forEach(reason -> counts.merge(reason, 1, Integer::sum));
     }
     return Optional.of(counts.entrySet().stream()

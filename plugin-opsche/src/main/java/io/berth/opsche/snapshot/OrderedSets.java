@@ -61,10 +61,16 @@ final class OrderedSets {
     }
     StatefulSetSpec spec = owners.of(pod) instanceof StatefulSet owner ? owner.getSpec() : null;
     int first = spec == null ? set.firstKey() : ReplicaNames.firstOrdinalOf(spec);
-    int seconds = spec == null ? 0 : requireNonNullElse(spec.getMinReadySeconds(), 0);
+    int seconds = spec == null || reportsAvailable(pod, set.size()) ? 0 : requireNonNullElse(spec.getMinReadySeconds(), 0);
     return ordinal(pod) <= first ? Instant.MIN
         : availability.computeIfAbsent(Pods.workload(pod), unused -> availabilityOf(set, first, seconds)).getOrDefault(ordinal(pod) - 1,
             Instant.MAX);
+  }
+
+  /** A dump does not say when it was taken, but the controller's status shows that the time has passed. */
+  private boolean reportsAvailable(PodInfo pod, int members) {
+    return owners.of(pod) instanceof StatefulSet set && set.getStatus() != null
+        && requireNonNullElse(set.getStatus().getAvailableReplicas(), 0) >= members;
   }
 
   private static NavigableMap<Integer, Instant> availabilityOf(Map<Integer, PodInfo> set, int first, int minReadySeconds) {

@@ -38,7 +38,7 @@ public record Pin(String name, String description) {
   public static final Pin NO_RETRY = new Pin("no-retry", "belongs to a Job that has no retry left for it");
   public static final Pin NOT_REPLACED = new Pin("not-replaced", "has a controller that is being deleted, scaled down or suspended");
   public static final Pin ORDERED_SET =
-      new Pin("ordered-set", "would not be replaced until the lower members of its StatefulSet are ready");
+      new Pin("ordered-set", "would not be replaced until the lower members of its StatefulSet are available");
   public static final Pin RESIZED = new Pin("resized", "may have been resized in place, and no template gives its replacement's size");
   public static final Pin TEMPLATE_NODE = new Pin("template-node", "has a template that sets nodeName");
   public static final Pin TEMPLATE_GATES = new Pin("template-gates", "has a template with scheduling gates");

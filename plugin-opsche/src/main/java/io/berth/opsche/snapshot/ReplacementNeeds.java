@@ -2,7 +2,6 @@ package io.berth.opsche.snapshot;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Informer;
-import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.PlanPremises;
@@ -55,7 +54,7 @@ final class ReplacementNeeds {
   private final NeededKind<RuntimeClass> runtimeClasses;
   private final NeededKind<ResourceClaimTemplate> templates;
   private final NeededKind<DeviceClass> deviceClasses;
-  private final Lister<ResourceClaim> claims;
+  private final ClaimsOfPods claims;
   private final Map<String, Storage> storageByProfile;
 
   /** Opens the watches. */
@@ -65,7 +64,7 @@ final class ReplacementNeeds {
     runtimeClasses = new NeededKind<>(handle, RUNTIME_CLASSES);
     templates = new NeededKind<>(handle, ResourceKind.RESOURCE_CLAIM_TEMPLATES);
     deviceClasses = new NeededKind<>(handle, ResourceKind.DEVICE_CLASSES);
-    claims = handle.lister(ResourceKind.RESOURCE_CLAIMS);
+    claims = ClaimsOfPods.of(handle);
     storageByProfile = Storage.byProfile(handle);
   }
 
@@ -102,7 +101,7 @@ final class ReplacementNeeds {
   }
 
   private Optional<Pin> ofResourceClaim(PodInfo pod, PodResourceClaim entry, boolean isComplete) {
-    Optional<ResourceClaim> claim = ClaimsOfPods.find(claims, pod, entry);
+    Optional<ResourceClaim> claim = claims.find(pod, entry);
     if (entry.getResourceClaimName() != null && claim.filter(HasMetadata::isMarkedForDeletion).isPresent()) {
       return pin("ResourceClaim", entry.getResourceClaimName(), DELETING);
     }

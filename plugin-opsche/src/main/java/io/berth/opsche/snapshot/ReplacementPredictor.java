@@ -146,7 +146,8 @@ final class ReplacementPredictor {
     if (given == null || after.equals(before)) {
       return own;
     }
-    return new ResourceRequirements(own == null ? given.getClaims() : own.getClaims(), given.getLimits(), after);
+    Map<String, Quantity> limits = own == null ? given.getLimits() : merge(own.getLimits(), given.getLimits()); // a LimitRange adds some
+    return new ResourceRequirements(own == null ? given.getClaims() : own.getClaims(), limits, after);
   }
 
   private static boolean exceeds(String name, Quantity amount, Quantity other) {

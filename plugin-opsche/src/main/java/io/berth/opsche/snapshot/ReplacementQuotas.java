@@ -5,7 +5,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.snapshot.internal.ClaimsOfPods;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -36,8 +35,6 @@ final class ReplacementQuotas {
   private final List<PodInfo> running;
   private final Instant now;
   private final Map<String, List<QuotaLedger>> byNamespace = new HashMap<>();
-  /** The replicas of one controller get the same answer, unless one was resized. */
-  private final Map<List<Object>, Optional<String>> answers = new HashMap<>();
   private @Nullable Map<String, List<PodInfo>> podsByNamespace;
 
   /** The watches, which must be opened before the scheduler starts. */
@@ -60,19 +57,23 @@ final class ReplacementQuotas {
     if (ledgers.isEmpty()) {
       return Optional.empty();
     }
-    return answers
-        .computeIfAbsent(List.of(RoomService.workloadOf(pod), pod.resources().onNode()), unused -> refusal(ledgers, pod, replacement))
+    return refusal(ledgers, pod, replacement)
         .map(reason -> new Pin("replacement-needs", "would not be replaced, because a ResourceQuota refuses that (" + reason + ")"));
   }
 
   /** The replacement gets new claims that equal the pod's own. */
   private Optional<String> refusal(List<QuotaLedger> ledgers, PodInfo pod, PodInfo replacement) {
     List<ResourceClaim> claims = pod.pod().getSpec().getResourceClaims().stream().filter(entry -> entry.getResourceClaimName() == null)
-        .flatMap(entry -> ClaimsOfPods.find(listers.claims, pod, entry).stream()).toList();
+        .flatMap(entry -> ClaimsOfPods.of(handle).find(pod, entry).stream()).toList();
     List<HasMetadata> old = Stream.<HasMetadata>concat(Stream.of(pod.pod()), claims.stream()).toList();
     ledgers.forEach(ledger -> old.forEach(object -> ledger.charge(object, -1)));
-    Optional<String> refusal = Stream.<HasMetadata>concat(Stream.of(replacement.pod()), claims.stream())
-        .flatMap(object -> QuotaLedger.refusal(ledgers, object, null, now).stream()).findFirst();
+    List<HasMetadata> created = Stream.<HasMetadata>concat(Stream.of(replacement.pod()), claims.stream()).toList();
+    Optional<String> refusal = Optional.empty();
+    for (HasMetadata object : created) {
+      refusal = refusal.or(() -> QuotaLedger.refusal(ledgers, object, null, now));
+      ledgers.forEach(ledger -> ledger.charge(object, 1));
+    }
+    ledgers.forEach(ledger -> created.forEach(object -> ledger.charge(object, -1)));
     ledgers.forEach(ledger -> old.forEach(object -> ledger.charge(object, 1)));
     return refusal;
   }

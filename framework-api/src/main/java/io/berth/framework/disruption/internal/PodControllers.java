@@ -363,10 +363,15 @@ public final class PodControllers {
   }
 
   /** Returns whether the pod's Deployment still has pods of another revision, which it may be about to delete. */
-  public boolean isInRollout(PodInfo pod) {
+  boolean isInRollout(PodInfo pod) {
     ReplicaSet set = replicaSetOf(pod);
     return set != null && otherRevisionsOf(set).anyMatch(
         other -> !isScaledToZero(other) || (other.getStatus() != null && requireNonNullElse(other.getStatus().getReplicas(), 0) > 0));
+  }
+
+  /** Returns whether the pod is of the revision that its Deployment is rolling out. */
+  public boolean isNewInRollout(PodInfo pod) {
+    return isInRollout(pod) && laterRevisionOf(pod).isEmpty();
   }
 
   /** Returns the latest revision of the pod's Deployment that has replicas, if that is later than the pod's own. */

@@ -2,8 +2,6 @@ package io.berth.opsche.plan.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.cluster.Lister;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.internal.gpus.ChosenDevices;
 import io.berth.framework.model.PodInfo;
@@ -19,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +26,7 @@ import java.util.stream.Stream;
  */
 public final class MovedDevices {
   private final HeldRoom held;
-  private final Lister<ResourceClaim> claims;
+  private final ClaimsOfPods claims;
   private final boolean allowsLaterAlternatives;
   private final Map<String, List<AllocationResult>> before = new HashMap<>();
 
@@ -38,7 +37,7 @@ public final class MovedDevices {
    */
   public MovedDevices(Handle handle, Stream<SnapshotPod> pods, boolean allowsLaterAlternatives) {
     this.held = HeldRoom.of(handle);
-    this.claims = handle.lister(ResourceKind.RESOURCE_CLAIMS);
+    this.claims = ClaimsOfPods.of(handle);
     this.allowsLaterAlternatives = allowsLaterAlternatives;
     pods.map(SnapshotPod::info).filter(this::hasChoice).forEach(pod -> before.put(pod.uid(), held.devicesOf(pod)));
   }
@@ -49,7 +48,7 @@ public final class MovedDevices {
   }
 
   private Stream<ResourceClaim> claimsOf(PodInfo pod) {
-    return pod.pod().getSpec().getResourceClaims().stream().flatMap(entry -> ClaimsOfPods.find(claims, pod, entry).stream());
+    return pod.pod().getSpec().getResourceClaims().stream().flatMap(entry -> claims.find(pod, entry).stream());
   }
 
   private static Stream<DeviceRequest> requestsOf(ResourceClaim claim) {
@@ -64,6 +63,12 @@ public final class MovedDevices {
       statuses.replaceAll((node, status) -> status.isSuccess() ? tryOut(pod, node, trial) : status);
     }
     return statuses;
+  }
+
+  /** Returns the first of the nodes that accepts the pod's replacement. */
+  public Optional<String> firstHost(SnapshotPod pod, Collection<String> nodes, Trial trial) {
+    return trial.fits(pod.replacement(), nodes).entrySet().stream().filter(each -> each.getValue().isSuccess()).map(Map.Entry::getKey)
+        .filter(node -> !before.containsKey(pod.uid()) || tryOut(pod, node, trial).isSuccess()).findFirst();
   }
 
   private Status tryOut(SnapshotPod pod, String node, Trial trial) {

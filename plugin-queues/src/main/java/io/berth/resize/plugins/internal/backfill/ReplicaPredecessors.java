@@ -60,7 +60,7 @@ final class ReplicaPredecessors {
       return Predecessor.haveSameClaims(pod, place.pod()) ? inPlace(place) : null;
     }
     Predecessor borrower = ofBorrower(pod);
-    return borrower != null || !controllers.isInRollout(pod) ? borrower : ofSurgePod(pod, replica);
+    return borrower != null || !controllers.isNewInRollout(pod) ? borrower : ofSurgePod(pod, replica);
   }
 
   /** A drained replica has lost its place, but its queue's limit counts it until it has stopped. */
