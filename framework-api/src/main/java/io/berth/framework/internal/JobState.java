@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param deadline when the Job's {@code activeDeadlineSeconds} are over, or {@link Instant#MAX}
  * @param awaitsTermination whether a deleted pod is judged by its final phase; otherwise it counts as failed, and is replaced at once
  * @param failsWithNextLoss whether one more lost pod can fail the Job
+ * @param ignoresDisruptions whether a pod that is evicted or preempted does not count as failed
  */
 public record JobState(boolean goesOn, int missing, int active, int succeeded, int failed, String failedIndexes, Instant deadline,
-    boolean awaitsTermination, boolean failsWithNextLoss) {
+    boolean awaitsTermination, boolean failsWithNextLoss, boolean ignoresDisruptions) {
   private static final Set<String> ENDS = Set.of("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet");
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
@@ -49,7 +51,16 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
     return new JobState(goesOn, goesOn && status.getStartTime() != null ? Math.max(0, wanted - present) : 0,
         orZero(status.getActive()), succeeded, orZero(status.getFailed()), failedIndexes,
         suspended ? Instant.MAX : deadline(status, spec.getActiveDeadlineSeconds()), awaitsTermination,
-        failsWithNextLoss(spec, orZero(status.getFailed())));
+        failsWithNextLoss(spec, orZero(status.getFailed())), actionOnDisruption(spec).equals("Ignore"));
+  }
+
+  /** Returns the action of the Job's failure policy for a pod that is evicted or preempted. Its exit code cannot be foreseen. */
+  public static String actionOnDisruption(JobSpec spec) {
+    return Stream.ofNullable(spec.getPodFailurePolicy()).flatMap(policy -> policy.getRules().stream())
+        .filter(rule -> rule.getOnPodConditions().stream().anyMatch(
+            condition -> "DisruptionTarget".equals(condition.getType())
+                && requireNonNullElse(condition.getStatus(), "True").equals("True")))
+        .map(rule -> requireNonNullElse(rule.getAction(), "Count")).findFirst().orElse("Count");
   }
 
   /** Returns whether the pod's index gets no further pod. */

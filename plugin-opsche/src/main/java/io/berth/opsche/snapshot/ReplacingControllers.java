@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
@@ -15,7 +16,6 @@ import io.fabric8.kubernetes.api.model.ReplicationController;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
 import io.fabric8.kubernetes.api.model.node.v1.RuntimeClass;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The controllers of pods, and the replacements that they would create. Owned by the scheduler's thread. */
@@ -188,13 +187,7 @@ final class ReplacingControllers {
     if (!(owner instanceof Job job) || job.getSpec() == null) {
       return Integer.MAX_VALUE;
     }
-    String action = Stream.ofNullable(job.getSpec().getPodFailurePolicy())
-        .flatMap(policy -> policy.getRules().stream())
-        .filter(rule -> rule.getOnPodConditions().stream()
-            .anyMatch(condition -> "DisruptionTarget".equals(condition.getType()) && agree(condition.getStatus(), "True")))
-        .map(PodFailurePolicyRule::getAction)
-        .findFirst()
-        .orElse("Count");
+    String action = JobState.actionOnDisruption(job.getSpec());
     if (!action.equals("Count")) {
       return action.equals("Ignore") ? Integer.MAX_VALUE : 0;
     }

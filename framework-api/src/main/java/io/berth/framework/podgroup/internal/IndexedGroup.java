@@ -3,6 +3,7 @@ package io.berth.framework.podgroup.internal;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Status;
+import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.WatchedJobs;
@@ -123,6 +124,8 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Derives the tree anew, and returns whether it differs. */
   boolean updateTree() {
+    PodGroupInfo before = root;
+    boolean worked = scaling.isIntact(root) && stranded().isEmpty();
     boolean wasDerived = subdivisions.hasDivided();
     PodGroupInfo divided = subdivisions.divide(declared);
     if (wasDerived || subdivisions.hasDivided()) {
@@ -135,6 +138,11 @@ public final class IndexedGroup implements PodGroupState {
       paths.clear();
       counts = null;
       core.forget();
+      reportedBound.retainAll(root.tree().map(PodGroupInfo::toString).collect(Collectors.toSet()));
+      countsByLeaf.values().removeIf(byPhase -> byPhase.values().stream().allMatch(count -> count == 0));
+      if (worked) {
+        scaling.regrouped(before);
+      }
     }
     return changed;
   }
@@ -363,13 +371,17 @@ public final class IndexedGroup implements PodGroupState {
 
   /** Returns whether the loss of this member would fail its Job, and so restart or end its whole JobSet. */
   public boolean restartsWithout(PodInfo member) {
+    return restartsWithout(member, Evictor.isDisrupted(member));
+  }
+
+  private boolean restartsWithout(PodInfo member, boolean isEviction) {
     return root.putsCoreFirst() && JobSetPods.isMember(member) && !JobSetPods.isReplacedAloneInSimulation(member)
-        && !index.outlastsLoss(WatchedJobs.jobOf(member));
+        && !index.outlastsLoss(WatchedJobs.jobOf(member), isEviction);
   }
 
   /** Returns whether the running members lose their work together, whatever minimum has let them start. */
   public boolean restartsWhole() {
-    return members.values().stream().anyMatch(member -> member.isPlaced() && restartsWithout(member.pod));
+    return members.values().stream().anyMatch(member -> member.isPlaced() && restartsWithout(member.pod, true));
   }
 
   boolean hasQuorum() {

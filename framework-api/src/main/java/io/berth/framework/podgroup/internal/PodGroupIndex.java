@@ -70,6 +70,8 @@ public final class PodGroupIndex implements PodGroups {
   private final SortedMap<String, String> failedIndexesByJob = new TreeMap<>();
   /** The UIDs of the Jobs that would go on after the loss of a pod. */
   private final Set<String> tolerantJobs = new HashSet<>();
+  /** The UIDs of the Jobs that would go on after an eviction. */
+  private final Set<String> evictableJobs = new HashSet<>();
   /** The groups whose members have changed since their trees were derived. */
   private final Set<IndexedGroup> touched = new LinkedHashSet<>();
   private final Map<ObjectRef<?>, Integer> placedByLooseGroup = new HashMap<>();
@@ -153,7 +155,12 @@ public final class PodGroupIndex implements PodGroups {
   /** Reports the state of a Job, or with {@code null} its deletion. */
   public void jobChanged(String uid, @Nullable JobState state) {
     boolean isTolerant = state != null && !state.failsWithNextLoss();
-    if (isTolerant ? tolerantJobs.add(uid) : tolerantJobs.remove(uid)) {
+    if (isTolerant) {
+      tolerantJobs.add(uid);
+    } else {
+      tolerantJobs.remove(uid);
+    }
+    if (isTolerant || (state != null && state.ignoresDisruptions()) ? evictableJobs.add(uid) : evictableJobs.remove(uid)) {
       byRun.getOrDefault(uid, Set.of()).stream().filter(member -> member.isPlaced() && JobSetPods.isMember(member.pod))
           .forEach(member -> nodeChanges.changed(member.pod.nodeName())); // cached dry runs of preemption depend on groups
     }
@@ -175,9 +182,9 @@ public final class PodGroupIndex implements PodGroups {
     }
   }
 
-  /** Returns whether the Job is known to go on after the loss of a pod. */
-  boolean outlastsLoss(String jobUid) {
-    return tolerantJobs.contains(jobUid);
+  /** Returns whether the Job is known to go on after a pod is evicted, or else has crashed. */
+  boolean outlastsLoss(String jobUid, boolean isEviction) {
+    return (isEviction ? evictableJobs : tolerantJobs).contains(jobUid);
   }
 
   int succeededOf(String controllerUid) {
@@ -422,6 +429,7 @@ public final class PodGroupIndex implements PodGroups {
       oldGroup.remove(member);
       byRun.computeIfPresent(member.run, (run, all) -> all.remove(member) && all.isEmpty() ? null : all);
     }
+    boolean ranAlone = oldPhase == Member.Phase.BOUND && member.looseGroup != null;
     countInLooseGroup(member, -1);
     boolean exists = refresh(member);
     relink(member, exists ? linksOf(member.pod) : List.of());
@@ -443,6 +451,8 @@ public final class PodGroupIndex implements PodGroups {
     }
     if (oldGroup != null) {
       followScaling(member, oldGroup, boundIn, oldPhase, exists);
+    } else if (ranAlone && group != null) { // its minimum was raised from one
+      group.scaling.restore();
     }
     if (oldGroup != null && member.phase == Member.Phase.LEAVING) {
       leaves(member, oldGroup, oldPhase == Member.Phase.BOUND, exists);

@@ -1,6 +1,7 @@
 package io.berth.framework.podgroup.internal;
 
 import io.berth.framework.model.PodInfo;
+import java.util.List;
 
 /** The labels that KubeRay gives its pods. Source: ray-operator/controllers/ray/utils/constant.go, KubeRay v1.8.0. */
 public final class RayPods {
@@ -14,6 +15,16 @@ public final class RayPods {
   /** Returns the name of the pod's replica if that has several hosts, or else the empty string. */
   static String replicaOf(PodInfo pod) {
     return pod.labels().getOrDefault("ray.io/worker-group-replica-name", "");
+  }
+
+  /** Returns the name of the pod's worker group, or the empty string. */
+  static String workerGroupOf(PodInfo pod) {
+    return pod.labels().getOrDefault("ray.io/group", "");
+  }
+
+  /** Returns whether the pods are Ray's workers without a head. */
+  static boolean lackHead(List<PodInfo> pods) {
+    return pods.stream().anyMatch(pod -> !clusterOf(pod).isEmpty()) && pods.stream().noneMatch(RayPods::isHead);
   }
 
   static boolean isHead(PodInfo pod) {

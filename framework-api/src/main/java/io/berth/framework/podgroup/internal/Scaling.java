@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,8 @@ final class Scaling {
   private static final class Deletions {
     final Set<String> intactBefore;
     final int sizeBefore;
+    /** By Ray's worker group. A new pod of another one replaces nothing. */
+    final Map<String, Long> sizesOfWorkerGroups = new HashMap<>();
     /** When the last of them is gone, or is expected to be. */
     final Map<String, Instant> goneByUid = new HashMap<>();
 
@@ -72,10 +75,15 @@ final class Scaling {
     } else if (deletions != null || isIntact(group.root())) {
       deletions = deletions == null ? new Deletions(intact, group.size() + 1) : deletions;
       deletions.goneByUid.put(pod.uid(), LeavingPods.overdueAt(pod));
+      deletions.sizesOfWorkerGroups.computeIfAbsent(RayPods.workerGroupOf(pod), name -> sizeOfWorkerGroup(name) + 1);
     }
     hasLostAny = true;
     member.intactBefore = path.stream().map(PodGroupInfo::toString).filter(intact::contains).toList();
     member.intactBefore.forEach(intact::remove);
+  }
+
+  private long sizeOfWorkerGroup(String name) {
+    return Stream.concat(group.placed().stream(), group.pending().stream()).filter(pod -> RayPods.workerGroupOf(pod).equals(name)).count();
   }
 
   /** Records that a victim stays after all. */
@@ -93,9 +101,16 @@ final class Scaling {
     return OwnerReferences.hasControllerOfKind(pod.pod(), "RayCluster") || OwnerReferences.hasControllerOfKind(pod.pod(), "ReplicaSet");
   }
 
-  /** Declares the nodes with running members intact, as the previous scheduler has found them. */
+  /** Declares the nodes with running members intact, because they have had their minimum before the group was known. */
   void restore() {
     group.root().tree().filter(node -> node.count(group::placedIn) > 0).forEach(node -> intact.add(node.toString()));
+  }
+
+  /** Records that a gang which works has got another tree. The members that run are no worse off under their new nodes. */
+  void regrouped(PodGroupInfo before) {
+    Set<String> known = before.tree().map(PodGroupInfo::toString).collect(Collectors.toSet());
+    group.root().tree().filter(node -> !known.contains(node.toString()) && node.count(group::placedIn) > 0)
+        .forEach(node -> intact.add(node.toString()));
   }
 
   /** Follows the group's changes, and returns when it must be called again at the latest, or {@link Instant#MAX}. */
@@ -126,7 +141,7 @@ final class Scaling {
     List<PodGroupInfo> running =
         group.root().tree().filter(node -> (!hasLostAny || isIntact(node)) && node.count(group::placedIn) > 0).toList();
     boolean hasShrunk = running.stream().anyMatch(this::lacksPods) && group.leaving().isEmpty()
-        && group.placed().stream().allMatch(Scaling::hasScalingOwner);
+        && group.placed().stream().allMatch(Scaling::hasScalingOwner) && !RayPods.lackHead(group.placed());
     return hasShrunk ? running.stream().map(PodGroupInfo::toString).collect(Collectors.toSet()) : Set.of();
   }
 
@@ -136,7 +151,7 @@ final class Scaling {
 
   private Instant decide(Deletions open, Instant now) {
     boolean isWhole = group.hasMinimum() && group.stranded().isEmpty();
-    if (isWhole || group.size() >= open.sizeBefore) {
+    if (isWhole || areReplaced(open)) {
       deletions = null;
       return Instant.MAX;
     }
@@ -149,6 +164,11 @@ final class Scaling {
     group.root().tree().filter(node -> isIntact(node) && lacksPods(node))
         .forEach(node -> lowered.put(node.toString(), node.count(group::existingIn)));
     return Instant.MAX;
+  }
+
+  private boolean areReplaced(Deletions open) {
+    return group.size() >= open.sizeBefore
+        && open.sizesOfWorkerGroups.entrySet().stream().allMatch(before -> sizeOfWorkerGroup(before.getKey()) >= before.getValue());
   }
 
   boolean hasLowered() {

@@ -17,6 +17,8 @@ import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +135,16 @@ class JobSetsScenarioTest {
   void aJobSetIsEvictedWholeUnlessItsJobsReplaceLostPods() {
     inOrder(0).arrives(other("urgent").priority(10)).after(LONG).then(evicted("leader0-0", "workers0-0", "workers0-1")).run();
     inOrder(6).arrives(other("urgent").priority(10)).after(LONG).then(evicted("leader0-0")).run();
+  }
+
+  @Test
+  void aJobSetWhoseJobsIgnoreDisruptionsLosesOnlyItsSparePods() {
+    PodFailurePolicy policy = new PodFailurePolicyBuilder()
+        .addNewRule().withAction("FailJob").withNewOnExitCodes().withOperator("In").withValues(42).endOnExitCodes().endRule()
+        .addNewRule().withAction("Ignore").addNewOnPodCondition().withType("DisruptionTarget").endOnPodCondition().endRule().build();
+    inOrder(0).when("the Jobs ignore disruptions", stage -> Stream.of("leader0", "workers0")
+        .forEach(name -> stage.update(job(name, 0).edit().editSpec().withPodFailurePolicy(policy).endSpec().build())))
+        .arrives(other("urgent").priority(10)).after(LONG).then(evicted("leader0-0")).run();
   }
 
   @Test

@@ -66,6 +66,40 @@ class ScaledGangsScenarioTest {
     grown(format).after(LONG).then(ScaledGangsScenarioTest::isNotBroken).then(bound("ray", 4)).run();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"KAI_WITHOUT_SUBGROUPS", "SCHEDULER_PLUGINS", "KUBERNETES"})
+  void aHeadKeepsRunningWhenItsFirstWorkersFindNoRoom(RayFormat format) {
+    RayFormat.cluster(1).with(format.group(0, 1)).arrives(format.head("ray")).after(SETTLE).then(bound("ray", 1))
+        .when("the minimum is raised", stage -> stage.update(format.group(2, 1)))
+        .arrives(format.worker("ray", "0"), format.worker("ray", "1")).after(LONG).then(ScaledGangsScenarioTest::isNotBroken).run();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"KAI", "KAI_WITHOUT_SUBGROUPS"})
+  void aShrunkClusterKeepsServingWhileItsSuccessorWaits(RayFormat format) {
+    shrunk(format).arrives(format.head("new"), format.worker("new", "0"), format.worker("new", "1"), format.worker("new", "2"))
+        .after(LONG).then(ScaledGangsScenarioTest::isNotBroken).then(bound("ray", 2)).run();
+  }
+
+  @Test
+  void aFirstReplicaWithSeveralHostsThatFindsNoRoomEvictsNothing() {
+    shrunk(SCHEDULER_PLUGINS).arrives(other("next").cpu("2")).arrives(SCHEDULER_PLUGINS.host("a", 0), SCHEDULER_PLUGINS.host("a", 1))
+        .after(LONG).then(ScaledGangsScenarioTest::isNotBroken).run();
+  }
+
+  @Test
+  void aWorkerOfAnotherWorkerGroupIsNoReplacement() {
+    running(SCHEDULER_PLUGINS).when("a deletion", stage -> stage.delete("ray-gpu-2"))
+        .arrives(SCHEDULER_PLUGINS.worker("ray", "large").cpu("2").label("ray.io/group", "large")).after(LONG).then(evicted()).run();
+  }
+
+  @Test
+  void aNewSchedulerDoesNotTakeAMissingHeadForAScaleDown() {
+    RayFormat.cluster(2).with(SCHEDULER_PLUGINS.group(2, 1))
+        .running(SCHEDULER_PLUGINS.worker("ray", "0").on("n0"), SCHEDULER_PLUGINS.worker("ray", "1").on("n0")).after(LONG)
+        .then(evicted("ray-gpu-0", "ray-gpu-1")).run();
+  }
+
   @Test
   void aNewSchedulerKnowsThatTheMinimumWasRaised() {
     grown(RayFormat.KAI).when("a restart", ScaledGangsScenarioTest::restart).after(LONG).then(ScaledGangsScenarioTest::isNotBroken).run();
