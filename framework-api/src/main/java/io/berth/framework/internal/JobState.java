@@ -7,7 +7,10 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyOnExitCodesRequirement;
+import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 public record JobState(boolean goesOn, int missing, int active, int succeeded, int failed, String failedIndexes, Instant deadline,
     boolean awaitsTermination, boolean failsWithNextLoss, boolean ignoresDisruptions) {
   private static final Set<String> ENDS = Set.of("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet");
+  /** For SIGKILL and SIGTERM. */
+  private static final List<Integer> EXIT_CODES_OF_KILLED_PODS = List.of(137, 143);
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
@@ -54,13 +59,23 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
         failsWithNextLoss(spec, orZero(status.getFailed())), actionOnDisruption(spec).equals("Ignore"));
   }
 
-  /** Returns the action of the Job's failure policy for a pod that is evicted or preempted. Its exit code cannot be foreseen. */
+  /** Returns the action of the Job's failure policy for a pod that is evicted or preempted. The first rule that matches decides. */
   public static String actionOnDisruption(JobSpec spec) {
     return Stream.ofNullable(spec.getPodFailurePolicy()).flatMap(policy -> policy.getRules().stream())
-        .filter(rule -> rule.getOnPodConditions().stream().anyMatch(
-            condition -> "DisruptionTarget".equals(condition.getType())
-                && requireNonNullElse(condition.getStatus(), "True").equals("True")))
+        .filter(rule -> matchesDisruption(rule) || mayCountKilledPod(rule))
         .map(rule -> requireNonNullElse(rule.getAction(), "Count")).findFirst().orElse("Count");
+  }
+
+  private static boolean matchesDisruption(PodFailurePolicyRule rule) {
+    return rule.getOnPodConditions().stream().anyMatch(
+        condition -> "DisruptionTarget".equals(condition.getType()) && requireNonNullElse(condition.getStatus(), "True").equals("True"));
+  }
+
+  /** The exit code cannot be foreseen, so a rule that ignores one of the usual ones promises nothing. */
+  private static boolean mayCountKilledPod(PodFailurePolicyRule rule) {
+    PodFailurePolicyOnExitCodesRequirement codes = rule.getOnExitCodes();
+    return codes != null && !"Ignore".equals(rule.getAction())
+        && EXIT_CODES_OF_KILLED_PODS.stream().anyMatch(code -> codes.getValues().contains(code) == "In".equals(codes.getOperator()));
   }
 
   /** Returns whether the pod's index gets no further pod. */

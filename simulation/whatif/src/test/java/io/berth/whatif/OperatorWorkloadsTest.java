@@ -230,6 +230,17 @@ class OperatorWorkloadsTest {
 
   @Tag("slow")
   @Test
+  void aDrainDoesNotRestartAJobSetThatIgnoresDisruptions() throws IOException {
+    String guide = Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
+    WhatIf cluster =
+        cluster(6, "gpu-cluster", guide.replace("action: FailJob", "action: Ignore").replace("maxRestarts: 3", "maxRestarts: 0"));
+    String node = cluster.run().placements().get(0).node();
+
+    assertThat(play(cluster, "{at: 1m, drain: " + node + "}").warnings()).noneMatch(warning -> warning.contains("maxRestarts"));
+  }
+
+  @Tag("slow")
+  @Test
   void theJobSetOfTheGuideMovesToAnotherRackAfterADrain() throws IOException {
     String guide = Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
     WhatIf cluster = cluster(6, "gpu-cluster", guide.replace("maxRestarts: 3", "maxRestarts: 0"));

@@ -160,7 +160,8 @@ public final class PodGroupIndex implements PodGroups {
     } else {
       tolerantJobs.remove(uid);
     }
-    if (isTolerant || (state != null && state.ignoresDisruptions()) ? evictableJobs.add(uid) : evictableJobs.remove(uid)) {
+    boolean isEvictable = isTolerant || (state != null && state.ignoresDisruptions());
+    if (isEvictable ? evictableJobs.add(uid) : evictableJobs.remove(uid)) {
       byRun.getOrDefault(uid, Set.of()).stream().filter(member -> member.isPlaced() && JobSetPods.isMember(member.pod))
           .forEach(member -> nodeChanges.changed(member.pod.nodeName())); // cached dry runs of preemption depend on groups
     }

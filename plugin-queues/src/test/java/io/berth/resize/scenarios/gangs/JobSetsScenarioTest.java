@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A JobSet of a leader and two workers, with the PodGroup that KAI's pod-grouper gives it. The tests play the controllers. */
@@ -137,14 +138,15 @@ class JobSetsScenarioTest {
     inOrder(6).arrives(other("urgent").priority(10)).after(LONG).then(evicted("leader0-0")).run();
   }
 
-  @Test
-  void aJobSetWhoseJobsIgnoreDisruptionsLosesOnlyItsSparePods() {
+  @ParameterizedTest
+  @CsvSource({"In, leader0-0", "NotIn, leader0-0 workers0-0 workers0-1"})
+  void aJobSetLosesOnlyItsSparePodsIfNoRuleFailsItsJobsForAnEviction(String operator, String victims) {
     PodFailurePolicy policy = new PodFailurePolicyBuilder()
-        .addNewRule().withAction("FailJob").withNewOnExitCodes().withOperator("In").withValues(42).endOnExitCodes().endRule()
+        .addNewRule().withAction("FailJob").withNewOnExitCodes().withOperator(operator).withValues(42).endOnExitCodes().endRule()
         .addNewRule().withAction("Ignore").addNewOnPodCondition().withType("DisruptionTarget").endOnPodCondition().endRule().build();
     inOrder(0).when("the Jobs ignore disruptions", stage -> Stream.of("leader0", "workers0")
         .forEach(name -> stage.update(job(name, 0).edit().editSpec().withPodFailurePolicy(policy).endSpec().build())))
-        .arrives(other("urgent").priority(10)).after(LONG).then(evicted("leader0-0")).run();
+        .arrives(other("urgent").priority(10)).after(LONG).then(evicted(victims.split(" ", -1))).run();
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -81,6 +82,8 @@ final class OperatorReactions {
       if (rule.containsKey(OperatorPods.RESTART_POLICY)) {
         guess(subject, "has a pod that succeeded, and that pod is replaced, since no custom workload completes in a simulation");
       }
+    } else if (disrupted && rule.containsKey(AnnotationKeys.CUSTOM_REPLACED_ALONE)) {
+      return; // its Job goes on
     } else if (allowed.matches("\\d{1,9}")) {
       if (restart(pod, disrupted && rule.containsKey(FREE_DISRUPTIONS)) > Integer.parseInt(allowed)) {
         guess(subject, "is restarted more often than maxRestarts allows, so the real JobSet fails");

@@ -187,6 +187,11 @@ rules:
           : {'berth.io/restarts': string(math.greatest(0, vars.set.failurePolicy.?maxRestarts.orValue(0) - vars.counted)),
             ?'berth.io/free-disruptions': failing.exists(rule, has(rule.onPodConditions))
               && rules.exists(rule, rule.action == 'RestartJobSetAndIgnoreMaxRestarts') ? optional.of('true') : optional.none()}}})))
+    # A Job whose first rule ignores disruptions replaces an evicted pod.
+    - &jobset-disruption |
+      item.job.template.spec.?podFailurePolicy.rules[?0].optMap(rule, rule.action == 'Ignore'
+          && rule.?onPodConditions.orValue([]).exists(condition, condition.type == 'DisruptionTarget')).orValue(false)
+        ? {'metadata': {'annotations': {'berth.io/replaced-alone': 'true'}}} : {}
     # The first jobs are those that wait for no other. KAI's minimum counts replicated jobs; that of the other formats counts all pods.
     - &jobset-gaps |
       cel.bind(inOrder, vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder',
@@ -264,6 +269,7 @@ rules:
         .filter(job, job.name == item.job.name).map(job, job.?template.spec.template.orValue({}))
     - *jobset-pod
     - *jobset-loss
+    - *jobset-disruption
     - *jobset-gaps
 # The limits of a rollout count groups of a leader and its workers. With an exclusive topology each of these has its own Deployments.
 - group: leaderworkerset.x-k8s.io
@@ -323,7 +329,7 @@ rules:
     - |
       cel.bind(gaps, [
           has(spec.networkTopology) ? 'spec.networkTopology is not simulated, and berth run keeps a job with a hard one pending' : '',
-          has(item.partitionPolicy) ? 'partitionPolicy is not simulated, and berth run keeps such a job pending' : '',
+          has(item.partitionPolicy) ? 'partitionPolicy is not simulated' : '',
           has(item.dependsOn) ? 'dependsOn is not simulated, so all tasks start together' : '',
           spec.?volumes.orValue([]).exists(volume, !has(volume.volumeClaimName)) ? 'the new claims of spec.volumes are not simulated' : ''
         ].filter(gap, gap != ''),
