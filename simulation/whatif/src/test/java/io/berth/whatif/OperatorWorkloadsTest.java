@@ -199,7 +199,8 @@ class OperatorWorkloadsTest {
     SimulationResult result =
         cluster(6, "gpu-cluster", blocker, jobSet("train", minimum(1), "", jobs("workers", 2, "", rack, template("berth", 4)))).run();
 
-    assertThat(result.placements().stream().map(each -> each.pod().split("-")[2] + each.node().split("-")[0]).distinct()).hasSize(2);
+    assertThat(result.placements().stream().map(each -> each.pod().split("-", -1)[2] + each.node().split("-", -1)[0]).distinct())
+        .hasSize(2);
     assertThat(result.placements()).hasSize(4).extracting(Placement::node).doesNotContain("r0-1");
   }
 
@@ -248,7 +249,7 @@ class OperatorWorkloadsTest {
 
     SimulationResult result = play(cluster, "{at: 1m, drain: " + node + "}");
 
-    assertThat(result.placements()).hasSize(4).noneMatch(each -> each.node().startsWith(node.split("-")[0]));
+    assertThat(result.placements()).hasSize(4).noneMatch(each -> each.node().startsWith(node.split("-", -1)[0]));
     assertThat(result.preemptions()).isEmpty();
     assertThat(result.warnings()).isEmpty();
   }
