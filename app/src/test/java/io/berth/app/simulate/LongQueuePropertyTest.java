@@ -141,7 +141,7 @@ class LongQueuePropertyTest {
   /** The turn of j3 is tried for a time at which the winner j4 has ended. The checking mode fails if a table still counts its GPU then. */
   @Test
   void aSearchInsideATrialKeepsNoRoomForAWinnerThatHasEndedThere() throws IOException {
-    assertThat(decisionsOf(play(5178, SHORT, 510))).contains(new Decision("bound", "j4", "n0", 505));
+    assertThat(decisionsOf(play(5178, SHORT, 550))).contains(new Decision("bound", "j4", "n1", 547));
   }
 
   /** Returns the first time after which no pod comes or goes for a while. An event during a restart would begin another race. */

@@ -27,18 +27,18 @@ import java.util.stream.Stream;
 public final class MovedDevices {
   private final HeldRoom held;
   private final ClaimsOfPods claims;
-  private final boolean allowsLaterAlternatives;
+  private final boolean allowsSmallerAlternatives;
   private final Map<String, List<AllocationResult>> before = new HashMap<>();
 
   /**
    * Reads the devices of pods that may move. No trial may have removed them yet.
    *
-   * @param allowsLaterAlternatives true for a plan that empties nodes, whose user reads that cost before any pod moves
+   * @param allowsSmallerAlternatives true for a plan that empties nodes, whose user reads that cost before any pod moves
    */
-  public MovedDevices(Handle handle, Stream<SnapshotPod> pods, boolean allowsLaterAlternatives) {
+  public MovedDevices(Handle handle, Stream<SnapshotPod> pods, boolean allowsSmallerAlternatives) {
     this.held = HeldRoom.of(handle);
     this.claims = ClaimsOfPods.of(handle);
-    this.allowsLaterAlternatives = allowsLaterAlternatives;
+    this.allowsSmallerAlternatives = allowsSmallerAlternatives;
     pods.map(SnapshotPod::info).filter(this::hasChoice).forEach(pod -> before.put(pod.uid(), held.devicesOf(pod)));
   }
 
@@ -103,7 +103,7 @@ public final class MovedDevices {
         if (gets.areFewerThan(had)) {
           return rejection(Status.unresolvable("it would get " + gets + " instead of " + had));
         }
-        if (gets.areLaterThan(had) && !allowsLaterAlternatives) { // other victims on the node might leave it its alternative
+        if (gets.areLaterThan(had) && gets.count() < had.count() && !allowsSmallerAlternatives) { // other victims might leave it its size
           return rejection(Status.unschedulable("it would get " + gets + " instead of " + had));
         }
       }
