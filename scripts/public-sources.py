@@ -21,7 +21,7 @@ def imports(text):
 
 def supertypes(header, keyword):
     """Returns the types after "extends" or "implements", as they are written."""
-    clause = re.search(rf"\b{keyword}\s(.*?)(\bimplements\b|$)", header.group(2), re.S)
+    clause = header and re.search(rf"\b{keyword}\s(.*?)(\bimplements\b|$)", header.group(2), re.S)
     return re.findall(r"[\w.]+(?:<[^>]*>)?", clause.group(1)) if clause else []
 
 
