@@ -1,4 +1,4 @@
-# A ResourceQuota refuses all new pods of the ReplicaSet web. Large pods arrive, for each of which a plan could move a replica.
+# A LimitRange refuses all new pods of the ReplicaSet web. Large pods arrive, for each of which a plan could move a replica.
 ---
 {apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: train}, value: 50}
 ---
@@ -46,4 +46,4 @@
     terminationGracePeriodSeconds: 30}, status: {phase: Running, startTime: '2025-12-31T00:00:00Z', conditions: [{type: Ready,
         status: 'True'}]}}
 ---
-{apiVersion: v1, kind: ResourceQuota, metadata: {name: rq, namespace: shop}, spec: {hard: {requests.memory: 100Gi}}}
+{apiVersion: v1, kind: LimitRange, metadata: {name: range, namespace: shop}, spec: {limits: [{type: Pod, min: {memory: 1Gi}}]}}

@@ -30,7 +30,7 @@ class AllowedDependenciesTest {
       plugin-opsche             api-defaults tools.jackson.core:*
                                 scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       resize-accounting         *.jackson.core:jackson-databind
-      plugin-queues             resize-accounting *.jackson.core:jackson-databind io.fabric8:kubernetes-client-api:test
+      plugin-queues             resize-accounting *.jackson.core:* io.fabric8:kubernetes-client-api:test
                                 scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
       api-defaults

@@ -92,7 +92,16 @@ final class NeedlessEvictionsTest {
   void aPlanByHandOpensWithTheRefusalOfAdmission() {
     assertThat(
         Story.berth("plan", Story.FOLDER + "plans-drain-a-workload/cluster.yaml", "--fewest-nodes").lines().findFirst().orElseThrow())
-        .startsWith("The plan would lose a pod: admission refuses").contains("quota");
+        .startsWith("The plan would lose a pod: admission refuses").contains("minimum memory");
+  }
+
+  @Test
+  void aPlanLeavesPodsThatAResourceQuotaWouldRefuse(@TempDir Path folder) throws IOException {
+    String cluster = Files.readString(Path.of(Story.FOLDER, "plans-drain-a-workload/cluster.yaml"))
+        .replaceFirst("kind: LimitRange.*", "kind: ResourceQuota, metadata: {name: rq, namespace: shop}, spec: {hard: {memory: 100Gi}}}");
+
+    assertThat(Story.berth("plan", Files.writeString(folder.resolve("cluster.yaml"), cluster).toString(), "--fewest-nodes"))
+        .startsWith("0 of ").contains("a ResourceQuota refuses");
   }
 
   @Test

@@ -121,7 +121,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
   /** @hidden not API */
   @Override
   @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
-  public Optional<Replica> replicaOf(PodInfo pod) {
+  public Optional<ReplicaSource.Replica> replicaOf(PodInfo pod) {
     return policyOf(pod).filter(policy -> policy.size() > 1).map(policy -> new Replica(policy.subgroupOf(pod), policy.size()));
   }
 
