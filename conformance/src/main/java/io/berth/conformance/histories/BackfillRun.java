@@ -49,8 +49,8 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private static final Duration REVIEW = Duration.ofMillis(100);
   /** The time for a review, the release of devices and a backoff. */
   private static final Duration START = Duration.ofSeconds(55);
-  /** A hold waits a minute for a node that is away, from the review that notices it to the one that gives it up. */
-  private static final Duration RETURN_OF_NODE = Duration.ofMinutes(1).plus(REVIEW.multipliedBy(2));
+  /** A hold waits two minutes for a node that is away, from the review that notices it to the one that gives it up. */
+  private static final Duration RETURN_OF_NODE = Duration.ofMinutes(2).plus(REVIEW.multipliedBy(2));
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final NaiveFit reader = new NaiveFit(List.of());
