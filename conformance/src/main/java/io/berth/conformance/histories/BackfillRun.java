@@ -49,8 +49,6 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   private static final Duration REVIEW = Duration.ofMillis(100);
   /** The time for a review, the release of devices and a backoff. */
   private static final Duration START = Duration.ofSeconds(55);
-  /** A hold waits two minutes for a node that is away, from the review that notices it to the one that gives it up. */
-  private static final Duration RETURN_OF_NODE = Duration.ofMinutes(2).plus(REVIEW.multipliedBy(2));
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final NaiveFit reader = new NaiveFit(List.of());
@@ -367,6 +365,12 @@ final class BackfillRun implements ThemeRun, WorldObserver {
     return others.stream().flatMap(theme -> Stream.ofNullable(theme.lack(question))).findFirst().orElse(null);
   }
 
+  /** Returns how long a hold waits for a node that is away, from the review that notices it to the one that gives it up. */
+  private Duration waitForAwayNode() {
+    boolean savesWork = others.stream().anyMatch(theme -> theme instanceof QueuesRun queues && queues.savesWork());
+    return Duration.ofMinutes(savesWork ? 2 : 1).plus(REVIEW.multipliedBy(2));
+  }
+
   private void checkStart(World here, KnownCluster known, JobHold hold) {
     boolean awaits = hold.awaited().stream().flatMap(pod -> Stream.ofNullable(known.pod(pod.key())))
         .anyMatch(pod -> hold.awaited().stream().anyMatch(awaited -> awaited.uid().equals(pod.getMetadata().getUid())));
@@ -375,7 +379,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
       return;
     }
     Duration free = Duration.between(freeSince.computeIfAbsent(hold.job(), job -> now()), now());
-    if (free.compareTo(RETURN_OF_NODE) > 0 || (free.compareTo(START) > 0 && !awaitsAwayNode(here, hold))) {
+    if (free.compareTo(waitForAwayNode()) > 0 || (free.compareTo(START) > 0 && !awaitsAwayNode(here, hold))) {
       here.violated("turn missed",
           "the pods that " + hold.job() + " has waited for are gone, but it does not start on " + hold.placements());
     }

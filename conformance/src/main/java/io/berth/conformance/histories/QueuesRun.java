@@ -410,4 +410,9 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       }
     }
   }
+
+  /** Returns whether the reclaim policy is {@code leastLostWork}. */
+  boolean savesWork() {
+    return savesWork;
+  }
 }

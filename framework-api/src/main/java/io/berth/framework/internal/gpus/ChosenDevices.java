@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What one request of a claim has got. A replacement can get less: a later alternative, or fewer of "all" devices.
+ * The devices that one request of a claim has got. A replacement can get less: a later alternative, or fewer of "all" devices.
  *
  * @param name the request, or its alternative as {@code request/subrequest}
  * @param alternative the index of that alternative, or 0

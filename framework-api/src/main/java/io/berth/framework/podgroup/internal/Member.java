@@ -44,7 +44,7 @@ final class Member {
   /** The object of a group with a minimum of one. Its pods are scheduled by themselves, but all after the first are elastic. */
   @Nullable ObjectRef<?> looseGroup;
   Subdivisions.Part part = Subdivisions.Part.NONE;
-  /** Whether the member has been in a group, or has waited for its {@link Arrivals}. */
+  /** True once the member has been in a group, or has waited for its {@link Arrivals}. */
   boolean hasArrived;
   /** The labels of the nodes that were {@linkplain Scaling intact} until the member began to leave. */
   List<String> intactBefore = List.of();

@@ -30,7 +30,7 @@ public final class GangOutlook {
   private final Snapshot snapshot;
   private final Assumed assumed;
 
-  /** What is assumed of the unreachable nodes that are still {@linkplain NodeOutages away}. */
+  /** The assumption about the unreachable nodes that are still {@linkplain NodeOutages away}. */
   public enum Assumed {
     NODES_RETURN, NODES_ARE_LOST
   }
