@@ -19,8 +19,8 @@ def cluster_spec(s, name, least, replicas, gpus, hosts=1, head_gpus=0, autoscale
 
 
 def submit(s, kind, name, queue, spec, minimum):
-    """Only the set-up `plain` needs the minimum, which counts the head."""
-    s.submit("ray.io/v1", kind, name, queue, spec, {MINIMUM: str(minimum)} if s.setup == "plain" else {},
+    """Only the set-up `plain` needs the minimum, which counts the head. Without one, the cluster is no gang there."""
+    s.submit("ray.io/v1", kind, name, queue, spec, {MINIMUM: str(minimum)} if s.setup == "plain" and minimum else {},
              {"ray.io/gang-scheduling-enabled": "true"} if s.setup == "plugins" else {})
 
 
@@ -202,7 +202,7 @@ def reclaimed_whole(s):
 def reclaim_spares_head(s):
     """The head has one GPU, and each elastic worker two. Another team wants one."""
     s.cluster(1, gpus=7, a=4, b=3)
-    ray_cluster(s, least=1, replicas=3, gpus=2, head_gpus=1, autoscaled=True)
+    submit(s, "RayCluster", "ray", "a", cluster_spec(s, "ray", 1, 3, 2, head_gpus=1, autoscaled=True), None)
     s.runs("ray", 4)
     s.plain_job("owner", "b", 1)
     s.runs("owner", 1)

@@ -105,6 +105,19 @@ class LeastLostWorkScenarioTest {
   }
 
   @Test
+  void aHeadIsProtectedAsLongAsItsOldestWorker() {
+    Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultReclaimMinRuntime", "5m")), 5)
+        .with(queue("a", "", 0), queue("b", "", 5));
+    started(scenario, since(3, inRayCluster("head", job("a", "head", 1))), since(2, inRayCluster("worker", job("a", "worker0", 2))),
+        since(1, inRayCluster("worker", job("a", "worker1", 2))))
+        .arrives(job("b", "owner", 1)).after(ofMinutes(10)).then(evicted("worker0")).run();
+  }
+
+  private static PodFixture inRayCluster(String type, PodFixture pod) {
+    return pod.ownerReference("ray.io/v1", "RayCluster", "ray").label("ray.io/node-type", type);
+  }
+
+  @Test
   void aLoanEvictsPlainServersOfAnyAge() {
     twoBorrowers(many("a", 8, pod -> since(600, of("ReplicaSet", "web", pod)).on("n0"))).then(placed("b", 4)).run();
   }

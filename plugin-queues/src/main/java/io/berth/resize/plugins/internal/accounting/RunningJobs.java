@@ -79,12 +79,18 @@ public final class RunningJobs {
     PodGroupState gang = handle.podGroups().of(queues.info(pod));
     boolean hasPodGroup = !queues.accounting().membership(pod).podGroup().isEmpty();
     if (!hasPodGroup && (gang == null || (gang.root().minPods() <= 1 && gang.root().children().isEmpty()))) {
-      return start(queues.info(pod));
+      return startWithDependents(queues.info(pod));
     }
     List<PodInfo> members = hasPodGroup ? of(pod).members() : requireNonNull(gang).placed();
     Instant oldest = members.stream().map(this::start).min(Comparator.naturalOrder()).orElseGet(() -> start(queues.info(pod)));
     members.forEach(member -> startsOfJobs.put(member.uid(), oldest));
     return oldest;
+  }
+
+  /** A leader starts before its workers. If its protection ended first too, it would be the only victim, and take them all along. */
+  private Instant startWithDependents(PodInfo pod) {
+    Instant own = start(pod);
+    return queues.dependents().of(pod).stream().map(this::start).min(Comparator.naturalOrder()).filter(own::isBefore).orElse(own);
   }
 
   /** Returns a queue's minimum run time. The nearest setting from the queue up counts. */
