@@ -33,8 +33,7 @@ KINDS = [Kind("trainjob", jobs.train_job, ALL, 4, "node", "node"),
 def add_stories(kind):
     @story(kind.word + "-*-gang", *kind.setups)
     def second_waits_whole(s):
-        """Spark's driver starts if it could evict a borrower, even one that its quota would not let it evict. So no job borrows there."""
-        s.cluster(3, **({"a": 8, "b": 4} if kind.is_elastic else {"a": 6, "b": 6}))
+        s.cluster(3, a=6, b=6)
         kind.submit(s, "one", "a")
         s.runs("one", kind.pods)
         kind.submit(s, "two", "b")

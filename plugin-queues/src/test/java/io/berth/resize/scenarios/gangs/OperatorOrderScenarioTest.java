@@ -40,6 +40,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -211,6 +212,14 @@ class OperatorOrderScenarioTest {
         .running(running(3, pod -> pod.label("kai.scheduler/queue", "borrower"))).arrives(queued("a", "driver"))
         .after(Duration.ofMinutes(1))
         .then(bound("a", 1)).arrives(queued("a", "0"), queued("a", "1")).after(Duration.ofMinutes(2)).then(bound("a", 3)).run();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 0", "5, 1"})
+  void aDriverBeyondItsQuotaCountsOnlyOnWhatLeavesTheOtherQueueAsMuch(int borrowed, int drivers) {
+    inQueues(borrowed + 1).with(KaiQueue.of("q", "").withQuota("cpu", 2000), KaiQueue.of("borrower", "").withQuota("cpu", 2000))
+        .running(running(borrowed, pod -> pod.label("kai.scheduler/queue", "borrower"))).arrives(queued("a", "driver"))
+        .after(Duration.ofMinutes(1)).then(bound("a", drivers)).run();
   }
 
   @Test

@@ -39,9 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +77,12 @@ public final class MinResources {
   private final Batch changed;
   private final List<Runnable> onRelease = new ArrayList<>();
   private @Nullable Usage<String> books;
-  private BiFunction<PodInfo, Resources, Predicate<PodInfo>> borrowers = (pod, needed) -> other -> false;
+  private Borrowers borrowers = (pod, needed, candidates) -> List.of();
+
+  /** Chooses the candidates that the pod's job could reclaim together, if it needs these amounts. */
+  public interface Borrowers {
+    List<PodInfo> among(PodInfo pod, Resources needed, List<PodInfo> candidates);
+  }
 
   /**
    * The room that a group's first pod must find.
@@ -98,8 +101,7 @@ public final class MinResources {
     return handle.shared(MinResources.class, () -> new MinResources(handle));
   }
 
-  /** Sets the function that tells which pods a job with these needs could reclaim. */
-  public void findBorrowersWith(BiFunction<PodInfo, Resources, Predicate<PodInfo>> function) {
+  public void findBorrowersWith(Borrowers function) {
     borrowers = function;
   }
 
@@ -351,13 +353,22 @@ public final class MinResources {
     }
     VictimRules preemption = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     VictimRules reclaim = handle.room().victimRules(EvictionCause.RECLAIM, pod);
-    Predicate<PodInfo> borrows = borrowers.apply(pod, needed);
     int priority = preemption.rankOf(pod).priority();
-    return nodes.list().stream()
-        .flatMap(node -> node.pods().stream().filter(other -> other.resources().onNode().get(name) > 0)
-            .filter(other -> (preemption.rankOf(other).priority() < priority
-                && preemption.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)
-                || (borrows.test(other) && reclaim.mayEvict(other, node) instanceof PreemptionEligibility.Eligible)))
+    List<PodInfo> preemptible = new ArrayList<>();
+    List<PodInfo> reclaimable = new ArrayList<>();
+    for (NodeInfo node : nodes.list()) {
+      for (PodInfo other : node.pods()) {
+        if (other.resources().onNode().get(name) == 0) {
+          continue;
+        }
+        if (preemption.rankOf(other).priority() < priority && preemption.mayEvict(other, node) instanceof PreemptionEligibility.Eligible) {
+          preemptible.add(other);
+        } else if (reclaim.mayEvict(other, node) instanceof PreemptionEligibility.Eligible) {
+          reclaimable.add(other);
+        }
+      }
+    }
+    return Stream.concat(preemptible.stream(), borrowers.among(pod, needed, reclaimable).stream())
         .map(other -> other.resources().onNode().getExact(name)).reduce(BigInteger.ZERO, BigInteger::add);
   }
 }

@@ -25,7 +25,7 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
-import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -249,30 +249,39 @@ public final class Gangs {
   }
 
   /**
-   * Returns a test for the pods whose queues may have to give up room if the pod's job needs these amounts. Such a queue is above its quota,
-   * and the job stays within its own queue's quota or below the other's usage. Shares cannot tell, as they omit pods that do not exist yet.
-   * A queue that is gone or has no root gives up its preemptible pods in any case.
+   * Returns the candidates that may have to give up room if the pod's job needs these amounts. Their queues are above their quotas. A job
+   * that takes its own queue above its quota gets room only until the other queue uses no more than that. Shares cannot tell, as they omit
+   * pods that do not exist yet. A queue that is gone or has no root gives up its preemptible pods in any case.
    */
-  public Predicate<PodInfo> borrowersFrom(PodInfo pod, Resources needed) {
+  public List<PodInfo> borrowersAmong(PodInfo pod, Resources needed, List<PodInfo> candidates) {
     QueueTree tree = queues.accounting().tree();
     QueueInfo own = tree.queue(queues.job(pod).membership().queue());
     if (own == null) {
-      return other -> false;
+      return List.of();
     }
     QueueAmounts amounts = queues.accounting().amountsOf(needed);
     QueueAmounts after = tree.usage(own.name()).allocated().plus(amounts);
-    return other -> {
-      Membership member = queues.counted(other) == null ? null : queues.job(other).membership();
-      if (member != null && !member.queue().isEmpty() && tree.defect(member.queue()) != null) {
-        return member.preemptible();
+    Map<String, QueueAmounts> given = new HashMap<>();
+    List<PodInfo> borrowers = new ArrayList<>();
+    for (PodInfo other : candidates) {
+      QueuePod counted = queues.counted(other);
+      String name = counted == null ? "" : queues.job(other).membership().queue();
+      QueueInfo theirs = tree.queue(name);
+      if (!name.isEmpty() && tree.defect(name) != null) {
+        borrowers.add(other);
+      } else if (counted != null && theirs != null && !theirs.equals(own)) {
+        QueueAmounts used = tree.usage(name).allocated();
+        QueueAmounts left = used.minus(given.getOrDefault(name, QueueAmounts.ZERO));
+        Predicate<QueueResource> mustGive = resource -> QuotaStanding.isAbove(own, resource, after.get(resource))
+            ? QuotaStanding.isAbove(theirs, resource, left.get(resource)) && left.get(resource).compareTo(after.get(resource)) > 0
+            : QuotaStanding.isAbove(theirs, resource, used.get(resource));
+        if (Stream.of(QueueResource.values()).filter(resource -> amounts.get(resource).signum() > 0).anyMatch(mustGive)) {
+          borrowers.add(other);
+          given.merge(name, queues.accounting().demand(counted, other.nodeName()), QueueAmounts::plus);
+        }
       }
-      QueueInfo theirs = member == null ? null : tree.queue(member.queue());
-      return theirs != null && !theirs.equals(own) && Stream.of(QueueResource.values()).anyMatch(resource -> {
-        BigDecimal used = tree.usage(theirs.name()).allocated().get(resource);
-        return amounts.get(resource).signum() > 0 && QuotaStanding.isAbove(theirs, resource, used)
-            && (!QuotaStanding.isAbove(own, resource, after.get(resource)) || after.get(resource).compareTo(used) <= 0);
-      });
-    };
+    }
+    return borrowers;
   }
 
   /** Returns the demand of the missing core of the pod's gang, or {@code null} if the pod is placed alone. */

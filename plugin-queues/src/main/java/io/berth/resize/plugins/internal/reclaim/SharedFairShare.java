@@ -144,7 +144,7 @@ public final class SharedFairShare implements QueueListener {
     if (args.reclaim()) {
       limits.remedies().reclaimWith(backlog, reclaimers);
       ReclaimablePods.of(handle).provide(this::overTheirShareFor);
-      MinResources.of(handle).findBorrowersWith(limits.gangs()::borrowersFrom);
+      MinResources.of(handle).findBorrowersWith(limits.gangs()::borrowersAmong);
     }
     queues.subscribe(this);
     queues.ended().onRelease(ticker::request);

@@ -13,6 +13,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
+import io.berth.resize.plugins.internal.formats.MinResources;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -133,6 +134,9 @@ public final class VictimSearch {
 
   /** Checks both tables whose "no" can end a search. */
   private void checkTables(List<PricedUnit> units, ShortcutCheck check) {
+    if (MinResources.of(inventory.handle).startOf(job.head()) != null) {
+      return; // its plugin has judged by the pods that may be evicted, whereas the check removes all
+    }
     var tables = new TableCheck(check, job, offer, trials, steps);
     tables.run(kinds, domains, units, !hasOtherCores());
     if (tableSeesAllNodes()) {
