@@ -222,6 +222,25 @@ class BatchWorkloadsTest {
     assertThat(used(apply(dump, jobSet.replace("parallelism: 3", "parallelism: 1")))).isEqualTo("1 pods, 1 CPU");
   }
 
+  @Test
+  void theRestartOfAJobSetFromADumpIsAGuess() {
+    String owner = "ownerReferences: [{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, name: x, uid: x, controller: true}]";
+    String dump = object("batch/v1", "Job", "backoffLimit: 0, template: CPU1").replace("{name: x}", "{name: x-a-0, uid: j, " + owner + "}")
+        + pod("p1", 1, "jobset.sigs.k8s.io/jobset-name: x", "apiVersion: batch/v1, kind: Job, name: x-a-0, uid: j");
+
+    assertThat(simulate(dump).get("guesses")).isNullOrEmpty();
+    assertThat(simulate(dump, "--drain=n1").get("guesses").toString()).contains("JobSet default/x", "the real JobSet fails or restarts");
+  }
+
+  @Test
+  void elasticWorkersCountForTheAnnotatedMinimum() {
+    String job = object("kubeflow.org/v1", "PyTorchJob",
+        "elasticPolicy: {minReplicas: 1}, pytorchReplicaSpecs: {Master: {template: CPU1}, Worker: {replicas: 2, template: CPU1}}")
+        .replace("{name: x}", "{name: x, annotations: {kai.scheduler/batch-min-member: '3'}}");
+
+    assertThat(used(simulate(job))).isEqualTo("3 pods, 3 CPU");
+  }
+
   @Tag("slow")
   @Test
   void aLeaderWorkerSetScalesByWholeGroups() {

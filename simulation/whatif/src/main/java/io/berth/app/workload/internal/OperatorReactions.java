@@ -5,9 +5,12 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -52,6 +55,21 @@ final class OperatorReactions {
   /** Call it before the controllers start, so that the replacement of a lost pod belongs to the next attempt. */
   void start() {
     informers.watch(ResourceKind.PODS, new Changes<Pod>(pod -> {}, (before, after) -> changed(after), this::changed));
+    informers.watch(ResourceKind.of(Job.class), new Changes<Job>(job -> {}, this::jobChanged, job -> {}));
+  }
+
+  /** A dump has the Jobs of a JobSet. They then run its pods, and no rule does. */
+  private void jobChanged(Job before, Job after) {
+    OwnerReference owner = OwnerReferences.controllerOf(after);
+    if (owner != null && owner.getKind().equals("JobSet") && hasFailed(after) && !hasFailed(before)) {
+      guess("JobSet " + after.getMetadata().getNamespace() + "/" + owner.getName(),
+          "has a Job that failed, and its other Jobs go on, but the real JobSet fails or restarts whole");
+    }
+  }
+
+  private static boolean hasFailed(Job job) {
+    return job.getStatus() != null
+        && job.getStatus().getConditions().stream().anyMatch(each -> each.getType().equals("Failed") && each.getStatus().equals("True"));
   }
 
   /** Returns a new pod as one of its JobSet's present attempt. */

@@ -95,10 +95,13 @@ rules:
     name: item
     replicas: "vars.roles[item].?replicas.orValue(item == 'Worker' ? vars.workers : 1)"
     # A smaller minimum spares workers only. A launcher that waits for the workers is no part of the gang.
+    # Workers count for kai.scheduler/batch-min-member, so with it their minimum is never 0.
     minimum: |
       cel.bind(least, spec.?runPolicy.schedulingPolicy.minAvailable.or(spec.?elasticPolicy.minReplicas),
       cel.bind(others, vars.roles.filter(role, role != 'Worker' && spec.?launcherCreationPolicy.orValue('') != 'WaitForWorkersReady'),
-        item != 'Worker' ? (item in others ? 2147483647 : 0) : least.optMap(total, total - size(others)).orValue(2147483647)))
+      cel.bind(fewest, format == 'kai' && metadata.?annotations['kai.scheduler/batch-min-member'].hasValue() ? 1 : 0,
+        item != 'Worker' ? (item in others ? 2147483647 : 0)
+          : least.optMap(total, math.greatest(fewest, total - size(others))).orValue(2147483647))))
     labels: "{'training.kubeflow.org/job-name': metadata.name, 'training.kubeflow.org/' + vars.label: item.lowerAscii()}"
     strategy: &recreate "{'type': 'Recreate'}"
     autoscaled: item == 'Worker' && size(spec.?elasticPolicy.metrics.orValue([])) > 0
