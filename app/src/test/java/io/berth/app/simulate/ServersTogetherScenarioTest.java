@@ -136,4 +136,12 @@ class ServersTogetherScenarioTest {
 
     assertThat(nodesOf(deployment("new", "serving", 0).priority("inference").claim("new-or-old"), story)).containsExactly("n1");
   }
+
+  @Tag("slow")
+  @Test
+  void aReplicaThatGetsTheSameAlternativeReclaimsBesideTheOthers() throws IOException {
+    GpuStory story = full(true, "110m", "train").alternatives("none-or-any", GpuStory.gpusOfNodes(1, 9), GpuStory.gpusOfNodes(1, 0, 1));
+
+    assertThat(nodesOf(deployment("new", "serving", 0).priority("inference").claim("none-or-any"), story)).containsExactly("n0");
+  }
 }

@@ -34,6 +34,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -105,7 +106,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     List<PodInfo> winners = request.placements().stream().filter(place -> LivePods.isPending(handle, place.pod()))
         .map(place -> place.pod().withNodeName(place.node())).toList();
     if (winners.stream().flatMap(this::claimsOf).anyMatch(ceilings::canChange)) {
-      devicesInWonRoom(winners, profile).forEach(this::lowerTo);
+      devicesOf(winners, List.of(), profile).forEach(this::lowerTo);
       recountWinnersWith(winners.stream().flatMap(this::claimsOf).toList());
     }
   }
@@ -119,9 +120,15 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
     }
   }
 
+  /** Returns the alternatives that each claim of a pod gets on the node that it names, once these victims and the leaving pods have gone. */
+  public List<Set<String>> alternativesOf(PodInfo placed, List<PodInfo> victims, Handle profile) {
+    List<AllocationResult> devices = devicesOf(List.of(placed), victims, profile).getOrDefault(placed, List.of());
+    return IntStream.range(0, devices.size()).mapToObj(i -> Predecessor.alternativesAt(i, devices)).toList();
+  }
+
   /** Returns the allocation of each claim of each winner, or nothing unless all winners fit. */
-  private Map<PodInfo, List<AllocationResult>> devicesInWonRoom(List<PodInfo> winners, Handle profile) {
-    TrialView view = queues.questions().nodeView().assuming(Assumption.ONLY_A_CHECK).without(queues.planned().leaving());
+  private Map<PodInfo, List<AllocationResult>> devicesOf(List<PodInfo> winners, List<PodInfo> victims, Handle profile) {
+    TrialView view = queues.questions().nodeView().assuming(Assumption.ONLY_A_CHECK).without(queues.planned().leaving()).without(victims);
     return view.trial(profile, trial -> {
       Map<PodInfo, List<AllocationResult>> devices = new LinkedHashMap<>();
       if (winners.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess())) {

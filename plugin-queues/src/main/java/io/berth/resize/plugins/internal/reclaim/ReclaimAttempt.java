@@ -43,6 +43,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -386,16 +387,27 @@ final class ReclaimAttempt {
 
   /**
    * Under KAI's rules the order of queues chooses the victims. An attempt with lifted rules evicts nothing, and asks for the least loss.
-   * Another node may offer a claim only a later alternative.
    */
   private Choice nearOtherServers(Choice cheapest, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
     ServerPacking packing = ServerPacking.of(job.handle());
-    if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()
-        || queues.alternatives().areListedBy(job.counted())) {
+    if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()) {
       return cheapest;
     }
     return new ServerNodes(packing, givers.inventory.snapshot(), job.head(), cheapest).choose(units,
-        near -> VictimSearch.find(givers.inventory, job.asWaiting(), near, rule, trials, steps.quarterOfRest()));
+        near -> VictimSearch.find(givers.inventory, job.asWaiting(), near, rule, trials, steps.quarterOfRest()),
+        near -> getsSameAlternatives(near, cheapest));
+  }
+
+  private boolean getsSameAlternatives(Choice one, Choice other) {
+    if (!queues.alternatives().areListedBy(job.counted())) {
+      return true;
+    }
+    List<Set<String>> got = alternativesIn(one);
+    return !got.isEmpty() && got.equals(alternativesIn(other));
+  }
+
+  private List<Set<String>> alternativesIn(Choice choice) {
+    return queues.alternatives().alternativesOf(choice.placed().get(0), choice.victims(), job.handle());
   }
 
   private static boolean hasCheaperUnit(List<PricedUnit> units, Choice choice) {

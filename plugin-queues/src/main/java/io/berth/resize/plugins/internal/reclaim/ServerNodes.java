@@ -17,6 +17,7 @@ import io.berth.resize.plugins.internal.search.VictimSearch;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -40,8 +41,12 @@ final class ServerNodes {
     this.cheapest = cheapest;
   }
 
-  /** Returns a choice among these units that is nearer to other servers, or else the cheapest choice. */
-  Choice choose(List<PricedUnit> units, Function<List<PricedUnit>, VictimSearch.Result> search) {
+  /**
+   * Returns a choice among these units that is nearer to other servers, or else the cheapest choice.
+   *
+   * @param servesAsWell whether a choice gives the pod's claims the same alternatives as the cheapest one
+   */
+  Choice choose(List<PricedUnit> units, Function<List<PricedUnit>, VictimSearch.Result> search, Predicate<Choice> servesAsWell) {
     if (cheapest.units().isEmpty() || packing.serverGpusOf(pod) == 0 || hasPreferencesAboutPods()) {
       return cheapest;
     }
@@ -54,7 +59,7 @@ final class ServerNodes {
       candidates =
           candidates.stream().filter(unit -> unit.nodes().stream().anyMatch(node -> attractions.getOrDefault(node, 0L) > reached)).toList();
       Choice next = candidates.isEmpty() ? null : search.apply(candidates).choice();
-      if (next == null || attractionAfter(next) <= reached || !isAffordable(next.price(), next.victims())) {
+      if (next == null || attractionAfter(next) <= reached || !isAffordable(next.price(), next.victims()) || !servesAsWell.test(next)) {
         return best;
       }
       best = next;
