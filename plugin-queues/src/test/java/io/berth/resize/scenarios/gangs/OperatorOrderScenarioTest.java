@@ -215,9 +215,11 @@ class OperatorOrderScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 0", "5, 1"})
-  void aDriverBeyondItsQuotaCountsOnlyOnWhatLeavesTheOtherQueueAsMuch(int borrowed, int drivers) {
-    inQueues(borrowed + 1).with(KaiQueue.of("q", "").withQuota("cpu", 2000), KaiQueue.of("borrower", "").withQuota("cpu", 2000))
+  @CsvSource({"3, 2000, 0", "4, 2000, 0", "5, 2000, 1", "3, 0, 1"})
+  void aDriverBeyondItsQuotaStartsOnlyIfItsShareWillCoverItsExecutors(int borrowed, int quotaOfBorrower, int drivers) {
+    inQueues(borrowed + 1)
+        .with(KaiQueue.of("q", "").withQuota("cpu", 2000).withWeight("cpu", 1),
+            KaiQueue.of("borrower", "").withQuota("cpu", quotaOfBorrower).withWeight("cpu", 1))
         .running(running(borrowed, pod -> pod.label("kai.scheduler/queue", "borrower"))).arrives(queued("a", "driver"))
         .after(Duration.ofMinutes(1)).then(bound("a", drivers)).run();
   }

@@ -77,11 +77,11 @@ public final class MinResources {
   private final Batch changed;
   private final List<Runnable> onRelease = new ArrayList<>();
   private @Nullable Usage<String> books;
-  private Borrowers borrowers = (pod, needed, candidates) -> List.of();
+  private Reclaimable reclaimable = (pod, needed, name, candidates) -> BigInteger.ZERO;
 
-  /** Chooses the candidates that the pod's job could reclaim together, if it needs these amounts. */
-  public interface Borrowers {
-    List<PodInfo> among(PodInfo pod, Resources needed, List<PodInfo> candidates);
+  /** Returns the amount of a resource that the pod's job could reclaim from the candidates, if it needs these amounts. */
+  public interface Reclaimable {
+    BigInteger of(PodInfo pod, Resources needed, ResourceName name, List<PodInfo> candidates);
   }
 
   /**
@@ -101,8 +101,8 @@ public final class MinResources {
     return handle.shared(MinResources.class, () -> new MinResources(handle));
   }
 
-  public void findBorrowersWith(Borrowers function) {
-    borrowers = function;
+  public void findBorrowersWith(Reclaimable function) {
+    reclaimable = function;
   }
 
   /**
@@ -354,21 +354,20 @@ public final class MinResources {
     VictimRules preemption = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     VictimRules reclaim = handle.room().victimRules(EvictionCause.RECLAIM, pod);
     int priority = preemption.rankOf(pod).priority();
-    List<PodInfo> preemptible = new ArrayList<>();
-    List<PodInfo> reclaimable = new ArrayList<>();
+    BigInteger preemptible = BigInteger.ZERO;
+    List<PodInfo> candidates = new ArrayList<>();
     for (NodeInfo node : nodes.list()) {
       for (PodInfo other : node.pods()) {
         if (other.resources().onNode().get(name) == 0) {
           continue;
         }
         if (preemption.rankOf(other).priority() < priority && preemption.mayEvict(other, node) instanceof PreemptionEligibility.Eligible) {
-          preemptible.add(other);
+          preemptible = preemptible.add(other.resources().onNode().getExact(name));
         } else if (reclaim.mayEvict(other, node) instanceof PreemptionEligibility.Eligible) {
-          reclaimable.add(other);
+          candidates.add(other);
         }
       }
     }
-    return Stream.concat(preemptible.stream(), borrowers.among(pod, needed, reclaimable).stream())
-        .map(other -> other.resources().onNode().getExact(name)).reduce(BigInteger.ZERO, BigInteger::add);
+    return preemptible.add(reclaimable.of(pod, needed, name, candidates));
   }
 }

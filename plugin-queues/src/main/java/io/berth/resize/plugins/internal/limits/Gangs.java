@@ -11,7 +11,6 @@ import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.IndexedGroup;
-import io.berth.framework.resource.Resources;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.NodeNeeds;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -20,19 +19,14 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
-import io.berth.resize.queues.QueueResource;
-import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -246,42 +240,6 @@ public final class Gangs {
       minResources.retryAfterRelease(pod, start);
     }
     return hold;
-  }
-
-  /**
-   * Returns the candidates that may have to give up room if the pod's job needs these amounts. Their queues are above their quotas. A job
-   * that takes its own queue above its quota gets room only until the other queue uses no more than that. Shares cannot tell, as they omit
-   * pods that do not exist yet. A queue that is gone or has no root gives up its preemptible pods in any case.
-   */
-  public List<PodInfo> borrowersAmong(PodInfo pod, Resources needed, List<PodInfo> candidates) {
-    QueueTree tree = queues.accounting().tree();
-    QueueInfo own = tree.queue(queues.job(pod).membership().queue());
-    if (own == null) {
-      return List.of();
-    }
-    QueueAmounts amounts = queues.accounting().amountsOf(needed);
-    QueueAmounts after = tree.usage(own.name()).allocated().plus(amounts);
-    Map<String, QueueAmounts> given = new HashMap<>();
-    List<PodInfo> borrowers = new ArrayList<>();
-    for (PodInfo other : candidates) {
-      QueuePod counted = queues.counted(other);
-      String name = counted == null ? "" : queues.job(other).membership().queue();
-      QueueInfo theirs = tree.queue(name);
-      if (!name.isEmpty() && tree.defect(name) != null) {
-        borrowers.add(other);
-      } else if (counted != null && theirs != null && !theirs.equals(own)) {
-        QueueAmounts used = tree.usage(name).allocated();
-        QueueAmounts left = used.minus(given.getOrDefault(name, QueueAmounts.ZERO));
-        Predicate<QueueResource> mustGive = resource -> QuotaStanding.isAbove(own, resource, after.get(resource))
-            ? QuotaStanding.isAbove(theirs, resource, left.get(resource)) && left.get(resource).compareTo(after.get(resource)) > 0
-            : QuotaStanding.isAbove(theirs, resource, used.get(resource));
-        if (Stream.of(QueueResource.values()).filter(resource -> amounts.get(resource).signum() > 0).anyMatch(mustGive)) {
-          borrowers.add(other);
-          given.merge(name, queues.accounting().demand(counted, other.nodeName()), QueueAmounts::plus);
-        }
-      }
-    }
-    return borrowers;
   }
 
   /** Returns the demand of the missing core of the pod's gang, or {@code null} if the pod is placed alone. */

@@ -144,7 +144,7 @@ public final class SharedFairShare implements QueueListener {
     if (args.reclaim()) {
       limits.remedies().reclaimWith(backlog, reclaimers);
       ReclaimablePods.of(handle).provide(this::overTheirShareFor);
-      MinResources.of(handle).findBorrowersWith(limits.gangs()::borrowersAmong);
+      MinResources.of(handle).findBorrowersWith(new Borrowers(queues)::reclaimable);
     }
     queues.subscribe(this);
     queues.ended().onRelease(ticker::request);
