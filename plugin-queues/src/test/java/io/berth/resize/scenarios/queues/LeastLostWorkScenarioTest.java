@@ -104,13 +104,15 @@ class LeastLostWorkScenarioTest {
         .then(placed("second", 1)).then(placed("old", 1)).then(placed("driver", 0)).run();
   }
 
-  @Test
-  void aHeadIsProtectedAsLongAsItsOldestWorker() {
+  @ParameterizedTest
+  @CsvSource({"3, worker0", "60, head"})
+  void aHeadIsProtectedAsLongAsTheWorkersThatStartedWithIt(int minutesOfHead, String victim) {
     Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultReclaimMinRuntime", "5m")), 5)
         .with(queue("a", "", 0), queue("b", "", 5));
-    started(scenario, since(3, inRayCluster("head", job("a", "head", 1))), since(2, inRayCluster("worker", job("a", "worker0", 2))),
+    started(scenario, since(minutesOfHead, inRayCluster("head", job("a", "head", 1))),
+        since(2, inRayCluster("worker", job("a", "worker0", 2))),
         since(1, inRayCluster("worker", job("a", "worker1", 2))))
-        .arrives(job("b", "owner", 1)).after(ofMinutes(10)).then(evicted("worker0")).run();
+        .arrives(job("b", "owner", 1)).after(ofMinutes(10)).then(evicted(victim)).run();
   }
 
   private static PodFixture inRayCluster(String type, PodFixture pod) {

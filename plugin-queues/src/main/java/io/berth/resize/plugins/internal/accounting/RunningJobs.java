@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * a RayJob. Valid for one decision.
  */
 public final class RunningJobs {
+  private static final Duration LONGEST_HEAD_START = Duration.ofMinutes(2);
+
   private final SchedulerQueues queues;
   private final Handle handle;
   private final Instant now;
@@ -87,10 +89,14 @@ public final class RunningJobs {
     return oldest;
   }
 
-  /** A leader starts before its workers. If its protection ended first too, it would be the only victim, and take them all along. */
+  /**
+   * A leader starts shortly before its workers. If its protection ended first too, it would be the only victim, and take them all along.
+   * Later workers prolong nothing.
+   */
   private Instant startWithDependents(PodInfo pod) {
     Instant own = start(pod);
-    return queues.dependents().of(pod).stream().map(this::start).min(Comparator.naturalOrder()).filter(own::isBefore).orElse(own);
+    return queues.dependents().of(pod).stream().map(this::start).min(Comparator.naturalOrder())
+        .filter(first -> first.isAfter(own) && !first.isAfter(own.plus(LONGEST_HEAD_START))).orElse(own);
   }
 
   /** Returns a queue's minimum run time. The nearest setting from the queue up counts. */
