@@ -10,13 +10,14 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyOnExitCodesRequirement;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicyRule;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
   private static final Set<String> ENDS = Set.of("Complete", "Failed", "FailureTarget", "SuccessCriteriaMet");
   /** For SIGKILL and SIGTERM. */
   private static final List<Integer> EXIT_CODES_OF_KILLED_PODS = List.of(137, 143);
+  private static final List<String> MILDEST_FIRST = List.of("Ignore", "Count", "FailIndex", "FailJob");
   private static final int DEFAULT_BACKOFF_LIMIT = 6;
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
@@ -59,11 +61,16 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
         failsWithNextLoss(spec, orZero(status.getFailed())), actionOnDisruption(spec).equals("Ignore"));
   }
 
-  /** Returns the action of the Job's failure policy for a pod that is evicted or preempted. The first rule that matches decides. */
+  /** Returns the worst action that the Job's failure policy may take for an evicted or preempted pod. The first matching rule decides. */
   public static String actionOnDisruption(JobSpec spec) {
-    return Stream.ofNullable(spec.getPodFailurePolicy()).flatMap(policy -> policy.getRules().stream())
-        .filter(rule -> matchesDisruption(rule) || mayCountKilledPod(rule))
-        .map(rule -> requireNonNullElse(rule.getAction(), "Count")).findFirst().orElse("Count");
+    List<PodFailurePolicyRule> rules = spec.getPodFailurePolicy() == null ? List.of() : spec.getPodFailurePolicy().getRules();
+    String certain = rules.stream().filter(JobState::matchesDisruption).map(JobState::actionOf).findFirst().orElse("Count");
+    return rules.stream().takeWhile(rule -> !matchesDisruption(rule)).filter(JobState::mayMatchKilledPod).map(JobState::actionOf)
+        .reduce(certain, BinaryOperator.maxBy(Comparator.comparingInt(MILDEST_FIRST::indexOf)));
+  }
+
+  private static String actionOf(PodFailurePolicyRule rule) {
+    return requireNonNullElse(rule.getAction(), "Count");
   }
 
   private static boolean matchesDisruption(PodFailurePolicyRule rule) {
@@ -71,10 +78,10 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
         condition -> "DisruptionTarget".equals(condition.getType()) && requireNonNullElse(condition.getStatus(), "True").equals("True"));
   }
 
-  /** The exit code cannot be foreseen, so a rule that ignores one of the usual ones promises nothing. */
-  private static boolean mayCountKilledPod(PodFailurePolicyRule rule) {
+  /** The exit code cannot be foreseen. */
+  private static boolean mayMatchKilledPod(PodFailurePolicyRule rule) {
     PodFailurePolicyOnExitCodesRequirement codes = rule.getOnExitCodes();
-    return codes != null && !"Ignore".equals(rule.getAction())
+    return codes != null
         && EXIT_CODES_OF_KILLED_PODS.stream().anyMatch(code -> codes.getValues().contains(code) == "In".equals(codes.getOperator()));
   }
 

@@ -152,7 +152,9 @@ class ReplacementTest {
     "backoffLimit: 0 | 0 | no-retry", "backoffLimit: 2 | 2 | no-retry", "backoffLimit: 2 | 1 |", "parallelism: 1 | 6 | no-retry",
     "backoffLimitPerIndex: 0 | 0 | no-retry", "backoffLimitPerIndex: 1 | 9 |", "suspend: true | 0 | not-replaced",
     "backoffLimit: 0, podFailurePolicy: {rules: [{action: 'Ignore', onPodConditions: [{type: 'DisruptionTarget'}]}]} | 0 |",
-    "podFailurePolicy: {rules: [{action: 'FailJob', onPodConditions: [{type: 'DisruptionTarget'}]}]} | 0 | no-retry"})
+    "podFailurePolicy: {rules: [{action: 'FailJob', onPodConditions: [{type: 'DisruptionTarget'}]}]} | 0 | no-retry",
+    "podFailurePolicy: {rules: [{action: 'Count', onExitCodes: {operator: 'In', values: [137]}},"
+        + " {action: 'FailJob', onPodConditions: [{type: 'DisruptionTarget'}]}]} | 0 | no-retry"})
   void aJobsPodMovesOnlyIfTheJobSurvives(String spec, int failed, String expected) {
     job(spec, failed, 1);
     Pin pin = pod("j0").pin();
