@@ -50,7 +50,7 @@ public final class AnnotationKeys {
   // Objects that a simulation has made up
   public static final String INFERRED = "berth.io/inferred";
   public static final String CUSTOM_WORKLOAD = "berth.io/custom-workload";
-  /** Marks the pod of a simulated JobSet whose Job would replace it without failing. */
+  /** Marks the pod of a simulated JobSet whose Job would replace it without failing: {@code always}, or after an {@code eviction}. */
   public static final String CUSTOM_REPLACED_ALONE = "berth.io/replaced-alone";
   public static final String CUSTOM_MINIMUM = "berth.io/minimum";
   public static final String CUSTOM_TOTAL_MINIMUM = "berth.io/total-minimum";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The workloads of operators are simulated as a cluster would run them, or with a guess. Nodes have four GPUs, and racks two nodes. */
 class OperatorWorkloadsTest {
@@ -187,6 +188,42 @@ class OperatorWorkloadsTest {
     SimulationResult result = play(cluster(3, "gpu-cluster", queue, ray), "{at: 10m, create: " + owner + "}");
 
     assertThat(result.preemptions()).singleElement().asString().contains("tune-gpu-worker").doesNotContain("tune-head");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aResumedWorkloadReclaimsItsQuotaWithoutTheHoldsOfReplicas(boolean isRay) throws IOException {
+    String queue = """
+        {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: owners},
+          spec: {resources: {gpu: {quota: 8, limit: -1}, cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}}}}""";
+    String owner = (isRay
+        ? object("ray.io/v1", "RayCluster", "train", minimum(3), "suspend: false, " + rayCluster("berth", "replicas: 2"))
+        : jobSet("train", minimum(2), "suspend: false,", jobs("leader", 1, "", "", template("berth", 1)),
+            jobs("workers", 1, "", "", template("berth", 3))))
+        .replace("queue: a", "queue: owners");
+    WhatIf cluster = cluster(2, "gpu-cluster", queue, owner).withScript(Files.writeString(folder.resolve("script.yaml"),
+        "[{at: 1m, apply: %s}, {at: 1m, create: %s}, {at: 100s, apply: %s}]"
+            .formatted(owner.replace("suspend: false", "suspend: true"), simpleJobSet("guest", ""), owner)));
+
+    assertThat(cluster.until(Duration.ofSeconds(115)).run().pending()).isNotEmpty()
+        .allSatisfy(pod -> assertThat(pod.message()).contains("can reclaim its").doesNotContain("replica"));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"In, 1", "NotIn, 0"})
+  void aDrainRestartsAJobSetUnlessTheFirstMatchingRuleIgnoresIt(String operator, int survivors) throws IOException {
+    String policy = "podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: %s, values: [42]}}, ".formatted(operator)
+        + "{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}, backoffLimit: 0";
+    String train = jobSet("train", minimum(1), "failurePolicy: {maxRestarts: 5},", jobs("workers", 1, "", "", template("berth", 4)))
+        .replace("backoffLimit: 0", policy);
+    WhatIf cluster = cluster(3, "gpu-cluster", train);
+    List<Placement> before = cluster.run().placements();
+
+    SimulationResult result = play(cluster, "{at: 1m, drain: " + before.get(0).node() + "}");
+
+    assertThat(result.placements()).hasSize(2).filteredOn(before::contains).hasSize(survivors);
   }
 
   @Test

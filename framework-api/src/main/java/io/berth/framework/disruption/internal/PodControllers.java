@@ -12,12 +12,14 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.JobState;
+import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.RayPods;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -155,9 +157,12 @@ public final class PodControllers {
     return set != null ? deploymentOf(set) : ReplicaNames.deploymentOf(pod.pod()).map(name -> pod.namespace() + "/" + name);
   }
 
-  /** Returns the identity of a pod of a StatefulSet, Deployment or LeaderWorkerSet, or else {@code null}. */
+  /**
+   * Returns the identity of a pod of a StatefulSet, Deployment or LeaderWorkerSet, or else {@code null}. A simulation lets Deployments run
+   * the pods of training jobs and of Ray too. Those are no replicas.
+   */
   public @Nullable Replica replicaOf(PodInfo pod) {
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
+    OwnerReference owner = LongRunning.restartsAlways(pod) && !RayPods.isInCluster(pod) ? OwnerReferences.controllerOf(pod.pod()) : null;
     Replica replica = owner == null ? null : switch (String.valueOf(owner.getKind())) {
       case "StatefulSet" -> new Replica("StatefulSet " + pod.namespace() + "/" + owner.getName(), pod.name());
       case "ReplicaSet" -> deploymentOf(pod).map(name -> new Replica("Deployment " + name, name)).orElse(null);

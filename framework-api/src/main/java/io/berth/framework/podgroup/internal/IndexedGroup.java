@@ -375,7 +375,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   private boolean restartsWithout(PodInfo member, boolean isEviction) {
-    return root.putsCoreFirst() && JobSetPods.isMember(member) && !JobSetPods.isReplacedAloneInSimulation(member)
+    return root.putsCoreFirst() && JobSetPods.isMember(member) && !JobSetPods.isReplacedAloneInSimulation(member, isEviction)
         && !index.outlastsLoss(WatchedJobs.jobOf(member), isEviction);
   }
 

@@ -27,8 +27,9 @@ public final class JobSetPods {
   }
 
   /** A simulated JobSet has no Jobs whose policies could be read. */
-  static boolean isReplacedAloneInSimulation(PodInfo pod) {
-    return isAnnotated(pod, AnnotationKeys.CUSTOM_REPLACED_ALONE);
+  static boolean isReplacedAloneInSimulation(PodInfo pod, boolean isEviction) {
+    return isAnnotated(pod, AnnotationKeys.CUSTOM_REPLACED_ALONE)
+        && (isEviction || "always".equals(pod.pod().getMetadata().getAnnotations().get(AnnotationKeys.CUSTOM_REPLACED_ALONE)));
   }
 
   private static boolean isAnnotated(PodInfo pod, String key) {

@@ -12,6 +12,10 @@ public final class RayPods {
     return pod.labels().getOrDefault("ray.io/cluster", "");
   }
 
+  public static boolean isInCluster(PodInfo pod) {
+    return !clusterOf(pod).isEmpty();
+  }
+
   /** Returns the name of the pod's replica if that has several hosts, or else the empty string. */
   static String replicaOf(PodInfo pod) {
     return pod.labels().getOrDefault("ray.io/worker-group-replica-name", "");
@@ -24,7 +28,7 @@ public final class RayPods {
 
   /** Returns whether the pods are Ray's workers without a head. */
   static boolean lackHead(List<PodInfo> pods) {
-    return pods.stream().anyMatch(pod -> !clusterOf(pod).isEmpty()) && pods.stream().noneMatch(RayPods::isHead);
+    return pods.stream().anyMatch(RayPods::isInCluster) && pods.stream().noneMatch(RayPods::isHead);
   }
 
   static boolean isHead(PodInfo pod) {

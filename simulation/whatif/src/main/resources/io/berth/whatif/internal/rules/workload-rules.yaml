@@ -181,7 +181,7 @@ rules:
       cel.bind(failing, item.job.template.spec.?podFailurePolicy.rules.orValue([]).filter(rule, rule.action == 'FailJob'),
       cel.bind(rules, vars.set.?failurePolicy.rules.orValue([]),
       cel.bind(retries, item.job.template.spec.?backoffLimit.or(item.job.template.spec.?backoffLimitPerIndex).orValue(6),
-        {'metadata': {'annotations': retries > 0 && size(failing) == 0 ? {'berth.io/replaced-alone': 'true'}
+        {'metadata': {'annotations': retries > 0 && size(failing) == 0 ? {'berth.io/replaced-alone': 'always'}
           : !has(vars.set.failurePolicy) ? {'berth.io/loss-not-simulated':
             'has lost a pod, and that pod is replaced, but a real JobSet without a failurePolicy fails'}
           : retries > 0 || rules.exists(rule, !rule.action.startsWith('RestartJobSet'))
@@ -190,11 +190,15 @@ rules:
           : {'berth.io/restarts': string(math.greatest(0, vars.set.failurePolicy.?maxRestarts.orValue(0) - vars.counted)),
             ?'berth.io/free-disruptions': failing.exists(rule, has(rule.onPodConditions))
               && rules.exists(rule, rule.action == 'RestartJobSetAndIgnoreMaxRestarts') ? optional.of('true') : optional.none()}}})))
-    # A Job whose first rule ignores disruptions replaces an evicted pod.
+    # A Job replaces an evicted pod if the first rule that may match it ignores disruptions. Such a pod exits with 137 or 143.
     - &jobset-disruption |
-      item.job.template.spec.?podFailurePolicy.rules[?0].optMap(rule, rule.action == 'Ignore'
-          && rule.?onPodConditions.orValue([]).exists(condition, condition.type == 'DisruptionTarget')).orValue(false)
-        ? {'metadata': {'annotations': {'berth.io/replaced-alone': 'true'}}} : {}
+      cel.bind(rules, item.job.template.spec.?podFailurePolicy.rules.orValue([]),
+      cel.bind(isTolerant, !rules.exists(rule, rule.action == 'FailJob')
+          && item.job.template.spec.?backoffLimit.or(item.job.template.spec.?backoffLimitPerIndex).orValue(6) > 0,
+        !isTolerant && rules.filter(rule, rule.?onPodConditions.orValue([]).exists(condition, condition.type == 'DisruptionTarget')
+            || has(rule.onExitCodes) && rule.action != 'Ignore'
+              && [137, 143].exists(code, (code in rule.onExitCodes.values) == (rule.onExitCodes.operator == 'In')))[?0]
+          .optMap(rule, rule.action == 'Ignore').orValue(false) ? {'metadata': {'annotations': {'berth.io/replaced-alone': 'eviction'}}} : {}))
     # The first jobs are those that wait for no other. KAI's minimum counts replicated jobs; that of the other formats counts all pods.
     - &jobset-gaps |
       cel.bind(inOrder, vars.set.?startupPolicy.startupPolicyOrder.orValue('') == 'InOrder',
