@@ -85,6 +85,15 @@ class OutagesScenarioTest {
     assertThat(play(story).minutes("preempted", "guest")).containsExactly(22);
   }
 
+  @ParameterizedTest
+  @CsvSource({"students, 15m, 21, other", "students, 0s, 20, guest", "vision, 15m, 20, guest"})
+  void aJobWaitsForANodeThatIsAwayOnlyIfThatHasCheaperVictims(String queue, String start, int minute, String victim) throws IOException {
+    GpuStory story = besideIdleNodes(Outage.TAINT, 1).queue("vision", 8).at(start, job("other", queue, 8).on("n1"));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));
+
+    assertThat(outcome.minutes("preempted", victim)).containsExactly(minute);
+  }
+
   @Test
   void aPreemptorWaitsToo() throws IOException {
     GpuStory story = Outage.TAINT.nodes(2).at("0s", job("minor", "research", 8).priority("best-effort").on("n0"));

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /** The room of the nodes that are away or starting, for the jobs of one task. Each job gets what the earlier ones have left. */
 public final class ExpectedRooms {
   private final SchedulerQueues queues;
-  private final Map<String, List<PodInfo>> promisedByNode = new HashMap<>();
+  private final Map<String, List<PodInfo>> promisedByNode;
+  private final Predicate<PodInfo> isGone;
   private @Nullable List<Room> away;
 
   /** The nodes that a job expects. */
@@ -31,7 +33,18 @@ public final class ExpectedRooms {
   }
 
   public ExpectedRooms(SchedulerQueues queues) {
+    this(queues, new HashMap<>(), queues.planned()::isLeaving);
+  }
+
+  private ExpectedRooms(SchedulerQueues queues, Map<String, List<PodInfo>> promisedByNode, Predicate<PodInfo> isGone) {
     this.queues = queues;
+    this.promisedByNode = promisedByNode;
+    this.isGone = isGone;
+  }
+
+  /** Returns the same rooms and promises, as if these pods had left the nodes that are away. */
+  public ExpectedRooms without(Predicate<PodInfo> victims) {
+    return new ExpectedRooms(queues, promisedByNode, isGone.or(victims));
   }
 
   /** Promises room to all these members, and returns its nodes. Returns none if there is too little. */
@@ -94,7 +107,7 @@ public final class ExpectedRooms {
   private Room roomAfterReturn(NodeOutages.Offer before, Snapshot snapshot) {
     NodeInfo expected = NodeInfo.of(before.node());
     Stream<PodInfo> staying = Stream.ofNullable(snapshot.node(expected.name())).flatMap(node -> node.pods().stream())
-        .filter(pod -> !queues.planned().isLeaving(pod));
+        .filter(isGone.negate());
     return withWinners(new Room(expected, Resources.EMPTY, before.gpus()).with(staying.toList(), queues.gpus()));
   }
 }

@@ -52,6 +52,13 @@ public record CheaperVictims(Instant deadline) {
     return !later.units().isEmpty() && later.price().isBelow(now.price()) && isMuchLess(later.price().loss(), now.price().loss());
   }
 
+  /** Returns whether the first loss is smaller by an amount that matters. */
+  static boolean isLess(EvictionHarm less, EvictionHarm more) {
+    return more.gpuSeconds() > 0 || less.gpuSeconds() > 0
+        ? more.gpuSeconds() - less.gpuSeconds() > GPU_SECONDS
+        : more.cpuSeconds() - less.cpuSeconds() > CPU_SECONDS;
+  }
+
   /** Returns whether the first loss is under half of the second, and the difference matters. */
   public static boolean isMuchLess(EvictionHarm less, EvictionHarm more) {
     boolean losesGpus = more.gpuSeconds() > 0 || less.gpuSeconds() > 0;

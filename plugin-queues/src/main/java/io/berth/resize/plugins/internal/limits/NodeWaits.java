@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.limits;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
@@ -11,26 +12,36 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
 import io.berth.resize.plugins.internal.accounting.ExpectedRooms.Scope;
 import io.berth.resize.plugins.internal.accounting.MemberPlaces;
+import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
+import io.berth.resize.plugins.internal.search.LostWork;
+import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAmounts;
+import io.berth.resize.queues.QueueInfo;
+import io.berth.resize.queues.QueueResource;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * With {@code leastLostWork}, a job waits before a costly eviction if an expected node would have room for it. Every job expects the nodes
+ * With {@code leastLostWork}, a job waits before a costly eviction if an expected node would have room for it, or cheaper victims. Every job expects the nodes
  * that are {@linkplain NodeOutages away}. With {@code newNodeHold}, a new job also expects those that are starting. Each wait counts against
  * the job's {@link WaitAllowance}.
  *
@@ -74,11 +85,44 @@ public final class NodeWaits {
     boolean isAwaitedByPeople =
         membersInPlaceOfVictims(choice).stream().anyMatch(member -> LongRunning.restartsAlways(member) || LongRunning.isSession(member));
     Scope scope = isAwaitedByPeople ? Scope.UNCORDONED : forStartingNodes.isPresent() ? Scope.AWAY_AND_STARTING : Scope.AWAY;
-    List<String> nodes = expectedNodesFor(choice, handle.podGroups().of(pod), rooms, scope);
+    PodGroupState gang = handle.podGroups().of(pod);
+    List<String> withRoom = expectedNodesFor(choice, gang, rooms, scope);
+    List<String> nodes = !withRoom.isEmpty() || !queues.outages().areAnyAwaited() ? withRoom
+        : expectedNodesFor(choice, gang, rooms.without(cheaperVictimsThan(choice, pod)), scope);
     Function<String, Optional<Instant>> ends = node -> queues.outages().endOf(node).or(() -> forStartingNodes);
     boolean isAnyAway = nodes.stream().anyMatch(node -> queues.outages().endOf(node).isPresent());
     return endOfWait(pod, nodes, ends)
         .map(until -> isAnyAway ? PreemptionRefusals.awayNodes(nodes, until) : PreemptionRefusals.startingNodes(nodes, until)).orElse(null);
+  }
+
+  /** No search can count on a node that is away. So this only estimates which pods the job could evict, and what their jobs would lose. */
+  private Predicate<PodInfo> cheaperVictimsThan(Choice choice, PodInfo pod) {
+    var running = new RunningJobs(queues, handle);
+    Map<Object, Boolean> byJob = new HashMap<>();
+    return other -> mayBeVictimOf(pod, other) && queues.priority(other) <= choice.price().highestPriority()
+        && byJob.computeIfAbsent(requireNonNullElse(handle.podGroups().of(other), other),
+            job -> CheaperVictims.isLess(lossOfJob(other, running), choice.price().loss()));
+  }
+
+  private boolean mayBeVictimOf(PodInfo pod, PodInfo other) {
+    Membership member = queues.counted(other) == null ? null : queues.job(other).membership();
+    QueueInfo queue = member == null ? null : queues.accounting().tree().queue(member.queue());
+    if (member == null || queue == null || !member.preemptible()) {
+      return false;
+    }
+    if (member.queue().equals(queues.job(pod).membership().queue())) {
+      return queues.priority(other) < queues.priority(pod);
+    }
+    QueueAmounts used = queues.accounting().tree().usage(queue.name()).allocated();
+    QueueResource scarce = queues.gpus().countOf(pod) > 0 ? QueueResource.GPU : QueueResource.CPU;
+    return QuotaStanding.isAbove(queue, scarce, used.get(scarce));
+  }
+
+  private EvictionHarm lossOfJob(PodInfo member, RunningJobs running) {
+    PodGroupState gang = handle.podGroups().of(member);
+    List<PodInfo> pods = gang == null ? List.of(member) : gang.placed();
+    QueueAmounts charge = queues.accounting().demandTogether(pods.stream().flatMap(pod -> Stream.ofNullable(queues.counted(pod))).toList());
+    return LostWork.of(charge, LostWork.timeOf(member, running), EvictionHarm.Effect.ENDS_JOB);
   }
 
   /** The members that need no victims keep their places if they can. Otherwise the gang may fit in another way, or in another domain. */

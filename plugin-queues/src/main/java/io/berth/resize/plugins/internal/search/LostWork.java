@@ -32,7 +32,7 @@ public final class LostWork {
     return new EvictionHarm(charge.get(QueueResource.GPU).doubleValue() * seconds, cpus * seconds, effect);
   }
 
-  static Duration timeOf(PodInfo pod, RunningJobs running) {
+  public static Duration timeOf(PodInfo pod, RunningJobs running) {
     if (hasNeverStarted(pod)) {
       return Duration.ZERO;
     }
