@@ -309,11 +309,12 @@ final class GpuPackingScenarioTest {
     assertThat(outcome.report().get("pending")).hasSize(perIndex ? 2 : 0);
   }
 
-  @Test
-  void theChartsValuesHaveTheProfileOfTheConfiguration() throws IOException {
-    String config = Files.readString(Path.of("../examples/config/gpu-cluster.yaml"));
+  @ParameterizedTest
+  @ValueSource(strings = {"gpu-cluster.yaml", "gpu-autoscaled.yaml"})
+  void theChartsValuesHaveTheProfileOfTheConfiguration(String file) throws IOException {
+    String config = Files.readString(Path.of("../examples/config", file));
 
-    assertThat(Path.of("../charts/berth/examples/gpu-cluster.yaml")).content()
+    assertThat(Path.of("../charts/berth/examples", file)).content()
         .contains("config:\n" + config.substring(config.indexOf("profiles:")).indent(2));
   }
 

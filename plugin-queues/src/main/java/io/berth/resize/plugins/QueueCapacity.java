@@ -59,6 +59,7 @@ import io.berth.resize.plugins.internal.limits.Limits;
 import io.berth.resize.plugins.internal.reasons.HoldMessages;
 import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
 import io.berth.resize.plugins.internal.reasons.TurnNotice;
+import io.berth.resize.plugins.internal.reclaim.FairShareArgs;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.JobRules;
@@ -140,7 +141,7 @@ public final class QueueCapacity
   private record NodeChecks(NodeConfinement.@Nullable Rule pool, boolean gpus) {}
 
   private record Factory(boolean writeQueueStatus, Duration queueStatusInterval, boolean foldReports, boolean preemptAtLimit,
-      JobRules rules) implements PluginFactory {
+      Duration nodeProvisionTime, JobRules rules) implements PluginFactory {
     @Override
     public Plugin create(Handle handle) {
       return new QueueCapacity(handle, this);
@@ -162,6 +163,9 @@ public final class QueueCapacity
     queues.addProfile(handle, args.rules);
     if (args.preemptAtLimit) {
       limits.preemption().enableFor(handle);
+    }
+    if (!args.nodeProvisionTime.isZero()) {
+      limits.remedies().nodeWaits().expectNodesWithin(args.nodeProvisionTime, limits.nodeDemand());
     }
     if (args.writeQueueStatus) {
       queues.publisher().writeStatus(args.queueStatusInterval);
@@ -187,6 +191,7 @@ public final class QueueCapacity
    * Returns the plugin's factory. The arguments are {@code queueLabel}, {@code defaultQueue} and {@code requireQueue} (see
    * {@link JobRules#of}), {@code tenantNamespaces} (see {@link JobRules#withTenantNamespaces}), {@code extraResources} (see
    * {@link JobRules#withExtraResources}), {@code nodePoolLabel} (see {@link JobRules#withNodePoolLabel}), {@code preemptAtLimit},
+   * {@code nodeProvisionTime} (how long an autoscaler needs for a node, if the cluster can grow),
    * {@code resizesCountNominatedPods} (see {@link JobRules#withResizesCountNominatedPods}),
    * {@code foldReports} (fewer events and conditions for waiting pods), {@code queueStatusInterval} (the least time between two writes of a
    * queue's status), and {@code writeQueueStatus}. The last is false by default because KAI's own controller writes the same fields.
@@ -196,7 +201,7 @@ public final class QueueCapacity
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
     var factory = new Factory(reader.bool("writeQueueStatus", false), statusInterval(reader), reader.bool("foldReports", false),
-        reader.bool("preemptAtLimit", false), rules(reader));
+        reader.bool("preemptAtLimit", false), FairShareArgs.duration(reader, "nodeProvisionTime", Duration.ZERO), rules(reader));
     reader.finish();
     return factory;
   }

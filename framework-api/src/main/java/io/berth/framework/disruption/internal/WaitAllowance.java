@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * The two minutes for which a pending pod may wait, in all, in order to spare victims: for nodes that are away or starting, before its
- * request for room or within it, and for cheaper victims.
+ * request for room or within it, and for cheaper victims. A wait for an autoscaler counts too, but has a length of its own.
  *
  * <p>For example, a job waits 90 s for an idle node, which stays cordoned. It then evicts on another node, whose driver restarts. Its
  * request waits 30 s for that node.
@@ -53,11 +53,17 @@ public final class WaitAllowance {
 
   /** Returns when the pod's time is up if it waits from now on. */
   public Instant deadlineOf(PodInfo pod, Instant now) {
-    Duration left = IN_ALL.minus(spentBy(pod, now));
+    return deadlineOf(pod, now, IN_ALL);
+  }
+
+  /** As the method above, for a wait that may last until the pod has waited this long in all. */
+  public Instant deadlineOf(PodInfo pod, Instant now, Duration inAll) {
+    Duration left = inAll.minus(spentBy(pod, now));
     return left.toSeconds() < 1 ? now : now.plus(left); // the moments between a pod's waits would otherwise leave a rest for ever
   }
 
-  private Duration spentBy(PodInfo pod, Instant now) {
+  /** Returns how long the pod has waited so far. */
+  public Duration spentBy(PodInfo pod, Instant now) {
     Wait wait = byUid.get(pod.uid());
     return wait == null ? Duration.ZERO : wait.spentBy(now);
   }

@@ -95,9 +95,9 @@ public final class BrokenGangs {
     periodByProfile.put(profile, period);
   }
 
-  /** Sets the test for a gang that may still wait for starting nodes. It gets the time since the end of the grace period. */
+  /** Adds a test for a gang that may still wait for nodes. It gets the time since the end of the grace period. */
   public void spareWhile(BiPredicate<IndexedGroup, Duration> test) {
-    awaitsNodes = test;
+    awaitsNodes = awaitsNodes.or(test);
   }
 
   /** Follows the groups of the scheduler's index. Each profile with gangs calls this with the same index. */

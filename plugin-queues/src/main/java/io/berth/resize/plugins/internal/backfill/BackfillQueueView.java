@@ -39,6 +39,7 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -190,6 +191,20 @@ public final class BackfillQueueView {
 
   JobRoom.Access accessToReplicas(PodInfo pod, List<Vacancy> held) {
     return requireNonNull(queues).vacancies().accessOf(pod, held);
+  }
+
+  /** Returns how long an autoscaler needs for a node, or zero if the cluster cannot grow. */
+  Duration nodeProvisionTime() {
+    return limits == null ? Duration.ZERO : limits.remedies().nodeWaits().provisionTime();
+  }
+
+  /** Begins or ends a hold that keeps room only under the bounds of queues. */
+  void holdInQueues(JobRoom hold, boolean inForce) {
+    requireNonNull(queues).holdInQueues(hold, inForce);
+  }
+
+  String queueOf(PodInfo pod) {
+    return queues == null ? "" : queues.job(pod).membership().queue();
   }
 
   boolean savesWork() {

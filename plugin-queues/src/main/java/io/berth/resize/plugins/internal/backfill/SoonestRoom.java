@@ -118,6 +118,11 @@ final class SoonestRoom {
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
   }
 
+  /** Returns the pods that must end before the job's queues admit it. They are none if it is admitted now, or never will be. */
+  List<PodInfo> awaitedForBounds() {
+    return List.copyOf(awaitedAnyway.values());
+  }
+
   /** Returns how many of the pods in order had to end for the room that was found, or 0. */
   int neededEnds() {
     return neededEnds;

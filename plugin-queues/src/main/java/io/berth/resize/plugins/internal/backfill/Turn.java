@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -209,7 +210,7 @@ final class Turn {
     return sharesBoundWith(other.choice.nodes.placed().get(0)) || !Collections.disjoint(nodes(), other.nodes());
   }
 
-  private boolean sharesBoundWith(PodInfo pod) {
+  boolean sharesBoundWith(PodInfo pod) {
     return queues.competeForBound(choice.nodes.placed().get(0), pod);
   }
 
@@ -440,7 +441,8 @@ final class Turn {
     queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
-    var later = new JobRoom(Backfill.NAME, hold, next.nodes.vacating(), next.nodes.devices(), inQueues, accessTo(hold, job));
+    var later = new JobRoom(Backfill.NAME, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
+        accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
     entry = later;
     HeldRoom.of(handle).put(earlier, later);
     withdrawNotice();
@@ -480,18 +482,23 @@ final class Turn {
         .collect(Collectors.toMap(PodInfo::uid, pod -> List.of(pod.nodeName(), pod.resources().onNode(), pod.labels())));
   }
 
-  /** Decides which pods may use the held room. A gang has the lowest priority of the members that room is held for. */
-  private Function<PodInfo, JobRoom.Access> accessTo(JobHold hold, WaitingJob job) {
+  /**
+   * Decides which pods may use what is held for a job. A gang has the lowest priority of the members that room is held for.
+   *
+   * @param start the job's latest start, if that is known
+   */
+  static Function<PodInfo, JobRoom.Access> accessTo(Parts parts, WaitingJob job, List<PodInfo> held, @Nullable Instant start,
+      Predicate<PodInfo> olderEquals, Supplier<QuotaStanding> standing) {
+    BackfillQueueView queues = parts.queues;
     Set<String> own = uids(job.pods());
-    PodInfo lowest = Collections.min(existingPods(hold), Comparator.comparingInt(queues::priority));
-    Instant start = hold.start();
+    PodInfo lowest = Collections.min(held, Comparator.comparingInt(queues::priority));
     return pod -> {
       if (own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.memberHolds.isReplacement(pod)
-          || parts.laterPods.isFor(pod) || (queues.priority(pod) == queues.priority(lowest) && yieldsTo(pod))
-          || (start != null && requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start))) {
+          || parts.laterPods.isFor(pod) || (queues.priority(pod) == queues.priority(lowest) && goesFirst(pod, parts, olderEquals))
+          || (start != null && requireNonNullElse(parts.ends.of(pod), PodEnds.UNKNOWN).isBefore(start))) {
         return JobRoom.Access.OPEN;
       }
-      return queues.isOwnerAgainst(pod, this::standing) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
+      return queues.isOwnerAgainst(pod, standing) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
     };
   }
 
@@ -500,10 +507,11 @@ final class Turn {
    * survivors run, and for an earlier job of the same queue and shape, which has been evicted or has lost its turn.
    */
   boolean yieldsTo(PodInfo pod) {
-    if (handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.isBroken()) {
-      return true;
-    }
-    return olderEquals.test(pod);
+    return goesFirst(pod, parts, olderEquals);
+  }
+
+  private static boolean goesFirst(PodInfo pod, Parts parts, Predicate<PodInfo> olderEquals) {
+    return (parts.handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.isBroken()) || olderEquals.test(pod);
   }
 
   private static List<PodInfo> existingPods(JobHold hold) {

@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -53,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  *     |                                                  '--' a pod ends: sooner room replaces the held room
  *     '--a job that goes before it, no progress, or no room can come free any more--'
  * </pre>
+ *
+ * <p>Where the cluster can grow, a job that its limit blocks gets a {@link LimitTurn} first.
  *
  * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that
  * grows with the cluster, up to ten seconds. After a change of a node, it runs before the next cycle at the latest.
@@ -77,6 +80,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private final @Nullable NewNodes newNodes;
   private final Usage<PodState> pods;
   private final Turn.Parts parts;
+  private final LimitTurns limitTurns;
   /** Oldest first. Copied on write, since beginning or ending a turn calls back. */
   private final List<Turn> turns = new CopyOnWriteArrayList<>();
   /** The lanes that get no turn while a job waits that competes with them, with its name. */
@@ -110,7 +114,8 @@ public final class Turns implements HeldRoom.TurnGiver {
           (all, shares) -> shares.onNodeLoss(new LostJobHolds(handle, queues, all, memberHolds, args.lostMemberHold())::lost));
     }
     parts = new Turn.Parts(handle, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, queues));
-    newNodes = args.newNodeHold().isZero() ? null : new NewNodes(parts, waiting, pod -> turnOf(pod) != null);
+    limitTurns = new LimitTurns(parts, waiting);
+    newNodes = args.newNodeHold().isZero() ? null : new NewNodes(parts, waiting, pod -> turnOf(pod) != null || limitTurns.isFor(pod));
     HoldMetrics.publish(handle, queues, turns);
     HeldRoom.of(handle).setTurnGiver(this);
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
@@ -170,6 +175,7 @@ public final class Turns implements HeldRoom.TurnGiver {
       ends.podAdded(pod);
     } else if (after == null) {
       waiting.podGone(pod);
+      limitTurns.podGone(pod);
     } else if (before.allocated() && !after.allocated()) {
       waiting.takenBack(pod);
     }
@@ -203,7 +209,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   }
 
   private void clusterChanged() {
-    if ((!turns.isEmpty() || waiting.hasPauses() || hasNewNodes()) && !handle.planning().isInTrial()) {
+    if ((!turns.isEmpty() || !limitTurns.isEmpty() || waiting.hasPauses() || hasNewNodes()) && !handle.planning().isInTrial()) {
       reviewAfterPause(handle.timers().now());
     }
   }
@@ -255,7 +261,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   @Override
   public @Nullable Object admissionKey(PodInfo pod) {
     boolean isUnique = turns.stream().anyMatch(turn -> turn.isFor(pod) || turn.yieldsTo(pod)) || memberHolds.isReplacement(pod)
-        || parts.laterPods().isFor(pod) || queues.replacesReplica(pod) || noticeOfNewNodes(pod) != null;
+        || limitTurns.isFor(pod) || parts.laterPods().isFor(pod) || queues.replacesReplica(pod) || noticeOfNewNodes(pod) != null;
     return isUnique ? null : ends.deadlinesOf(pod);
   }
 
@@ -265,7 +271,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   }
 
   private void reviewIfMember(PodInfo pod) {
-    if (turnOf(pod) != null || noticeOfNewNodes(pod) != null) {
+    if (turnOf(pod) != null || limitTurns.isFor(pod) || noticeOfNewNodes(pod) != null) {
       reviewAt(handle.timers().now());
     }
   }
@@ -273,6 +279,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private void left(PodInfo pod) {
     ends.podGone(pod);
     turns.forEach(turn -> turn.left(pod));
+    limitTurns.left(pod);
     clusterChanged();
   }
 
@@ -291,7 +298,8 @@ public final class Turns implements HeldRoom.TurnGiver {
       }
       clusterChanged();
     });
-    continueTurns(toldOfTurn().toList(), turns, Turn::begin);
+    continueTurns(told(TurnNotice::isShownBy).toList(), turns, Turn::begin);
+    told(TurnNotice::isLimitShownBy).toList().forEach(limitTurns::takeOver);
     review();
   }
 
@@ -308,9 +316,9 @@ public final class Turns implements HeldRoom.TurnGiver {
     clusterChanged();
   }
 
-  private Stream<PodInfo> toldOfTurn() {
+  private Stream<PodInfo> told(Predicate<PodInfo> showsNotice) {
     waiting.refresh();
-    return waiting.all().flatMap(pod -> Stream.ofNullable(handle.pod(pod.key()))).filter(TurnNotice::isShownBy);
+    return waiting.all().flatMap(pod -> Stream.ofNullable(handle.pod(pod.key()))).filter(showsNotice);
   }
 
   /** A fit check continues the turns like a new leader, for one question. No object shows the room of a lost member. */
@@ -318,7 +326,8 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!args.lostMemberHold().isZero() && handle.podGroups() instanceof PodGroupIndex index) {
       index.brokenGangs().forEach(gang -> doubts.accept("the room that may be held for a lost member of gang " + gang));
     }
-    List<PodInfo> told = toldOfTurn().toList();
+    told(TurnNotice::isLimitShownBy).findFirst().ifPresent(pod -> doubts.accept("the limit that is held for pod " + pod.key()));
+    List<PodInfo> told = told(TurnNotice::isShownBy).toList();
     List<Turn> shown = new ArrayList<>();
     List<Runnable> releases = new ArrayList<>();
     continueTurns(told, shown, (turn, job) -> releases.add(turn.suppose(job)));
@@ -365,6 +374,7 @@ public final class Turns implements HeldRoom.TurnGiver {
       return;
     }
     pause = Collections.min(List.of(LONGEST_PAUSE, PAUSE_PER_NODE.multipliedBy(1 + handle.planning().currentSnapshot().nodes().size())));
+    limitTurns.review(pod -> noticeOfNewNodes(pod) != null);
     waiting.refresh();
     if (!waiting.hasPauses()) {
       obstacles.allChanged(); // frees their memory
@@ -373,7 +383,9 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!chooseJobs(renewAll())) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
+    limitTurns.showNotices();
     reviewAfterPause(waiting.nextChange(reviewedAt));
+    reviewAfterPause(limitTurns.nextCheck(reviewedAt));
     turns.forEach(turn -> reviewAfterPause(turn.nextCheck(reviewedAt)));
   }
 
@@ -416,8 +428,8 @@ public final class Turns implements HeldRoom.TurnGiver {
   private boolean tryToBegin(WaitingOrder.First first, Map<Turn, WaitingJob> holders, @Nullable WaitingJob firstBlocked) {
     WaitingJob job = first.job();
     Refusal notice = noticeOfNewNodes(job.head());
-    NoTurn withoutSearch =
-        notice == null ? obstacles.beforeSearch(job) : NoTurn.until(() -> noticeOfNewNodes(job.head()) == null).saying(notice);
+    NoTurn withoutSearch = notice != null ? NoTurn.until(() -> noticeOfNewNodes(job.head()) == null).saying(notice)
+        : Optional.ofNullable(limitTurns.insteadOfNodes(job, turns)).orElseGet(() -> obstacles.beforeSearch(job));
     if (withoutSearch != null) {
       waiting.passOver(job, withoutSearch, pause);
       return true;
@@ -452,6 +464,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     next.rivals.add(first.lane());
     holders.put(next, job);
     turns.add(next);
+    limitTurns.handOver(job);
     next.begin(job);
     return true;
   }

@@ -147,6 +147,16 @@ public final class NodeDemand implements QueueListener {
             + job.shape.queue + ".";
   }
 
+  /** Returns since when the pod's job asks for nodes, unless it does not. A pod whose failure is not entered yet is about to ask. */
+  Optional<Instant> askingSince(PodInfo pod) {
+    Job job = byPodKey.get(pod.key());
+    if (job != null) {
+      return Optional.of(job.turnStart).filter(start -> job.asks);
+    }
+    PodWait wait = handle.podWait(pod.uid());
+    return wait == null || wait.isHeld() ? Optional.empty() : Optional.of(handle.timers().now());
+  }
+
   /** The job asks on until a review gives its room to others. */
   private void sendBack(Job job) {
     Scope scope = scopes.get(scopeOf(job));

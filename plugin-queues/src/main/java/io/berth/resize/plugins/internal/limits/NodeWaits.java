@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
+import io.berth.framework.cluster.Lister;
 import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.WaitAllowance;
 import io.berth.framework.internal.LongRunning;
@@ -12,7 +13,9 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.BrokenGangs;
 import io.berth.resize.fairshare.internal.QuotaStanding;
+import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
 import io.berth.resize.plugins.internal.accounting.ExpectedRooms.Scope;
 import io.berth.resize.plugins.internal.accounting.MemberPlaces;
@@ -25,6 +28,7 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -48,21 +52,64 @@ import org.jspecify.annotations.Nullable;
  * <p>People wait for servers and sessions. So these expect no node that is starting or cordoned, which usually takes minutes, and the
  * replacement of a replica does not wait at all.
  *
+ * <p>With {@code nodeProvisionTime}, a job that asks for a node expects it for that long, although none has registered yet. Servers,
+ * sessions and workloads with a preemption delay of their own do not.
+ *
  * <p>For example, a job could evict a borrower that has run for hours, while the driver of an idle node restarts. It waits for that node.
  */
 public final class NodeWaits {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final WaitAllowance allowance;
+  private final Lister<KaiPodGroup> podGroups;
+  private Duration provisionTime = Duration.ZERO;
+  private @Nullable NodeDemand demand;
 
   NodeWaits(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
     this.allowance = WaitAllowance.of(handle);
+    this.podGroups = handle.lister(KaiPodGroup.KIND);
+  }
+
+  /** States that an autoscaler adds nodes for this demand. A broken gang's grace period grows by the time for which it has waited. */
+  public void expectNodesWithin(Duration time, NodeDemand asking) {
+    if (demand != null && !time.equals(provisionTime)) {
+      throw new IllegalArgumentException("all profiles share the nodes, so give them the same nodeProvisionTime");
+    }
+    provisionTime = time;
+    demand = asking;
+    BrokenGangs.of(handle).spareWhile((gang, overdue) -> gang.pending().stream()
+        .anyMatch(member -> overdue.compareTo(allowance.spentBy(member, handle.timers().now())) < 0));
+  }
+
+  /** Returns how long an autoscaler needs for a node, or zero if the cluster cannot grow. */
+  public Duration provisionTime() {
+    return provisionTime;
+  }
+
+  /** Returns when the pod stops waiting for the node that it asks for, if that lies ahead. */
+  Optional<Instant> endOfProvisioning(PodInfo pod) {
+    if (demand == null || !queues.savesWork() || handle.planning().isInTrial() || isAwaitedByPeople(pod)
+        || PreemptionDelays.delayOf(pod, queues, podGroups).isPresent()) {
+      return Optional.empty();
+    }
+    Instant now = handle.timers().now();
+    return demand.askingSince(pod)
+        .map(since -> Collections.min(List.of(since.plus(provisionTime), allowance.deadlineOf(pod, now, provisionTime))))
+        .filter(now::isBefore);
+  }
+
+  private static boolean isAwaitedByPeople(PodInfo pod) {
+    return LongRunning.restartsAlways(pod) || LongRunning.isSession(pod);
   }
 
   /** Returns whether the pod expects any node, and has time left. */
   boolean mayWait(PodInfo pod) {
+    return mayWaitForKnownNodes(pod) || endOfProvisioning(pod).isPresent();
+  }
+
+  private boolean mayWaitForKnownNodes(PodInfo pod) {
     return queues.savesWork() && (queues.outages().areAnyAwaited() || deadlineForStartingNodes(pod).isPresent()) && hasTimeLeft(pod);
   }
 
@@ -78,12 +125,15 @@ public final class NodeWaits {
 
   /** Returns why the pod's job waits for nodes instead of evicting these victims, or {@code null}. */
   public @Nullable Refusal insteadOf(Choice choice, PodInfo pod, ExpectedRooms rooms) {
-    if (!mayWait(pod) || !isWorthAWait(choice, pod)) {
+    Optional<Instant> forAutoscaler = endOfProvisioning(pod).filter(end -> isWorthAWait(choice, pod, provisionTime));
+    if (forAutoscaler.isPresent()) {
+      return PreemptionRefusals.awaitsAutoscaler(forAutoscaler.get());
+    }
+    if (!mayWaitForKnownNodes(pod) || !isWorthAWait(choice, pod, WaitAllowance.IN_ALL)) {
       return null;
     }
     Optional<Instant> forStartingNodes = deadlineForStartingNodes(pod);
-    boolean isAwaitedByPeople =
-        membersInPlaceOfVictims(choice).stream().anyMatch(member -> LongRunning.restartsAlways(member) || LongRunning.isSession(member));
+    boolean isAwaitedByPeople = membersInPlaceOfVictims(choice).stream().anyMatch(NodeWaits::isAwaitedByPeople);
     Scope scope = isAwaitedByPeople ? Scope.UNCORDONED : forStartingNodes.isPresent() ? Scope.AWAY_AND_STARTING : Scope.AWAY;
     PodGroupState gang = handle.podGroups().of(pod);
     List<String> withRoom = expectedNodesFor(choice, gang, rooms, scope);
@@ -146,7 +196,7 @@ public final class NodeWaits {
    * @param search repeats the search that has found these victims, as if the unreachable nodes were lost
    */
   public @Nullable Refusal untilGangIsLost(Choice choice, PodInfo pod, Supplier<Optional<Choice>> search) {
-    if (!hasTimeLeft(pod) || !isWorthAWait(choice, pod)) {
+    if (!hasTimeLeft(pod) || !isWorthAWait(choice, pod, WaitAllowance.IN_ALL)) {
       return null;
     }
     List<String> nodes = search.get().filter(later -> CheaperVictims.isMuchCheaper(later, choice)).stream()
@@ -162,8 +212,8 @@ public final class NodeWaits {
         .flatMap(node -> node.pods().stream()).anyMatch(pod -> handle.podGroups().of(pod) != null);
   }
 
-  private boolean isWorthAWait(Choice choice, PodInfo pod) {
-    if (!CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod)), choice.price().loss())) {
+  private boolean isWorthAWait(Choice choice, PodInfo pod, Duration wait) {
+    if (!CheaperVictims.isMuchLess(idleTimeOf(handle.podGroups().of(pod), wait), choice.price().loss())) {
       return false;
     }
     List<PodInfo> members = membersInPlaceOfVictims(choice);
@@ -183,9 +233,9 @@ public final class NodeWaits {
   }
 
   /** Returns what the wait costs the running members of a broken gang. */
-  private EvictionHarm idleTimeOf(@Nullable PodGroupState gang) {
+  private EvictionHarm idleTimeOf(@Nullable PodGroupState gang, Duration wait) {
     double gpus = gang == null || gang.hasMinimum() ? 0 : gang.placed().stream().mapToDouble(queues.gpus()::countOf).sum();
-    return new EvictionHarm(gpus * (double) WaitAllowance.IN_ALL.toSeconds(), 0, EvictionHarm.NONE.effect());
+    return new EvictionHarm(gpus * (double) wait.toSeconds(), 0, EvictionHarm.NONE.effect());
   }
 
   /** Must be called for each refusal that makes a job wait for nodes or for {@link CheaperVictims}. */

@@ -14,6 +14,7 @@ import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.queues.PodJob;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -65,18 +66,19 @@ public final class PreemptionDelays {
   }
 
   private Instant endOf(PodInfo pod) {
-    Duration delay = pod.nodeName().isEmpty() ? delayOf(pod) : Duration.ZERO;
+    Duration delay = pod.nodeName().isEmpty() ? delayOf(pod, queues, podGroups).orElse(Duration.ZERO) : Duration.ZERO;
     return delay.isZero()
         ? Instant.MIN
         : PodAges.creationOf(pod.pod()).orElse(Instant.EPOCH).plus(delay);
   }
 
-  private Duration delayOf(PodInfo pod) {
+  /** Returns the delay that the pod's workload states. */
+  static Optional<Duration> delayOf(PodInfo pod, SchedulerQueues queues, Lister<KaiPodGroup> podGroups) {
     PodJob job = queues.job(pod);
     KaiPodGroup group = job.membership().podGroup().isEmpty() ? null : podGroups.get(pod.namespace(), job.membership().podGroup());
     return Stream.of(group == null ? "" : GroupObjects.text(group.otherSettings(), GroupObjects.DELAY_FIELD),
         GroupObjects.text(job.topOwnerAnnotations(), GroupObjects.DELAY_ANNOTATION),
         GroupObjects.annotation(pod, GroupObjects.DELAY_ANNOTATION))
-        .flatMap(text -> Stream.ofNullable(GroupObjects.parseDelay(text))).findFirst().orElse(Duration.ZERO);
+        .flatMap(text -> Stream.ofNullable(GroupObjects.parseDelay(text))).findFirst();
   }
 }

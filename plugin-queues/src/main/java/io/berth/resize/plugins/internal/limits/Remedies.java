@@ -336,7 +336,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
     Refusal objection = !mayMeetObjection(pod) ? null
         : objectionsByShape.computeIfAbsent(
-            List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle), nodeWaits.mayWait(pod)),
+            List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle), nodeWaits.mayWait(pod),
+                nodeWaits.endOfProvisioning(pod)),
             shapeAndAge -> Optional.ofNullable(objectionToPreemption(job, pod, steps))).orElse(null);
     ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);

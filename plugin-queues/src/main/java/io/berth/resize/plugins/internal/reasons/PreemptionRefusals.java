@@ -53,6 +53,11 @@ public final class PreemptionRefusals {
     return WaitMessage.SPARES_VICTIMS.refusal(Obstacle.POLICY, clause, Figures.time(until)).endingAt(until).withClause(clause);
   }
 
+  public static Refusal awaitsAutoscaler(Instant until) {
+    return WaitMessage.AWAITS_AUTOSCALER.refusal(Obstacle.POLICY, Figures.time(until)).endingAt(until)
+        .withClause("it waits for a node from an autoscaler");
+  }
+
   public static Refusal awayNodes(List<String> nodes, Instant until) {
     String named = Figures.nodes(nodes, NAMED_NODES);
     return WaitMessage.AWAITS_RETURN.refusal(Obstacle.POLICY, named, Figures.time(until)).endingAt(until)

@@ -35,6 +35,17 @@ public final class TurnRefusals {
         .withClause(new TurnNotice(notice.nodes(), Optional.empty()).toString());
   }
 
+  /** Returns the answer to a job that has reserved its queue's limit, and waits for it. */
+  public static Refusal awaitsLimit(String queue) {
+    return WaitMessage.LIMIT_RESERVED.refusal("limit", queue).withClause(TurnNotice.LIMIT_HELD);
+  }
+
+  /** Returns the answer to such a job once it asks for nodes. */
+  public static Refusal asksForNodes(String queue, Instant until) {
+    return WaitMessage.LIMIT_RESERVED_FOR_NODES.refusal("nodeProvisionTime", queue, Figures.time(until)).endingAt(until)
+        .withClause(TurnNotice.LIMIT_HELD);
+  }
+
   /** Returns the answer to a gang that keeps new nodes until these others have started. */
   public static Refusal awaitsStartingNodes(List<String> starting, Instant expiry) {
     return starting.isEmpty() ? Refusal.NOT_NEEDED
