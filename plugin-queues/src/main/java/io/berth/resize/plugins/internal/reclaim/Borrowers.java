@@ -15,6 +15,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.MathContext;
 import java.math.RoundingMode;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,15 +42,18 @@ record Borrowers(SchedulerQueues queues) {
         .forEach(other -> byQueue.merge(queueOf(other), other.resources().onNode().getExact(name), BigInteger::add));
 
     BigInteger sum = BigInteger.ZERO;
+    Map<QueueInfo, BigInteger> byBranch = new LinkedHashMap<>();
     for (Map.Entry<String, BigInteger> offer : byQueue.entrySet()) {
       QueueInfo theirs = tree().queue(offer.getKey());
       if (theirs == null || tree().defect(theirs.name()) != null) { // it gives in any case
         sum = sum.add(offer.getValue());
       } else if (!theirs.equals(own) && mayGive(theirs, own, demand)) {
-        sum = sum.add(beyondItsShare(theirs, own, demand, name).map(offer.getValue()::min).orElse(offer.getValue()));
+        byBranch.merge(branchOf(theirs, own), offer.getValue(), BigInteger::add);
       }
     }
-    return sum;
+    return byBranch.entrySet().stream()
+        .map(offer -> beyondItsShare(offer.getKey(), own, demand, name).map(offer.getValue()::min).orElse(offer.getValue()))
+        .reduce(sum, BigInteger::add);
   }
 
   private boolean mayGive(QueueInfo theirs, QueueInfo own, QueueAmounts demand) {
@@ -60,10 +64,9 @@ record Borrowers(SchedulerQueues queues) {
     });
   }
 
-  /** Returns the most that a queue gives, unless the job has the better right. Queues compete where their branches part. */
-  private Optional<BigInteger> beyondItsShare(QueueInfo giver, QueueInfo taker, QueueAmounts demand, ResourceName name) {
-    QueueInfo theirs = branchOf(giver, taker);
-    QueueInfo own = branchOf(taker, giver);
+  /** Returns the most that a branch gives, unless the job has the better right. Queues compete where their branches part. */
+  private Optional<BigInteger> beyondItsShare(QueueInfo theirs, QueueInfo taker, QueueAmounts demand, ResourceName name) {
+    QueueInfo own = branchOf(taker, theirs);
     QueueAmounts unit = queues.accounting().amountsOf(Resources.builder().add(name, 1).build());
     QueueResource resource = Stream.of(QueueResource.values()).filter(each -> unit.get(each).signum() > 0).findFirst().orElse(null);
     ShareAmounts job = ShareAmounts.of(demand::get);
