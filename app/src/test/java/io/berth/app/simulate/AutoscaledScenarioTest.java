@@ -162,6 +162,52 @@ class AutoscaledScenarioTest {
   }
 
   @Test
+  void aSiblingUsesThePartOfTheParentsLimitThatTheGangWillNotNeed() throws IOException {
+    String parent = "parentQueue: science";
+    GpuStory story = growing(3).queue("science", 32, 32, "").queue("research", 16, 16, parent).queue("students", 0, 16, parent)
+        .at("0s", job("first", "research", 8).pods(2)).at("1m", job("gang", "research", 8).gang(2)).at("10m", job("guest", "students", 8));
+
+    assertThat(play(story, "12m").starts("guest")).containsExactly(10);
+  }
+
+  @Test
+  void theJobGetsWhicheverPartOfTheLimitComesFreeFirst() throws IOException {
+    GpuStory story = growing(2).queue("research", 8, 8, "").at("0s", job("a", "research", 2), job("b", "research", 2))
+        .at("10s", job("c", "research", 2).runs("10m"), job("d", "research", 2).runs("15m"))
+        .at("1m", job("large", "research", 4)).at("2m", job("later", "research", 2));
+
+    assertThat(play(story, "20m").starts("large")).containsExactly(15);
+  }
+
+  @Test
+  void theTeamGoesOnOnceANotebookHasTakenAPartOfTheLimit() throws IOException {
+    GpuOutcome outcome = play(gangAtLimit().at("12m", notebook("book", "research", 1)), "19m");
+
+    assertThat(outcome.starts("later")).singleElement().satisfies(minute -> assertThat(minute).isBetween(14, 15));
+  }
+
+  @Test
+  void aJobWithADeadlineFillsInOnlyUntilTheGangAsksForNodes() throws IOException {
+    GpuStory story = growing(1).queue("research", 16, 16, "")
+        .at("0s", job("first", "research", 2).runs("20m").spec("activeDeadlineSeconds: 86400")).at("1m", job("gang", "research", 8).gang(2))
+        .at("10m", job("short", "research", 2).runs("5m").spec("activeDeadlineSeconds: 600"))
+        .at("21m", job("later", "research", 2).spec("activeDeadlineSeconds: 28800"));
+    GpuOutcome outcome = play(withNewNode("21m", "22m", story), "30m");
+
+    assertThat(outcome.starts("short")).containsExactly(10);
+    assertThat(outcome.starts("gang")).containsExactly(22, 22);
+  }
+
+  @Test
+  void aLaterJobDoesNotKeepTheLimitFromAJobWithReservedNodes() throws IOException {
+    GpuStory story = growing(2).queue("research", 16, 16, "").queue("vision", 8)
+        .at("0s", job("long", "research", 8), job("other", "vision", 8).runs("30m"))
+        .at("1m", job("first", "research", 8)).at("7m", job("later", "research", 4));
+
+    assertThat(play(story, "35m").starts("first")).containsExactly(30);
+  }
+
+  @Test
   void aHigherPriorityPassesTheReservedLimit() throws IOException {
     assertThat(play(gangAtLimit().at("12m", job("urgent", "research", 2).priority("urgent")), "15m").starts("urgent")).containsExactly(12);
   }

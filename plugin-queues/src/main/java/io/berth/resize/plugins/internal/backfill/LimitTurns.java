@@ -1,5 +1,6 @@
 package io.berth.resize.plugins.internal.backfill;
 
+import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.reasons.TurnRefusals;
@@ -46,32 +47,40 @@ final class LimitTurns {
    * @param withNodes the ordinary turns
    */
   @Nullable NoTurn insteadOfNodes(WaitingJob job, List<Turn> withNodes) {
-    LimitTurn own = byMemberUid.get(job.head().uid());
+    PodInfo head = job.head();
+    LimitTurn own = byMemberUid.get(head.uid());
     if (own != null) {
       return own.stage() == LimitTurn.Stage.LATE ? null : untilNextStageOf(own, false).saying(own.notice());
     }
-    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(job.head())) {
+    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head)) {
       return null;
     }
-    int priority = queues.priority(job.head());
-    List<LimitTurn> rivals = turns.stream().filter(turn -> turn.competesWith(job.head())).toList();
+
+    List<LimitTurn> rivals = turns.stream().filter(turn -> turn.competesWith(head)).toList();
     for (LimitTurn rival : rivals) {
-      if (queues.priority(rival.job().head()) >= priority) {
+      if (!waiting.displaces(head, rival.job().head())) {
         return untilNextStageOf(rival, true);
       }
     }
-    for (Turn rival : withNodes) {
-      if (rival.sharesBoundWith(job.head()) && queues.priority(rival.placed().get(0)) >= priority) {
+    List<Turn> ahead = withNodes.stream().filter(turn -> !waiting.displaces(head, turn.placed().get(0))).toList();
+    for (Turn rival : ahead) {
+      if (rival.sharesBoundWith(head)) {
         return new NoTurn(Refusal.NOT_NEEDED, () -> !withNodes.contains(rival), true);
       }
     }
-    List<PodInfo> inTheWay = askedInVain.contains(job.head().uid()) ? List.of() : podsInTheWayOf(job);
-    if (inTheWay.isEmpty()) {
+
+    List<PodInfo> inTheWay = askedInVain.contains(head.uid()) ? List.of() : LimitTurn.podsInTheWayOf(job, parts);
+    if (inTheWay.isEmpty() || (awaitsOtherQueues(head, inTheWay) && !queues.leavesOthersTheirShares(head))) {
       return null;
     }
-    rivals.forEach(rival -> end(rival, job.name() + " has a higher priority"));
-    LimitTurn turn = begin(job, inTheWay);
+    rivals.forEach(rival -> end(rival, job.name() + " goes before it"));
+    LimitTurn turn = begin(job, inTheWay, ahead);
     return untilNextStageOf(turn, false).saying(turn.notice());
+  }
+
+  /** New nodes raise the shares of all queues, but not below the limit of a common parent. */
+  private boolean awaitsOtherQueues(PodInfo head, List<PodInfo> inTheWay) {
+    return inTheWay.stream().anyMatch(pod -> !queues.queueOf(pod).equals(queues.queueOf(head)));
   }
 
   private static NoTurn untilNextStageOf(LimitTurn turn, boolean forLane) {
@@ -79,24 +88,22 @@ final class LimitTurns {
     return new NoTurn(Refusal.NOT_NEEDED, () -> turn.stage() != seen, forLane);
   }
 
-  private List<PodInfo> podsInTheWayOf(WaitingJob job) {
-    return new SoonestRoom(parts.handle(), parts.ends(), queues, job, List.of()).awaitedForBounds();
-  }
-
-  private LimitTurn begin(WaitingJob job, List<PodInfo> inTheWay) {
-    List<LimitTurn> earlier = List.copyOf(turns);
-    var turn = new LimitTurn(parts, job, inTheWay, pod -> isFor(pod) && earlier.contains(byMemberUid.get(pod.uid())));
+  /** The new turn admits the jobs of the earlier ones, or two turns could keep a limit from each other. */
+  private LimitTurn begin(WaitingJob job, List<PodInfo> inTheWay, List<Turn> ahead) {
+    Set<LimitTurn> earlier = new HashSet<>(turns);
+    var turn =
+        new LimitTurn(parts, job, pod -> earlier.contains(byMemberUid.get(pod.uid())) || ahead.stream().anyMatch(each -> each.isFor(pod)));
     turns.add(turn);
     job.pods().forEach(pod -> byMemberUid.put(pod.uid(), turn));
-    turn.begin();
+    turn.begin(inTheWay);
     return turn;
   }
 
   /** Continues the turn that an earlier scheduler has told this pod of. Its times start again. */
-  void takeOver(PodInfo told) {
+  void takeOver(PodInfo told, List<Turn> withNodes) {
     WaitingJob job = queues.nodeProvisionTime().isZero() || isFor(told) ? null : waiting.jobOf(told);
     if (job != null && turns.stream().noneMatch(turn -> turn.competesWith(job.head()))) {
-      begin(job, podsInTheWayOf(job));
+      begin(job, LimitTurn.podsInTheWayOf(job, parts), List.copyOf(withNodes));
     }
   }
 
@@ -112,13 +119,16 @@ final class LimitTurns {
       if (job == null || !turn.isCurrent(job)) {
         end(turn, "the job has started or changed");
       } else if (!turn.advance(job)) {
-        end(turn, "the pods in its way have not left it the limit");
-      } else if (turn.stage() == LimitTurn.Stage.LATE && !now.isBefore(turn.endOfStage()) && !awaitsNodes.test(job.head())) {
-        job.pods().forEach(pod -> askedInVain.add(pod.uid()));
-        end(turn, "no node has come");
-        waiting.passOver(job, NoTurn.forAWhile().saying(TurnRefusals.lostTurn("no node has come for it in time")), Duration.ZERO);
+        giveUp(turn, "the pods in its way have not left it the limit");
+      } else if (turn.stage() == LimitTurn.Stage.LATE && !now.isBefore(turn.expiry()) && !awaitsNodes.test(job.head())) {
+        giveUp(turn, "no node has come for it in time");
       }
     }
+  }
+
+  private void giveUp(LimitTurn turn, String reason) {
+    end(turn, reason);
+    waiting.passOver(turn.job(), NoTurn.forAWhile().saying(TurnRefusals.lostTurn(reason)), Duration.ZERO);
   }
 
   /** Must be called after a review. It may have passed a late job over for nodes, which replaces the job's notice. */
@@ -128,19 +138,21 @@ final class LimitTurns {
 
   /** Returns the next time at which a review is due without any event. */
   Instant nextCheck(Instant reviewedAt) {
-    return turns.stream().map(LimitTurn::endOfStage).filter(reviewedAt::isBefore).min(Comparator.naturalOrder()).orElse(Instant.MAX);
+    return turns.stream().map(LimitTurn::nextCheck).filter(reviewedAt::isBefore).min(Comparator.naturalOrder()).orElse(Instant.MAX);
   }
 
   /** Must be called before a job gets an ordinary turn, which keeps its limit too. */
   void handOver(WaitingJob job) {
     LimitTurn own = byMemberUid.get(job.head().uid());
     if (own != null) {
-      job.pods().forEach(pod -> askedInVain.add(pod.uid()));
       end(own, "nodes are reserved for it now");
     }
   }
 
   private void end(LimitTurn turn, String reason) {
+    if (turn.stage() == LimitTurn.Stage.LATE) {
+      turn.job().pods().stream().filter(pod -> LivePods.latest(parts.handle(), pod) != null).forEach(pod -> askedInVain.add(pod.uid()));
+    }
     turns.remove(turn);
     turn.job().pods().forEach(pod -> byMemberUid.remove(pod.uid(), turn));
     turn.end(reason);

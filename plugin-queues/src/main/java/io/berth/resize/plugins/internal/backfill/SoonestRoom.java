@@ -118,7 +118,7 @@ final class SoonestRoom {
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
   }
 
-  /** Returns the pods that must end before the job's queues admit it. They are none if it is admitted now, or never will be. */
+  /** Returns the pods that must end before the job's queues admit it. */
   List<PodInfo> awaitedForBounds() {
     return List.copyOf(awaitedAnyway.values());
   }

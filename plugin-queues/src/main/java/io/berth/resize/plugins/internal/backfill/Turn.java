@@ -126,7 +126,12 @@ final class Turn {
   /** The services that all turns of a scheduler share. */
   record Parts(Handle handle, BackfillArgs args, PodEnds ends, BackfillQueueView queues, TurnObstacles obstacles,
       GangMemberHolds memberHolds,
-      LaterPods laterPods) {}
+      LaterPods laterPods) {
+    /** Returns how long an obstacle is sat out. An awaited gang that ends member by member keeps their room for a while. */
+    Duration patience() {
+      return RELEASE_TIME.plus(args.lostMemberHold());
+    }
+  }
 
   /** The reason in words why a turn is given up, and the pause that follows. */
   record End(String reason, NoTurn pause) {
@@ -361,9 +366,8 @@ final class Turn {
     return parts.obstacles.waitingOwner(this, pod -> !queues.isOwnerAgainst(pod, this::standing));
   }
 
-  /** An awaited gang that ends member by member keeps their room for a while. */
   private Instant endOfPatience() {
-    return obstructedAt.plus(RELEASE_TIME).plus(parts.args.lostMemberHold());
+    return obstructedAt.plus(parts.patience());
   }
 
   /** If the nodes have room, only shares and bounds are worth a wait. No wait makes the nodes suit a gang's topology, for example. */

@@ -299,7 +299,7 @@ public final class Turns implements HeldRoom.TurnGiver {
       clusterChanged();
     });
     continueTurns(told(TurnNotice::isShownBy).toList(), turns, Turn::begin);
-    told(TurnNotice::isLimitShownBy).toList().forEach(limitTurns::takeOver);
+    told(TurnNotice::isLimitShownBy).toList().forEach(pod -> limitTurns.takeOver(pod, turns));
     review();
   }
 
@@ -417,7 +417,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private boolean mayBegin(WaitingOrder.Lane lane, PodInfo pod, Map<Turn, WaitingJob> holders) {
     List<Turn> rivals = rivalsOf(lane);
     return turns.size() - rivals.size() < MOST_TURNS
-        && rivals.stream().allMatch(rival -> displaces(pod, requireNonNull(holders.get(rival)).head()));
+        && rivals.stream().allMatch(rival -> waiting.displaces(pod, requireNonNull(holders.get(rival)).head()));
   }
 
   /**
@@ -475,12 +475,6 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   private List<Turn> rivalsOf(WaitingOrder.Lane lane) {
     return turns.stream().filter(turn -> turn.rivals.contains(lane)).toList();
-  }
-
-  /** The order of queues changes with every pod, so it alone ends no turn. */
-  private boolean displaces(PodInfo other, PodInfo holder) {
-    boolean isMinimumBeforeElastic = waiting.isElastic(holder) && !waiting.isElastic(other);
-    return (isMinimumBeforeElastic || queues.priority(other) > queues.priority(holder)) && waiting.compareRanks(other, holder) < 0;
   }
 
   /** Ends each turn, or has its room chosen anew. Returns the jobs of those that go on. */

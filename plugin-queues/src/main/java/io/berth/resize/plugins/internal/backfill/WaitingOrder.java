@@ -247,6 +247,12 @@ final class WaitingOrder {
     return byQueue != 0 ? byQueue : byPriority;
   }
 
+  /** Returns whether a job ends the turn of another. The order of queues changes with every pod, so it alone does not. */
+  boolean displaces(PodInfo other, PodInfo holder) {
+    boolean isMinimumBeforeElastic = isElastic(holder) && !isElastic(other);
+    return (isMinimumBeforeElastic || queues.priority(other) > queues.priority(holder)) && compareRanks(other, holder) < 0;
+  }
+
   /** Returns the lines of some queues, in their order. A line has all waiting pods by priority and age, however young or paused. */
   List<Iterator<PodInfo>> lines(Predicate<String> amongQueues) {
     readChanged();

@@ -30,6 +30,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -97,6 +98,7 @@ public final class NodeWaits {
     Instant now = handle.timers().now();
     return demand.askingSince(pod)
         .map(since -> Collections.min(List.of(since.plus(provisionTime), allowance.deadlineOf(pod, now, provisionTime))))
+        .map(end -> end.truncatedTo(ChronoUnit.SECONDS)) // so that equal pods of one burst share their search
         .filter(now::isBefore);
   }
 
