@@ -12,7 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         job: [tests, sweeps, seeds, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers,
-          quotas, jobset, ray, operators, kueue, e2e, kubelet, image]
+          quotas, jobset, ray, operators, autoscaler, kueue, e2e, kubelet, image]
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:

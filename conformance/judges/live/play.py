@@ -23,6 +23,8 @@ NAMESPACED = [("apps/v1", "Deployment"), ("apps/v1", "ReplicaSet"), ("apps/v1", 
 class Play:
     """A judge's subclass adds its workloads, and says how their simulated pods are named."""
 
+    has_simulation = True
+
     def __init__(self, name, bench, claims):
         self.name, self.bench, self.plane, self.kubelets = name, bench, bench.plane, bench.kubelets
         self.began, self.steps, self.marks, self.latest = time.time(), [], {}, {}

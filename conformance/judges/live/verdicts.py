@@ -71,7 +71,8 @@ def main(stories, bench_type, first, *more):
     with Launcher(first) as launcher, closing(Plane(str(folder))) as plane:
         for play in bench_type(launcher, plane).plays(chosen):
             report(play.name, play.faults)
-            compare_with_simulation(play)
+            if play.has_simulation:
+                compare_with_simulation(play)
     report("rights", forbidden_requests(folder))
     report("log", logged_errors(folder))
     print(f"{results['passed']} passed, {results['failed']} failed")

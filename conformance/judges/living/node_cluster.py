@@ -25,6 +25,7 @@ class World:
         self.queues, self.work, self.racks, self.pools = {}, {}, {}, {}
         self.restarts = []  # of the scheduler
         self.largest_pools = {}  # the number of nodes up to which an autoscaler grows each pool
+        self.provision_time = None  # the scheduler's nodeProvisionTime
 
     def step(self, at, **action):
         self.steps.append((at, action))

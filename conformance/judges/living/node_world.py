@@ -8,7 +8,7 @@ DEPARTMENTS = {'lab': ['research', 'students'], 'product': ['serving', 'vision']
 SECOND_POOL = 'small'
 
 
-def make(seed, plain=False):
+def make(seed, plain=False, always_autoscaled=False):
     """A plain world has no departments, second pool, restarts or autoscaler."""
     r, extras = random.Random(seed), random.Random(f'extras {seed}')
     departments, two_pools, restarts, autoscaled = (extras.random() < share and not plain for share in (.33, .25, .33, .1))
@@ -23,7 +23,7 @@ def make(seed, plain=False):
     for name, quota in quotas.items():
         w.queue(name, quota, limit=quota + 16 if name == 'vision' and r.random() < .4 else -1, parent=parents.get(name, ''))
     pools = [''] * size + [SECOND_POOL] * 2 * two_pools
-    if autoscaled:
+    if autoscaled or always_autoscaled:
         w.largest_pools = {pool: pools.count(pool) + extras.choice([0, 2]) for pool in sorted(set(pools))}
     nodes(w, r, pools, random.Random(f'outages {seed}'))
     services(w, r, quotas['serving'])
