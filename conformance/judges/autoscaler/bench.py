@@ -18,6 +18,16 @@ def offering(zone, price):
             "Requirements": [{"key": key, "operator": "In", "values": [value]} for key, value in needs.items()]}
 
 
+def hide_gpus_of_new_nodes(plane):
+    """A fake node registers with its GPUs. A real one offers them only when its driver runs."""
+    version, name = "admissionregistration.k8s.io/v1", {"name": "no-gpus-yet"}
+    removals = ", ".join(f'JSONPatch{{op: "remove", path: "/status/{field}/nvidia.com~1gpu"}}' for field in ("capacity", "allocatable"))
+    plane.apply({"apiVersion": version, "kind": "MutatingAdmissionPolicy", "metadata": name, "spec": {
+        "matchConstraints": {"resourceRules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["nodes"]}]},
+        "reinvocationPolicy": "Never", "mutations": [{"patchType": "JSONPatch", "jsonPatch": {"expression": f"[{removals}]"}}]}})
+    plane.apply({"apiVersion": version, "kind": "MutatingAdmissionPolicyBinding", "metadata": name, "spec": {"policyName": name["name"]}})
+
+
 class Bench(live.bench.Bench):
     def configuration(self, user):
         """Returns gpu-autoscaled.yaml with its own durations, and a copy of its profile that has the plugin of opsche.yaml too."""
@@ -36,6 +46,7 @@ class Bench(live.bench.Bench):
                      "spec": {"nodeRegistrationDelay": f"{REGISTER}s"}})
         plane.write("types.json", [{"name": "gpu-8", "architecture": "amd64", "operatingSystems": ["linux"], "resources": ROOM,
                                     "offerings": [offering(*each) for each in PRICES.items()]}])
+        hide_gpus_of_new_nodes(plane)
         plane.start_program("karpenter", "karpenter", "--disable-leader-election", "--instance-types-file-path=types.json",
                             f"--metrics-port={free_port()}", f"--health-probe-port={free_port()}")
         self.machines = Machines(plane, self.kubelets)

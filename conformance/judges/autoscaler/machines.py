@@ -58,7 +58,7 @@ class Machines:
     def boot(self, machine, delays):
         delay = delays.pop(0) if len(delays) > 1 else delays[0]
         self.kubelets.nodes.add(machine.node)
-        self.report(machine, False, False)  # at once, since a fake node registers with its GPUs
+        self.report(machine, False, False)
         self.kubelets.later(READY, self.report, machine, True, False)
         self.kubelets.later(READY + delay, self.report, machine, True, True)
 
