@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Turns among evictions, limits and other teams, with the shipped configuration. */
 class TurnsScenarioTest {
@@ -120,5 +121,19 @@ class TurnsScenarioTest {
         .at("1m", job("big", "a", 0).claim("either")).at("15m", job("later", "a", 4));
 
     assertThat(GpuOutcome.of(story, "30m", folder).starts("big")).containsExactly(25);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReservationMovesToTheOtherDevicesWhenAHigherPriorityTakesItsOwn(boolean claims) throws IOException {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).node(8, "").queue("a", 8)
+        .at("0s", job("first", "a", 8).priority("inference").runs("10m"))
+        .at("30s", job("small", "a", 1).spec("schedulingGates: [{name: example.com/later}]")).at("1m", job("me", "a", 4))
+        .step("9m", "patch: pod/small-*, with: {spec: {schedulingGates: null}}").at("9m", job("hot", "a", 4).priority("urgent"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "12m", folder);
+
+    assertThat(outcome.starts("hot")).containsExactly(10);
+    assertThat(outcome.starts("me")).containsExactly(10);
   }
 }

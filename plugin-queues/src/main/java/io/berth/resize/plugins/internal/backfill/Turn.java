@@ -245,6 +245,11 @@ final class Turn {
         || !standing().equals(reviewedStanding);
   }
 
+  /** A hold names its devices. If a pod that may pass it takes those, the node's other devices are open to all until the next review. */
+  boolean mayLoseDevicesTo(PodInfo placed) {
+    return !isFor(placed) && !choice.nodes.devices().getOrDefault(placed.nodeName(), List.of()).isEmpty();
+  }
+
   /** The searches of other jobs do not change whether this one borrows. */
   private QuotaStanding standing() {
     if (!handle.planning().isInTrial()) { // in a trial, the usage of queues is only assumed

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Where the cluster can grow, a job that its limit blocks gets a {@link LimitTurn} first.
  *
  * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that
- * grows with the cluster, up to ten seconds. After a change of a node, it runs before the next cycle at the latest.
+ * grows with the cluster, up to ten seconds. After a change of a node or of held devices, it runs before the next cycle.
  * No pod can harm a job between two reviews, because the held room stays as it is.
  */
 public final class Turns implements HeldRoom.TurnGiver {
@@ -86,7 +86,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** The lanes that get no turn while a job waits that competes with them, with its name. */
   private final Map<WaitingOrder.Lane, String> yieldsTo = new HashMap<>();
   private boolean leading;
-  private boolean hasNodeChanged;
+  private boolean isReviewUrgent;
   private Instant reviewedAt = Instant.MIN;
   private Duration pause = Duration.ZERO;
   private final Alarm alarm;
@@ -133,12 +133,12 @@ public final class Turns implements HeldRoom.TurnGiver {
       }
     });
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, (before, after) -> {
-      hasNodeChanged = true;
+      isReviewUrgent = true;
       forgetRivals();
     });
     SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_SLICES,
-        slices -> ObjectChanges.follow(slices, (before, after) -> hasNodeChanged |= after != null));
-    RemedyOrder.of(handle).beforeEachCycle(this::reviewIfNodeChanged);
+        slices -> ObjectChanges.follow(slices, (before, after) -> isReviewUrgent |= after != null));
+    RemedyOrder.of(handle).beforeEachCycle(this::reviewIfUrgent);
     HeldRoom.of(handle).onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
@@ -196,6 +196,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
     if (after != null && after.allocated() && (before == null || !before.allocated())) {
       turns.forEach(turn -> turn.placed(pod));
+      isReviewUrgent |= turns.stream().anyMatch(turn -> turn.mayLoseDevicesTo(pod));
     }
     if (after != null && after.allocated() && turns.stream().anyMatch(turn -> turn.isAffectedBy(pod))) {
       clusterChanged();
@@ -220,9 +221,9 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
   }
 
-  /** The event that brings a node back also wakes later jobs, which must not get there before the hold does. */
-  private void reviewIfNodeChanged() {
-    if (hasNodeChanged && leading && (!turns.isEmpty() || waiting.hasPauses() || hasNewNodes())) {
+  /** A node has come back, or a pod has taken held devices. Later jobs must not get to that node's free room before the hold does. */
+  private void reviewIfUrgent() {
+    if (isReviewUrgent && leading && (!turns.isEmpty() || waiting.hasPauses() || hasNewNodes())) {
       review();
     } else if (leading && newNodes != null && newNodes.takeUrgentChange()) {
       reviewNewNodes();
@@ -364,7 +365,7 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   private void review() {
     alarm.cancel();
-    hasNodeChanged = false;
+    isReviewUrgent = false;
     reviewedAt = handle.timers().now();
     if (handle.planning().isClosed()) {
       return;
