@@ -24,14 +24,9 @@ final class GatesByName {
   private static final String COMPONENT = "kube";
   private static final Set<String> REMOVED = Set.of("DynamicResourceAllocation", "InPlacePodVerticalScaling", "PodGroupPreemptionPolicy");
 
-  /** Gates that are on in kube-scheduler, and that switch nothing in Berth. */
-  private static final Set<String> ONLY_UPSTREAM = Set.of("ComponentFlagz", "ComponentStatusz", "NominatedNodeNameForExpectation",
-      "OpportunisticBatching", "PodLevelResourcesFixInitContainerLimits", "SchedulerAsyncPreemption", "VolumeAttributesClass");
-
   /** Gates that are off in kube-scheduler, and whose features Berth lacks. */
   private static final Set<String> UNSUPPORTED = Set.of("CoordinatedLeaderElection", "DRAExtendedResourceCapacity",
-      "DRANodeAllocatableResources", "DRASharedConsumableCapacity", "DRAWorkloadResourceClaims", "InterPodAffinityHostnameFastPath",
-      "SchedulerAsyncAPICalls");
+      "DRANodeAllocatableResources", "DRASharedConsumableCapacity", "DRAWorkloadResourceClaims");
 
   /** Gates that 1.37 could switch off. Command lines that do so must still start. */
   private static final Set<Feature> NEWLY_LOCKED =
@@ -119,10 +114,12 @@ final class GatesByName {
     for (String name : new TreeSet<>(names)) {
       if (REMOVED.contains(name)) {
         warnings.accept("feature gate " + name + " has no effect: it was removed in Kubernetes 1.38");
-      } else if (ONLY_UPSTREAM.contains(name)) {
-        warnings.accept("feature gate " + name + " has no effect in Berth");
       } else if (!known.contains(name) && !GROUPS.containsKey(name) && !UNSUPPORTED.contains(name)) {
-        unknown.add(name);
+        if (KubernetesGates.NAMES.contains(name)) {
+          warnings.accept("feature gate " + name + " has no effect in Berth");
+        } else {
+          unknown.add(name);
+        }
       }
     }
     if (!unknown.isEmpty()) {

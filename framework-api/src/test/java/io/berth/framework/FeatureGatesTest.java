@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -149,19 +150,33 @@ final class FeatureGatesTest {
   }
 
   @Test
-  void aGateThatIsOnUpstreamAndSwitchesNothingIsAcceptedWithAWarning() {
+  void aGateOfKubernetesThatSwitchesNothingIsAcceptedWithAWarning() {
     List<String> warnings = new ArrayList<>();
-    var gates = Map.of("NominatedNodeNameForExpectation", true, "OpportunisticBatching", false, "VolumeAttributesClass", true);
+    var gates = Map.of("NominatedNodeNameForExpectation", true, "OpportunisticBatching", false, "VolumeAttributesClass", true,
+        "ContextualLogging", true, "ManagedFieldsOptOutClient", false, "SchedulerAsyncAPICalls", true);
 
     assertThat(GatesByName.resolve(gates, warnings::add)).isEmpty();
-    assertThat(warnings).hasSize(3).allMatch(warning -> warning.endsWith("has no effect in Berth"));
+    assertThat(warnings).hasSize(6).allMatch(warning -> warning.endsWith("has no effect in Berth"));
+  }
+
+  @Test
+  void everyGateOfKubeSchedulerIsAccepted() {
+    Map<String, Boolean> gates = new HashMap<>();
+    KubernetesGates.NAMES.forEach(name -> gates.put(name, false));
+    FeatureGates.known().forEach(feature -> gates.replace(feature.name(), feature.enabledByDefault()));
+    List<String> warnings = new ArrayList<>();
+
+    assertThat(GatesByName.resolve(gates, warnings::add))
+        .allSatisfy((feature, on) -> assertThat(on).isEqualTo(feature.enabledByDefault()));
+    assertThat(warnings).hasSizeGreaterThan(200).noneMatch(warning -> warning.contains("DRAPreemption"));
   }
 
   @Test
   void aGateOfAFeatureThatBerthLacksMayOnlyBeOff() {
     List<String> warnings = new ArrayList<>();
 
-    assertThat(GatesByName.resolve(Map.of("DRANodeAllocatableResources", false, "SchedulerAsyncAPICalls", false), warnings::add)).isEmpty();
+    assertThat(GatesByName.resolve(Map.of("DRANodeAllocatableResources", false, "DRAWorkloadResourceClaims", false), warnings::add))
+        .isEmpty();
     assertThat(warnings).isEmpty();
     assertThatIllegalArgumentException().isThrownBy(() -> GatesByName.resolve(Map.of("DRANodeAllocatableResources", true), warnings::add))
         .withMessageContaining("DRANodeAllocatableResources is not supported");

@@ -1,0 +1,73 @@
+package io.berth.framework;
+
+import java.util.Set;
+
+/**
+ * The names of all feature gates that kube-scheduler accepts, the locked ones included. Most belong to other components. They let Berth
+ * tell such a gate from a misspelt one.
+ *
+ * <p>Source: pkg/features/kube_features.go, and the gates of apiserver, client-go and component-base, v1.38.0-rc.0.
+ */
+final class KubernetesGates {
+  static final Set<String> NAMES = Set.of("""
+      APIResponseCompression APIServerIdentity APIServerWebhookAuthenticationToken APIServingWithRoutine AllocatorPoolBufferCap
+      AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests AllowParsingUserUIDFromCertAuth AllowServiceExternalIPs
+      AllowUnsafeMalformedObjectDeletion AtomicFIFO AtomicWriteVolumeUserFields AuthorizePodWebsocketUpgradeCreatePermission
+      CBORServingAndStorage CPUManagerPolicyAlphaOptions CPUManagerPolicyBetaOptions CPUManagerPolicyOptions CRDObservedGenerationTracking
+      CRIListStreaming CSIControllerGetNodeInfo CSIGlobalMountReconstruction CSIServiceAccountTokenSecrets CSIVolumeHealth
+      CertificateSigningRequestMLDSA CgroupNamespacesSupport CgroupOptions ChangeContainerStatusOnKubeletRestart
+      ClearingNominatedNodeNameAfterBinding ClientsAllowCARotation ClientsAllowCBOR ClientsAllowConnectionPool
+      ClientsAllowConnectionPoolFailureAvoidance ClientsAllowTLSCacheGC ClientsPreferCBOR
+      CloudControllerManagerWatchBasedRoutesReconciliation CloudControllerManagerWebhook CloudNodeAdditionalLabelsReconciliation
+      ClusterTrustBundle ClusterTrustBundleProjection ComponentFlagz ComponentStatusz CompositePodGroup ConcurrentWatchObjectDecode
+      ConditionalAuthorization ConsistentGetFromCache ConsistentListFromCacheSkipTimeoutFallback ConstrainedImpersonation
+      ContainerCheckpoint ContainerRestartRules ContainerScopedProbes ContainerStopSignals ContextualLogging CoordinatedLeaderElection
+      CrossNamespaceVolumeDataSource CustomCPUCFSQuotaPeriod DRAAdminAccess DRAConsumableCapacity DRADerivedAttributes
+      DRADeviceBindingConditions DRADeviceCompatibilityGroups DRADeviceTaintRules DRADeviceTaints DRAExtendedResource
+      DRAExtendedResourceCapacity DRAFractionalCapacityRange DRAListTypeAttributes DRANodeAllocatableResources DRAOptionalNodeOperations
+      DRAPartitionableDevices DRAPartitionableDevicesType DRAPreemption DRAPrioritizedList DRAResourceClaimDeviceStatus
+      DRAResourceClaimGranularStatusAuthorization DRAResourcePoolStatus DRASchedulerFilterTimeout DRASharedConsumableCapacity
+      DRAWorkloadResourceClaims DeclarativeValidation DeclarativeValidationBeta DeclarativeValidationTakeover DefaultPodSysctls
+      DeploymentReplicaSetTerminatingReplicas DetectCacheInconsistency DisableCPUQuotaWithExclusiveCPUs DisableNodeKubeProxyVersion
+      DynamicContainers DynamicNodeLocalEphemeralVolumes EmptyDirVolumeMode EnvFiles EtcdRangeStream EventedPLEG EvictionRequestAPI
+      ExcludeAdmissionWebhookVirtualResources ExtendWebSocketsToKubelet ExternalServiceAccountTokenSigner GRPCContainerProbeTLS
+      GenericWorkload GitRepoVolumeDriver GracefulNodeShutdown GracefulNodeShutdownBasedOnPodPriority H2CContainerProbe
+      HPAConfigurableTolerance HPAGeneration HPAOptimizedSelectorStore HPAScaleToZero HostnameOverride HugepageAwareEviction
+      ImageMaximumGCAge ImageVolume ImageVolumeWithDigest InOrderInformers InOrderInformersBatchProcess InPlaceNodeResourceResize
+      InPlacePodLevelResourcesVerticalScaling InPlacePodVerticalScalingExclusiveCPUs InPlacePodVerticalScalingExclusiveMemory
+      InPlacePodVerticalScalingInitContainers InPlacePodVerticalScalingMemoryBackedVolumes InPlacePodVerticalScalingSchedulerPreemption
+      InformerResourceVersion InterPodAffinityHostnameFastPath KMSv1 KubeAPIServerWorkloadsTrust KubeProxyIPVS
+      KubeProxyNFTablesLocalhostNodePorts KubeServingCertificatesSigner KubeletAllocatedPodsEndpoint KubeletCgroupDriverFromCRI
+      KubeletCrashLoopBackOffMax KubeletEnsureSecretPulledImages KubeletFineGrainedAuthz KubeletInUserNamespace KubeletPSI
+      KubeletPodResourcesDynamicResources KubeletPodResourcesGet KubeletPodResourcesListUseActivePods KubeletRegistrationGetOnExistsOnly
+      KubeletSeparateDiskGC KubeletServiceAccountTokenForCredentialProviders ListFromCacheSnapshot
+      LocalStorageCapacityIsolationFSQuotaMonitoring LoggingAlphaOptions LoggingBetaOptions ManagedFieldsOptOut ManagedFieldsOptOutClient
+      ManifestBasedAdmissionControlConfig MatchLabelKeysInPodTopologySpread MatchLabelKeysInPodTopologySpreadSelectorMerge
+      MaxUnavailableStatefulSet MemoryQoS MutableCSINodeAllocatableCount MutablePVNodeAffinity MutablePodResourcesForSuspendedJobs
+      MutableSchedulingDirectivesForSuspendedJobs MutatingAdmissionPolicy NFTablesNetlink NativeHistograms NetworkIsolatedPods
+      NodeControllerLeaseCircuitBreaker NodeDeclaredFeatures NodeInclusionPolicyInPodTopologySpread NodeLifecycleConditions NodeLogQuery
+      NodeMemoryReservationPolicy NominatedNodeNameForExpectation OpenAPIEnums OpenAPIV2LazyBuild OpportunisticBatching PLEGOnDemandRelist
+      PerPodPIDLimit PersistentVolumeClaimUnusedSinceTime PodAndContainerStatsFromCRI PodCertificateMLDSA PodCertificateRequest
+      PodDeletionCost PodFailurePolicyName PodLevelResourceManagers PodLevelResources PodLevelResourcesFixDefaulting
+      PodLevelResourcesFixInitContainerLimits PodLevelResourcesFixKubeletQOSClass PodLogsQuerySplitStreams PodObservedGenerationTracking
+      PodReadyToStartContainersCondition PodTopologyLabelsAdmission PodsAPI PortForwardWebsockets ProcMountType QOSReserved
+      ReduceDefaultCrashLoopBackOffDecay RelaxedServiceNameValidation ReloadKubeletClientCAFile ReloadKubeletServerCertificateFile
+      RemoteRequestHeaderUID RequestCostAggregation ResourceHealthStatus ResourceHealthStatusMessage RestartAllContainersOnContainerExits
+      RotateKubeletServerCertificate RuntimeClassInImageCriApi SELinuxChangePolicy SELinuxMount SELinuxMountReadWriteOncePod
+      SchedulerAsyncAPICalls SchedulerAsyncPreemption SchedulerPopFromBackoffQ SchedulerPreQueueingHints SecurityProfileOCI
+      SeparateCacheWatchRPC ServiceAccountNodeAudienceRestriction ServiceAccountTokenMLDSA ServiceCIDRStatusFieldWiping
+      ShardedListAndWatch SizeBasedListCostEstimate StaleControllerConsistencyDaemonSet StaleControllerConsistencyHPA
+      StaleControllerConsistencyJob StaleControllerConsistencyReplicaSet StaleControllerConsistencyStatefulSet StatefulSetRecreateStrategy
+      StatefulSetSemanticRevisionComparison StorageCapacityScoring StorageNamespaceIndex StorageVersionAPI StorageVersionHash
+      StorageVersionMigrator StrictIPCIDRValidation StructuredAuthenticationConfigurationEgressSelector
+      StructuredAuthenticationConfigurationJWKSMetrics TaintTolerationComparisonOperators TokenRequestServiceAccountUIDValidation
+      TopologyAwareWorkloadScheduling TopologyManagerPolicyAlphaOptions TopologyManagerPolicyBetaOptions TopologyManagerPolicyOptions
+      TranslateStreamCloseWebsocketRequests UnauthenticatedHTTP2DOSMitigation UnknownVersionInteroperabilityProxy
+      UnlockWhileProcessingFIFO UserNamespacesHostNetworkSupport UserNamespacesSupport VolumeAttributesClass VolumeBindMountOptions
+      VolumeLimitScaling WatchCacheInitializationPostStartHook WatchCacheStallResume WatchFromStorageWithoutPrevKV WatchList
+      WatchListClient WatchListClientConcurrentDecoding WatchListCompression WebhookRoundTripLoadBalancing WindowsCPUAndMemoryAffinity
+      WindowsGracefulNodeShutdown WorkloadControlledSwap WorkloadWithDeployment WorkloadWithJob
+      """.strip().split("\\s+", -1));
+
+  private KubernetesGates() {}
+}
