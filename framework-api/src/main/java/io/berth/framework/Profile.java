@@ -33,6 +33,7 @@ public final class Profile {
   private final String schedulerName;
   private final List<EnabledPlugin> plugins;
   private final Map<ExtensionPoint, Set<String>> disabled;
+  private final Set<String> disabledForPodGroups;
   private final Map<ExtensionPoint, List<String>> first;
   private final @Nullable Integer percentageOfNodesToScore;
   private final @Nullable RequestRule requestRule;
@@ -42,6 +43,7 @@ public final class Profile {
     this.schedulerName = builder.schedulerName;
     this.plugins = List.copyOf(builder.plugins.values());
     this.disabled = Map.copyOf(builder.disabled);
+    this.disabledForPodGroups = Set.copyOf(builder.disabledForPodGroups);
     this.first = Map.copyOf(builder.first);
     this.percentageOfNodesToScore = builder.percentageOfNodesToScore;
   }
@@ -77,6 +79,7 @@ public final class Profile {
     Builder builder = new Builder(schedulerName);
     plugins.forEach(plugin -> builder.plugins.put(plugin.name(), plugin));
     disabled.forEach((point, names) -> builder.disabled.put(point, new LinkedHashSet<>(names)));
+    builder.disabledForPodGroups.addAll(disabledForPodGroups);
     first.forEach((point, names) -> builder.first.put(point, new ArrayList<>(names)));
     builder.percentageOfNodesToScore = percentageOfNodesToScore;
     builder.requestRule = requestRule;
@@ -122,6 +125,11 @@ public final class Profile {
     return !disabled.getOrDefault(point, Set.of()).contains(plugin);
   }
 
+  /** Returns whether the plugin may serve PodGroupPostFilter. A plugin that is disabled at PostFilter may not. */
+  public boolean enabledAtPodGroupPostFilter(String plugin) {
+    return enabledAt(ExtensionPoint.POST_FILTER, plugin) && !disabledForPodGroups.contains(plugin);
+  }
+
   /** The names that were put first at a point; the others follow in the order of {@link #plugins()}. */
   public List<String> firstAt(ExtensionPoint point) {
     return List.copyOf(first.getOrDefault(point, List.of()));
@@ -132,6 +140,7 @@ public final class Profile {
     private final String schedulerName;
     private final Map<String, EnabledPlugin> plugins = new LinkedHashMap<>();
     private final Map<ExtensionPoint, Set<String>> disabled = new EnumMap<>(ExtensionPoint.class);
+    private final Set<String> disabledForPodGroups = new LinkedHashSet<>();
     private final Map<ExtensionPoint, List<String>> first = new EnumMap<>(ExtensionPoint.class);
     /** Names that were not enabled when they were passed to {@link #disableAt}. */
     private final Set<String> unmatched = new LinkedHashSet<>();
@@ -219,6 +228,16 @@ public final class Profile {
       if (!isEnabled(name)) {
         unmatched.add(name);
       }
+      return this;
+    }
+
+    /**
+     * Takes a plugin out at PodGroupPostFilter, and at PostFilter for the members of pod groups. Other pods still get its PostFilter.
+     *
+     * @throws IllegalArgumentException if no plugin of this name is enabled
+     */
+    public Builder disableAtPodGroupPostFilter(String name) {
+      disabledForPodGroups.add(enabled(name).name());
       return this;
     }
 

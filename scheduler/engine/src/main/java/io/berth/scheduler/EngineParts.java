@@ -13,6 +13,7 @@ import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.scheduler.internal.cache.SchedulerCache;
@@ -169,12 +170,17 @@ record EngineParts(
 
   RunnerServices runnerServices() {
     var roomFilter = new RoomFilter(room.held(), room.precedence(), cache::snapshot);
-    return new RunnerServices(nominator, roomFilter, waitingPods, thread, timers, metrics);
+    return new RunnerServices(nominator, roomFilter, waitingPods, thread, timers, metrics, this::isGroupMember);
   }
 
   /** Returns services that measure nothing and leave no trace. */
   RunnerServices quietServices() {
-    return new RunnerServices(nominator, runnerServices().room().quiet(), waitingPods, thread, timers, SchedulerMetrics.NONE);
+    return new RunnerServices(nominator, runnerServices().room().quiet(), waitingPods, thread, timers, SchedulerMetrics.NONE,
+        this::isGroupMember);
+  }
+
+  private boolean isGroupMember(PodInfo pod) {
+    return podGroups.of(pod) != null;
   }
 
   void releaseResources() {

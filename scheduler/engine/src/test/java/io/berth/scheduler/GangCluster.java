@@ -26,6 +26,7 @@ import io.fabric8.kubernetes.api.model.scheduling.v1alpha3.CompositePodGroupSpec
 import io.fabric8.kubernetes.api.model.scheduling.v1beta1.PodGroup;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -42,10 +43,15 @@ final class GangCluster {
   final SchedulerHarness harness;
 
   GangCluster(Plugin... plugins) {
+    this(profile -> {}, plugins);
+  }
+
+  GangCluster(Consumer<Profile.Builder> change, Plugin... plugins) {
     Profile.Builder profile = profile(Profile.DEFAULT_SCHEDULER_NAME)
         .enable("Cpu", handle -> cpuFilter("Cpu"))
         .enable("Largest", handle -> score("Largest", node -> node.allocatable(ResourceName.CPU) / 1000));
     Stream.of(plugins).forEach(plugin -> profile.enable(plugin.name(), handle -> plugin));
+    change.accept(profile);
     harness = new SchedulerHarness(builder -> builder.featureGates(GATES), profile.build());
   }
 

@@ -227,6 +227,17 @@ final class FitCheckTest {
 
   @Tag("slow")
   @Test
+  void aProfileWithoutPodGroupPostFilterForDevicesStillFreesAnUnusedClaimForAPod() throws InterruptedException {
+    List<HasMetadata> cluster =
+        List.of(node("n1", "1"), node("n2", "8"), gpuClass(), gpus("n1", 1), gpus("n2", 1), unusedClaim("kept", "n1"));
+    Profile profile = DefaultProfile.profile().toBuilder().disableAtPodGroupPostFilter("DynamicResources").build();
+    try (var check = FitCheck.builder().profile(profile).load(cluster)) {
+      assertThat(nodes(check.ask(about(withClaim(newPod("large", "8"), "kept"))))).containsExactly("n2");
+    }
+  }
+
+  @Tag("slow")
+  @Test
   void aReplicaPreemptsOnTheNodeOfTheClaimThatItSharesWithAnEarlierOne() throws InterruptedException {
     List<HasMetadata> cluster = List.of(node("n1", "2"), node("n2", "8"), gpuClass(), gpus("n1", 1), unusedClaim("kept", "n1"),
         priorityClass("high", 10), newPod("low", "1").on("n1").obj());

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * One profile of a configuration file: the default plugins, changed by what the file says.
@@ -33,8 +34,7 @@ final class ProfileReader {
   private static final Set<String> UPSTREAM_ONLY =
       Set.of("GangScheduling", "PodGroupPodsCount", "TopologyPlacementGenerator");
 
-  private static final List<String> POD_GROUP_POINTS =
-      List.of("placementGenerate", "placementFeasible", "placementScore", "podGroupPostFilter");
+  private static final List<String> PLACEMENT_POINTS = List.of("placementGenerate", "placementFeasible", "placementScore");
 
   private record Named(String name, int weight) {}
 
@@ -81,14 +81,15 @@ final class ProfileReader {
     if (reader.has("percentageOfNodesToScore")) {
       profile.percentageOfNodesToScore(SchedulerConfiguration.percentage(reader));
     }
-    SchedulerConfiguration.refusePlacementPercentage(reader);
+    SchedulerConfiguration.checkPlacementPercentage(reader, warnings::add);
     reader.objects("pluginConfig").forEach(this::pluginConfig);
     ArgsReader plugins = reader.object("plugins");
     PluginSet everywhere = plugins == null ? PluginSet.EMPTY : set(plugins, "multiPoint");
     multiPoint(profile, everywhere);
     if (plugins != null) {
       points(profile, pointSets(plugins, everywhere));
-      POD_GROUP_POINTS.forEach(point -> podGroupPoint(plugins, point));
+      PLACEMENT_POINTS.forEach(point -> placementPoint(plugins, point));
+      podGroupPostFilter(profile, plugins);
     }
     configured.forEach((name, config) -> {
       if (!profile.isEnabled(name)) {
@@ -127,9 +128,26 @@ final class ProfileReader {
     }
   }
 
-  private void podGroupPoint(ArgsReader plugins, String point) {
-    if (!set(plugins, point).enabled.isEmpty()) {
-      warnings.add(plugins.path(point) + ": has no effect; enable plugins for pod groups under multiPoint");
+  private void placementPoint(ArgsReader plugins, String point) {
+    PluginSet set = set(plugins, point);
+    if (!set.enabled.isEmpty() || !set.disabled.isEmpty()) {
+      warnings.add(plugins.path(point) + ": has no effect; enable and disable plugins for placements under multiPoint");
+    }
+  }
+
+  /** This point has the plugins of PostFilter, in their order, so its {@code enabled} can only exempt one from {@code disabled}. */
+  private void podGroupPostFilter(Profile.Builder profile, ArgsReader plugins) {
+    String point = "podGroupPostFilter";
+    PluginSet set = set(plugins, point);
+    Profile before = profile.build();
+    List<String> named = set.enabled.stream().map(Named::name).toList();
+    List<String> running = Stream.concat(before.firstAt(ExtensionPoint.POST_FILTER).stream(),
+        before.plugins().stream().map(Profile.EnabledPlugin::name)).distinct().filter(before::enabledAtPodGroupPostFilter).toList();
+    List<String> remaining = running.stream()
+        .filter(name -> named.contains(name) || !(set.disabled.contains(ALL) || set.disabled.contains(name))).toList();
+    running.stream().filter(name -> !remaining.contains(name)).forEach(profile::disableAtPodGroupPostFilter);
+    if (!named.isEmpty() && !named.equals(remaining)) {
+      warnings.add(plugins.path(point) + ".enabled: adds no plugin and changes no order; pod groups follow multiPoint and postFilter");
     }
   }
 
@@ -247,7 +265,9 @@ final class ProfileReader {
     for (ArgsReader plugin : section.objects("disabled")) {
       String name = named(plugin).name;
       disabled.add(name);
-      if (!name.isEmpty() && !name.equals(ALL) && !isKnown(name) && !UPSTREAM_ONLY.contains(name)) {
+      if (UPSTREAM_ONLY.contains(name) && !isKnown(name)) {
+        leftOut.add(name);
+      } else if (!name.isEmpty() && !name.equals(ALL) && !isKnown(name)) {
         warnings.add(plugin.path("name") + ": unknown plugin \"" + name + "\", so nothing is disabled; " + hint(name));
       }
     }

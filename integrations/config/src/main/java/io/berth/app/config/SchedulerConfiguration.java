@@ -201,7 +201,7 @@ public record SchedulerConfiguration(
     if (!withoutExtenders || !reader.objects("extenders").isEmpty()) {
       reader.problems().add("extenders", "HTTP extenders are not supported; write a plugin, " + unknown.advice.skip());
     }
-    refusePlacementPercentage(reader);
+    checkPlacementPercentage(reader, warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
     int percentage = percentage(reader);
     long initial = seconds(reader, "podInitialBackoffSeconds", 1);
     long max = seconds(reader, "podMaxBackoffSeconds", 10);
@@ -302,19 +302,22 @@ public record SchedulerConfiguration(
     return new SchedulerConfiguration(profiles, percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, other);
   }
 
-  static void refusePlacementPercentage(ArgsReader reader) {
+  static void checkPlacementPercentage(ArgsReader reader, Consumer<String> warnings) {
     String field = "percentageOfPlacementsToScore";
     if (reader.has(field)) {
-      reader.int32(field, 0); // so that it is not reported as unknown too
-      reader.problems().add(
-          reader.path(field), "requires TopologyAwareWorkloadScheduling feature gate to be enabled, which Berth does not have; remove it");
+      percentage(reader, field);
+      warnings.accept(reader.path(field) + ": has no effect; Berth scores all placements of a pod group");
     }
   }
 
   static int percentage(ArgsReader reader) {
-    int percentage = reader.int32("percentageOfNodesToScore", 0);
+    return percentage(reader, "percentageOfNodesToScore");
+  }
+
+  private static int percentage(ArgsReader reader, String field) {
+    int percentage = reader.int32(field, 0);
     if (percentage < 0 || percentage > 100) {
-      reader.problems().add(reader.path("percentageOfNodesToScore"), percentage + " is not between 0 and 100");
+      reader.problems().add(reader.path(field), percentage + " is not between 0 and 100");
       return 0;
     }
     return percentage;

@@ -15,6 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SchedulerConfigurationTest {
 
@@ -133,8 +136,31 @@ class SchedulerConfigurationTest {
                 """);
     assertThat(configuration).isNotNull();
     assertThat(problems.warnings())
-        .containsExactly(dir + "/c.yaml: what the file says of GangScheduling has no effect; pod groups need only the feature gate "
-            + "GenericWorkload");
+        .containsExactly(dir + "/c.yaml: what the file says of GangScheduling, PodGroupPodsCount has no effect; pod groups need only the "
+            + "feature gate GenericWorkload");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"disabled: [{name: DefaultPreemption}]", "disabled: [{name: '*'}], enabled: [{name: DynamicResources}]"})
+  void aPluginCanBeDisabledForPodGroupsAlone(String section) throws IOException {
+    Profile profile = read(HEAD + "profiles: [{plugins: {podGroupPostFilter: {" + section + "}}}]").profiles().get(0).toBuilder().build();
+
+    assertThat(profile.enabledAtPodGroupPostFilter("DefaultPreemption")).isFalse();
+    assertThat(profile.enabledAtPodGroupPostFilter("DynamicResources")).isTrue();
+    assertThat(profile.enabledAt(ExtensionPoint.POST_FILTER, "DefaultPreemption")).isTrue();
+    assertThat(problems.warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      percentageOfPlacementsToScore: 0                                                    | percentageOfPlacementsToScore: has no effect
+      profiles: [{percentageOfPlacementsToScore: 10}]                                     | [0].percentageOfPlacementsToScore: has no
+      profiles: [{plugins: {placementScore: {disabled: [{name: NodeResourcesFit}]}}}]     | plugins.placementScore: has no effect
+      profiles: [{plugins: {podGroupPostFilter: {enabled: [{name: DefaultPreemption}]}}}] | podGroupPostFilter.enabled: adds no plugin
+      """)
+  void aSettingForPodGroupsThatHasNoEffectGetsAWarning(String setting, String warning) throws IOException {
+    assertThat(read(HEAD + setting)).isNotNull();
+    assertThat(problems.warnings()).singleElement().asString().contains(warning);
   }
 
   @Test
@@ -146,7 +172,7 @@ class SchedulerConfigurationTest {
                 kind: KubeSchedulerConfiguration
                 percentageOfNodesToScore: 200
                 podInitialBackoffSeconds: 20
-                percentageOfPlacementsToScore: 10
+                percentageOfPlacementsToScore: 101
                 extenders: [{urlPrefix: x}]
                 profile: []
                 profiles:
@@ -154,7 +180,7 @@ class SchedulerConfigurationTest {
                     score: {enabled: [{name: Nope}, {weight: 3}], enable: []}
                     scores: {}
                     placementFeasible: {}
-                  percentageOfPlacementsToScore: 10
+                  percentageOfPlacementsToScore: -1
                   pluginConfig:
                   - name: NodeResourcesFit
                     args: {scoringStrategy: {type: Wrong}, unknown: 1}
@@ -168,8 +194,8 @@ class SchedulerConfigurationTest {
             "c.yaml: profiles[0].plugins.score.enabled[1].name: is missing",
             "c.yaml: profiles: two of them have the scheduler name \"default-scheduler\"")
         .anyMatch(e -> e.startsWith("c.yaml: apiVersion: "))
-        .anyMatch(e -> e.startsWith("c.yaml: percentageOfPlacementsToScore: requires TopologyAwareWorkloadScheduling"))
-        .anyMatch(e -> e.startsWith("c.yaml: profiles[0].percentageOfPlacementsToScore: requires TopologyAwareWorkloadScheduling"))
+        .anyMatch(e -> e.startsWith("c.yaml: percentageOfPlacementsToScore: 101 is not between 0 and 100"))
+        .anyMatch(e -> e.startsWith("c.yaml: profiles[0].percentageOfPlacementsToScore: -1 is not between 0 and 100"))
         .noneMatch(e -> e.contains("placementFeasible: "))
         .anyMatch(e -> e.startsWith("c.yaml: profile: unknown field"))
         .anyMatch(e -> e.startsWith("c.yaml: profiles[0].plugins.score.enabled[0].name: \"Nope\" is no plugin; known: "))

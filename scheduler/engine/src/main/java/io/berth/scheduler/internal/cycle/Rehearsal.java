@@ -25,6 +25,7 @@ import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.runtime.CancellationSource;
 import io.berth.scheduler.internal.runtime.FailedSearch;
 import io.berth.scheduler.internal.runtime.PluginFailure;
+import io.berth.scheduler.internal.runtime.ProfilePlugins;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -209,9 +210,11 @@ public final class Rehearsal {
     return claim.isPresent();
   }
 
-  /** Returns whether the pod's profile runs the plugin for devices at PostFilter. That point also selects the plugins for pod groups. */
+  /** Returns whether the pod's profile runs the plugin for devices at PostFilter, or at PodGroupPostFilter for a member of a group. */
   private boolean givesUpClaims(PodInfo pod) {
-    return trial.runnerOf(pod).plugins().podGroupPostFilter().stream().anyMatch(JointAllocator.class::isInstance);
+    ProfilePlugins plugins = trial.runnerOf(pod).plugins();
+    List<? extends Plugin> postFilters = parts.groups.of(pod) == null ? plugins.postFilter() : plugins.podGroupPostFilter();
+    return postFilters.stream().anyMatch(JointAllocator.class::isInstance);
   }
 
   private PodGroupFit searchGroup(List<PodInfo> members) {

@@ -43,6 +43,7 @@ public final class ProfilePlugins {
   final List<PreFilterPlugin> preFilter;
   final List<FilterPlugin> filter;
   final List<PostFilterPlugin> postFilter;
+  final List<PostFilterPlugin> postFilterOfMembers;
   final List<PreScorePlugin> preScore;
   final List<ScorePlugin> score;
   final List<Integer> scoreWeights;
@@ -67,12 +68,14 @@ public final class ProfilePlugins {
     this.preFilter = at(profile, ExtensionPoint.PRE_FILTER, PreFilterPlugin.class).stream().filter(PreFilterPlugin::runsPreFilter).toList();
     this.filter = at(profile, ExtensionPoint.FILTER, FilterPlugin.class);
     this.postFilter = at(profile, ExtensionPoint.POST_FILTER, PostFilterPlugin.class);
+    this.postFilterOfMembers = postFilter.stream().filter(plugin -> profile.enabledAtPodGroupPostFilter(plugin.name())).toList();
     this.preScore = at(profile, ExtensionPoint.PRE_SCORE, PreScorePlugin.class);
     this.score = at(profile, ExtensionPoint.SCORE, ScorePlugin.class);
     this.scoreWeights = score.stream().map(plugin -> weights.getOrDefault(plugin.name(), 1)).toList();
     this.reserve = at(profile, ExtensionPoint.RESERVE, ReservePlugin.class);
     this.reserveInSearch = reserve.stream().filter(ReservePlugin::reservesInPodGroupSearch).toList();
-    this.podGroupPostFilter = at(profile, ExtensionPoint.POST_FILTER, PodGroupPostFilterPlugin.class);
+    this.podGroupPostFilter = at(profile, ExtensionPoint.POST_FILTER, PodGroupPostFilterPlugin.class).stream()
+        .filter(plugin -> profile.enabledAtPodGroupPostFilter(plugin.name())).toList();
     this.permit = at(profile, ExtensionPoint.PERMIT, PermitPlugin.class);
     this.preBind = at(profile, ExtensionPoint.PRE_BIND, PreBindPlugin.class);
     this.bind = at(profile, ExtensionPoint.BIND, BindPlugin.class);
@@ -190,6 +193,11 @@ public final class ProfilePlugins {
   /** The one that orders the queue. */
   public QueueSortPlugin queueSort() {
     return queueSort.get(0);
+  }
+
+  /** Returns the plugins that may help a pod of no group. */
+  public List<PostFilterPlugin> postFilter() {
+    return postFilter;
   }
 
   /** Returns the plugins that may help a pod group, in the order of PostFilter. */

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,8 @@ public final class ProfileRunner implements PluginsRunner {
   private final PreFilterExtensionsRunner extensions;
   private final FilterRunner filter;
   private final PostFilterRunner postFilter;
+  private final PostFilterRunner postFilterOfMembers;
+  private final Predicate<PodInfo> isGroupMember;
   private final PreScoreRunner preScore;
   private final ScoreRunner score;
   private final ReserveRunner reserve;
@@ -60,6 +63,8 @@ public final class ProfileRunner implements PluginsRunner {
     this.extensions = new PreFilterExtensionsRunner(plugins.preFilter, meter);
     this.filter = new FilterRunner(plugins.filter, extensions, services.nominator(), services.room(), meter);
     this.postFilter = new PostFilterRunner(plugins.postFilter, services.thread(), meter);
+    this.postFilterOfMembers = new PostFilterRunner(plugins.postFilterOfMembers, services.thread(), meter);
+    this.isGroupMember = services.isGroupMember();
     this.preScore = new PreScoreRunner(plugins.preScore, meter);
     this.score = new ScoreRunner(plugins.score, plugins.scoreWeights, meter);
     this.reserve = new ReserveRunner(plugins.reserve, meter);
@@ -178,7 +183,8 @@ public final class ProfileRunner implements PluginsRunner {
 
   /** All PostFilter plugins; the callback comes on the scheduler's thread, maybe before this returns. */
   public void runPostFilterPlugins(FailedSearch search, PodInfo pod, Cancellation cancellation, Consumer<PostFilterResult> callback) {
-    (pod.resizeDeferred() ? resize.postFilter : postFilter).run(search, pod, cancellation, callback);
+    PostFilterRunner forPendingPod = isGroupMember.test(pod) ? postFilterOfMembers : postFilter;
+    (pod.resizeDeferred() ? resize.postFilter : forPendingPod).run(search, pod, cancellation, callback);
   }
 
   @Override

@@ -44,7 +44,7 @@ final class RunnerFixture {
     return new ProfileRunner(
         profile,
         ProfilePlugins.load(profile, name -> noHandle(), plugin -> {}),
-        new RunnerServices(nominator, room, waitingPods, thread, time, SchedulerMetrics.NONE));
+        new RunnerServices(nominator, room, waitingPods, thread, time, SchedulerMetrics.NONE, pod -> false));
   }
 
   List<NodeInfo> nodes() {
