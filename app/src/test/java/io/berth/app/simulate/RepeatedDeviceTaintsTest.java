@@ -51,12 +51,22 @@ final class RepeatedDeviceTaintsTest {
     assertThat(minutesOfEvictions(2, FOR_FIVE_MINUTES, steps)).containsExactly(15, 15);
   }
 
+  @Test
+  void anEvictionIsInTheTimelineAndTheReportWithItsTaint() throws IOException {
+    JsonNode report = simulate(1, "", taint(10, "n1", FAULT));
+
+    assertThat(report.path("timeline").valueStream().filter(event -> event.path("what").asString().equals("evictedByTaint")))
+        .singleElement().asString().contains("is evicted because device n1/g has the NoExecute taint ");
+    assertThat(report.at("/evictedByTaints/0/atSeconds").asInt()).isEqualTo(600);
+    assertThat(OutputSchema.compile(OutputSchema.published()).validate(report)).isEmpty();
+  }
+
   private static String taint(int minute, String node, String taint) {
     return "- {at: %sm, patch: resourceslice/%s, with: {spec: {devices: [{name: g, taints: [%s]}]}}}".formatted(minute, node, taint);
   }
 
   /** Each node has one device, and a service takes them all in minute 3. */
-  private List<Integer> minutesOfEvictions(int nodes, String toleration, String... steps) throws IOException {
+  private JsonNode simulate(int nodes, String toleration, String... steps) throws IOException {
     var cluster = new StringBuilder("""
         ---
         {apiVersion: resource.k8s.io/v1, kind: DeviceClass, metadata: {name: gpu}, spec: {}}
@@ -83,8 +93,12 @@ final class RepeatedDeviceTaintsTest {
     Ran ran = Ran.withStdin(cluster.toString(), "simulate", "-", "--script", script.toString(), "--until=1h", "--timeline", "-o", "json");
 
     assertThat(ran.status()).as(ran.err()).isZero();
+    return new ObjectMapper().readTree(ran.out());
+  }
+
+  private List<Integer> minutesOfEvictions(int nodes, String toleration, String... steps) throws IOException {
     List<Integer> minutes = new ArrayList<>();
-    for (JsonNode event : new ObjectMapper().readTree(ran.out()).path("timeline")) {
+    for (JsonNode event : simulate(nodes, toleration, steps).path("timeline")) {
       if (event.path("what").asString().equals("gone")) {
         minutes.add(event.path("seconds").asInt() / 60);
       }

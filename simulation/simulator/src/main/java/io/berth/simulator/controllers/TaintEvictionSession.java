@@ -96,7 +96,7 @@ final class TaintEvictionSession {
     }
     Instant since = taintedSince.computeIfAbsent(uid(pod), uid -> session.timers().now());
     Duration left = stays.minus(Duration.between(since, session.timers().now()));
-    return left.isNegative() || left.isZero() ? new Next.Answered(evict(pod)) : new Next.After(left);
+    return left.isNegative() || left.isZero() ? new Next.Answered(evict(pod, taints, stays)) : new Next.After(left);
   }
 
   /** How long the pod may stay; {@code null} for ever. */
@@ -131,13 +131,14 @@ final class TaintEvictionSession {
     return !anyKey && key.equals(taint.getKey()) && text(toleration.getValue()).equals(text(taint.getValue()));
   }
 
-  private CompletionStage<WriteOutcome<Pod>> evict(Pod pod) {
+  private CompletionStage<WriteOutcome<Pod>> evict(Pod pod, List<Taint> taints, Duration stays) {
+    Taint cause = taints.stream().filter(taint -> stays.equals(staysFor(pod, List.of(taint)))).findFirst().orElseThrow();
     ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, pod);
     PodCondition target = new PodCondition();
     target.setType("DisruptionTarget");
     target.setStatus("True");
     target.setReason("DeletionByTaintManager");
-    target.setMessage("Taint manager: deleting due to NoExecute taint");
+    target.setMessage("node " + PodRules.nodeName(pod) + " has the NoExecute taint " + cause.getKey());
     return session.cluster()
         .patchPodStatus(ref, new PodStatusPatch(List.of(target), null))
         .thenCompose(

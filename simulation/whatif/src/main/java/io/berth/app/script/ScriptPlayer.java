@@ -5,6 +5,7 @@ import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.PatchReader;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.app.resize.internal.Proposal;
 import io.berth.app.resize.internal.ResizeRequest;
 import io.berth.app.resize.internal.ResizeSimulation;
 import io.berth.app.script.Action.Target;
@@ -116,7 +117,7 @@ public final class ScriptPlayer {
     } else if (action instanceof Action.Sequence sequence) {
       sequence.parts().forEach(part -> act(part, origin));
     } else if (action instanceof Action.Delete delete) {
-      targets.find(delete.target(), origin).forEach(object -> delete(object, delete));
+      targets.findToDelete(delete.target(), origin).forEach(object -> delete(object, delete));
     } else if (action instanceof Action.Finish finish) {
       pods(finish.target(), origin).filter(pod -> !PodStates.isFinished(pod))
           .forEach(pod -> cluster.update(PodStates.exited(pod, finish.exitCode(), plane.now())));
@@ -150,7 +151,7 @@ public final class ScriptPlayer {
       if (resizes == null) {
         cluster.update(request.applyTo(pod));
       } else {
-        resizes.resize(pod, request, problems);
+        resizes.resize(new Proposal(pod, request.applyTo(pod)), request.toString(), problems);
       }
     } catch (IllegalArgumentException e) {
       error(origin, String.valueOf(e.getMessage()), "name one of the pod's containers in the field container");
@@ -164,7 +165,20 @@ public final class ScriptPlayer {
         return;
       }
       RunTimes.check(patched, origin, problems);
-      cluster.update(patched);
+      if (object instanceof Pod pod) {
+        patchPod(Proposal.ofPatch(pod, (Pod) patched));
+      } else {
+        plane.update(patched);
+      }
+    }
+  }
+
+  /** A patch that changes requests or limits is a resize, and is stored or refused as a whole. */
+  private void patchPod(Proposal proposal) {
+    if (resizes != null && proposal.isResize()) {
+      resizes.resize(proposal, proposal.changes(), problems);
+    } else {
+      cluster.update(proposal.proposed());
     }
   }
 

@@ -55,6 +55,13 @@ final class Targets {
     return List.of();
   }
 
+  /** As {@link #find}, but a script may still delete a slice that has gone with its node. */
+  List<? extends HasMetadata> findToDelete(Target target, Origin origin) {
+    boolean collected = ResourceKind.RESOURCE_SLICES.equals(target.watched())
+        && plane.nodes().collectedSlices().stream().anyMatch(Workloads.namesLike(target.name()));
+    return collected ? lookUp(target) : find(target, origin);
+  }
+
   private String namesakes(Target target) {
     return new Namesakes(cluster).remark(target.kind() == TargetKind.POD ? ResourceKind.PODS : kind(target), target.name());
   }

@@ -56,8 +56,8 @@ public final class ResizeSimulation {
   private Consumer<Note> notes = note -> {};
   private boolean queuesEnabled;
 
-  /** A resize, with the pod as it was stored afterwards. */
-  private record Attempt(Duration at, ResizeRequest request, Verdict verdict, Pod pod) {}
+  /** A resize, with its new amounts as text and the pod as it was stored afterwards. */
+  private record Attempt(Duration at, String amounts, Verdict verdict, Pod pod) {}
 
   /** A pod's queue, and the GPUs that it is charged for the pod. */
   public record Charge(String queue, BigDecimal gpus) {}
@@ -108,7 +108,8 @@ public final class ResizeSimulation {
     if (!PodStates.isBound(old)) {
       return resized;
     }
-    PodStatus status = resized.getStatus();
+    PodStatus status = Objects.requireNonNullElseGet(resized.getStatus(), PodStatus::new);
+    resized.setStatus(status);
     status.setContainerStatuses(withSizes(status.getContainerStatuses(), old.getSpec().getContainers()));
     status.setInitContainerStatuses(withSizes(status.getInitContainerStatuses(), old.getSpec().getInitContainers()));
     return resized;
@@ -128,12 +129,13 @@ public final class ResizeSimulation {
   }
 
   /**
-   * Resizes the pod unless that is refused.
+   * Stores the proposed pod unless its resize is refused.
    *
-   * @throws IllegalArgumentException if the request names no container of the pod
+   * @param amounts the new amounts, for the report
    */
-  public void resize(Pod old, ResizeRequest request, Problems problems) {
-    Pod proposed = withOldSizes(request.applyTo(old), old);
+  public void resize(Proposal proposal, String amounts, Problems problems) {
+    Pod old = proposal.old();
+    Pod proposed = withOldSizes(proposal.proposed(), old);
     Verdict verdict = Verdict.of(old, proposed, cluster, queues.accounting(), rule, policy());
     warnings(verdict).forEach(warning -> problems.warning("resize " + verdict.reason(), new Problem(null, "", "", warning, "")));
     notes.accept(verdict.note());
@@ -141,7 +143,7 @@ public final class ResizeSimulation {
     if (queuesEnabled) {
       queues.accounting().put(stored, rule); // the step's next pod is reviewed before the watch delivers this one
     }
-    attempts.add(new Attempt(Duration.between(start, time.now()), request, verdict, stored));
+    attempts.add(new Attempt(Duration.between(start, time.now()), amounts, verdict, stored));
   }
 
   private ResizePolicy policy() {
@@ -164,7 +166,7 @@ public final class ResizeSimulation {
       return "refused";
     }
     return Stream.ofNullable(cluster.get(attempt.pod))
-        .filter(pod -> pod.getSpec().getContainers().equals(attempt.pod.getSpec().getContainers()))
+        .filter(pod -> !new Proposal(attempt.pod, pod).isResize())
         .flatMap(pod -> pod.getStatus().getConditions().stream())
         .filter(condition -> "PodResizePending".equals(condition.getType()))
         .map(condition -> String.valueOf(condition.getReason()).toLowerCase(Locale.ROOT))
@@ -177,7 +179,7 @@ public final class ResizeSimulation {
     var table = new TextTable("AT", "POD", "TO", "RESULT");
     var refusals = new StringBuilder();
     for (Attempt attempt : attempts) {
-      table.row(TimeText.of(attempt.at), attempt.verdict.pod(), attempt.request.toString(), result(attempt));
+      table.row(TimeText.of(attempt.at), attempt.verdict.pod(), attempt.amounts, result(attempt));
       if (!attempt.verdict.allowed()) {
         refusals.append(TimeText.of(attempt.at)).append(": ").append(Printable.line(attempt.verdict.message())).append('\n');
       }

@@ -39,13 +39,16 @@ import java.util.stream.Stream;
 public final class ResizeValidation {
   private ResizeValidation() {}
 
-  /** Returns why the API server refuses the resize; empty if it does not. Both pods have the same containers. */
+  /** Returns why the API server refuses the resize; empty if it does not. */
   public static List<String> errors(Pod old, Pod proposed, InMemoryCluster cluster, EffectiveRequests rule) {
     if (old.getSpec().getOs() != null && "windows".equals(old.getSpec().getOs().getName())) {
       return List.of("windows pods cannot be resized");
     }
     if (old.getMetadata().getAnnotations().containsKey(AnnotationKeys.MIRROR_POD)) {
       return List.of("static pods cannot be resized");
+    }
+    if (!Proposal.names(old).equals(Proposal.names(proposed))) {
+      return List.of("the pod must keep its containers " + Proposal.names(old));
     }
     Node node = cluster.node(Objects.requireNonNullElse(old.getSpec().getNodeName(), ""));
     List<String> errors = new ArrayList<>();
@@ -118,7 +121,7 @@ public final class ResizeValidation {
     }
   }
 
-  private static ResourceRequirements podLevel(Pod pod) {
+  static ResourceRequirements podLevel(Pod pod) {
     return Objects.requireNonNullElseGet(pod.getSpec().getResources(), ResourceRequirements::new);
   }
 

@@ -15,12 +15,17 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -42,8 +47,10 @@ public final class Applier {
 
   /** A refusal by a ResourceQuota or LimitRange is an answer about the cluster, not a fault of the input. */
   private static final Pattern BY_POLICY = Pattern.compile("(exceeded|failed) quota| per (Container|Pod) is |of the LimitRange");
+  private static final String TIME_ADDED = "spec.taint.timeAdded";
 
   private final InMemoryCluster cluster;
+  private final Supplier<Instant> clock;
   private final Problems problems;
   private final Ownership ownership;
   private final KubeletAdmission kubelet;
@@ -54,7 +61,9 @@ public final class Applier {
   private final Map<String, Shortfall> refused = new LinkedHashMap<>();
   private boolean namespacesDumped;
 
-  Applier(InMemoryCluster cluster, Ownership ownership, KubeletAdmission kubelet, Collection<ResourceKind<?>> kinds, Problems problems) {
+  Applier(InMemoryCluster cluster, Supplier<Instant> clock, Ownership ownership, KubeletAdmission kubelet,
+      Collection<ResourceKind<?>> kinds, Problems problems) {
+    this.clock = clock;
     this.kubelet = kubelet;
     this.cluster = cluster;
     this.ownership = ownership;
@@ -207,7 +216,18 @@ public final class Applier {
     } else if (immutable != null) {
       problems.warning("immutable", problem(manifest, immutable, "is immutable on a cluster", "it is changed here all the same"));
     }
-    return write(manifest, merged, cluster::update);
+    return write(manifest, merged, this::replace);
+  }
+
+  /**
+   * Replaces a stored object. As on an API server, the taint of a DeviceTaintRule gets the present time if its effect changes and the
+   * update sets no other time, so that tolerations count from that change.
+   */
+  HasMetadata replace(HasMetadata object) {
+    HasMetadata live = cluster.get(object);
+    Predicate<String> changes = path -> !Objects.equals(Fields.get(live, path), Fields.get(object, path));
+    boolean renewed = object instanceof DeviceTaintRule && changes.test("spec.taint.effect") && !changes.test(TIME_ADDED);
+    return cluster.update(renewed ? Fields.with(object, TIME_ADDED, clock.get().truncatedTo(ChronoUnit.SECONDS).toString()) : object);
   }
 
   private @Nullable HasMetadata write(Manifest manifest, HasMetadata object, UnaryOperator<HasMetadata> request) {

@@ -95,7 +95,7 @@ public final class ControlPlane {
     creator = new PodCreator(cluster, informers, injected, new OperatorPods(cluster, operators), admission, refusedPods);
     client = new ControllerClient(informers, creator);
     nodes = new NodeOperations(cluster, kubelets, client, loop);
-    applier = new Applier(cluster, ownership, admission, kinds, problems);
+    applier = new Applier(cluster, time::now, ownership, admission, kinds, problems);
   }
 
   /**
@@ -222,6 +222,11 @@ public final class ControlPlane {
       joining.forEach(node -> nodes.cordon(node, false));
     }
     return results;
+  }
+
+  /** Replaces an existing object, as a patch does. */
+  public void update(HasMetadata object) {
+    applier.replace(object);
   }
 
   /** Sets the replicas of an existing Deployment, ReplicaSet, StatefulSet or ReplicationController. */

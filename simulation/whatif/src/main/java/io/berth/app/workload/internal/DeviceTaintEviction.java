@@ -82,8 +82,8 @@ final class DeviceTaintEviction {
     }
   }
 
-  /** The time from which a device may no longer be used. */
-  private record Eviction(String device, Instant due) {}
+  /** The time from which a device may no longer be used, because of the taint with this key. */
+  private record Eviction(String device, String taint, Instant due) {}
 
   DeviceTaintEviction(InMemoryCluster cluster, SharedInformers informers, ControllerLoop loop, Problems problems) {
     this.cluster = cluster;
@@ -178,7 +178,8 @@ final class DeviceTaintEviction {
     }
     long seconds = tolerations.stream().mapToLong(DeviceToleration::getTolerationSeconds).min().orElse(0);
     return seconds > Integer.MAX_VALUE ? Optional.empty()
-        : Optional.of(new Eviction(device.getPool() + "/" + device.getDevice(), addedAt(key).plusSeconds(Math.max(0, seconds))));
+        : Optional.of(
+            new Eviction(device.getPool() + "/" + device.getDevice(), read.key(), addedAt(key).plusSeconds(Math.max(0, seconds))));
   }
 
   /** A taint without a usable time counts from when it appeared. */
@@ -201,12 +202,13 @@ final class DeviceTaintEviction {
 
   private void evict(Pod pod, Eviction eviction, Set<List<Object>> earlier) {
     String workload = Workloads.subject(Workloads.root(pod, cluster));
-    List<Object> key = List.of(workload, eviction);
+    List<Object> key = List.of(workload, eviction.device, eviction.due);
     if (!earlier.contains(key)) {
       done.add(key);
       ObjectRef<Pod> ref = ObjectRef.of(ResourceKind.PODS, pod);
       PodCondition target = new PodConditionBuilder().withType("DisruptionTarget").withStatus("True")
-          .withReason("DeletionByDeviceTaintManager").withMessage("device " + eviction.device + " has a NoExecute taint").build();
+          .withReason("DeletionByDeviceTaintManager")
+          .withMessage("device " + eviction.device + " has the NoExecute taint " + eviction.taint).build();
       cluster.patchPodStatus(ref, new PodStatusPatch(List.of(target), null)).thenCompose(patched -> cluster.delete(ref));
     } else if (looping.add(workload)) {
       problems.guess("evictions of " + workload, new Problem(null, workload, "",

@@ -17,11 +17,14 @@ import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.controllers.NodeDrain;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,6 +48,7 @@ public final class NodeOperations {
   private final List<Drain> ended = new ArrayList<>();
   private final List<Pod> barePods = new ArrayList<>();
   private final List<Pod> runOncePods = new ArrayList<>();
+  private final Set<String> collectedSlices = new HashSet<>();
 
   NodeOperations(InMemoryCluster cluster, Kubelets kubelets, Cluster client, ControllerLoop loop) {
     this.cluster = cluster;
@@ -161,11 +165,30 @@ public final class NodeOperations {
     setReady(name, "True");
   }
 
-  /** Deletes the node and its pods at once. */
+  /** Deletes the node, its ResourceSlices and its pods at once. */
   public void delete(String name) {
     endDrain(name);
     cluster.remove(node(name));
+    for (ResourceSlice slice : cluster.list(ResourceKind.RESOURCE_SLICES)) {
+      if (isOwnedBy(name, slice)) {
+        collectedSlices.add(slice.getMetadata().getName());
+        cluster.remove(slice);
+      }
+    }
     kubelets.podsOn(name).forEach(pod -> cluster.remove(markedAsOrphan(pod)));
+  }
+
+  /** A driver makes the node the owner of its slices. Written slices leave that out, so one without owners belongs to its node. */
+  private static boolean isOwnedBy(String node, ResourceSlice slice) {
+    List<OwnerReference> owners = slice.getMetadata().getOwnerReferences();
+    return owners.isEmpty()
+        ? node.equals(slice.getSpec().getNodeName())
+        : owners.stream().allMatch(owner -> "Node".equals(owner.getKind()) && node.equals(owner.getName()));
+  }
+
+  /** Returns the names of the ResourceSlices that were deleted with their nodes. */
+  public Set<String> collectedSlices() {
+    return Collections.unmodifiableSet(collectedSlices);
   }
 
   /** Fails a Job's pod as upstream's pod garbage collector does, since a {@code podFailurePolicy} may ask for that condition. */

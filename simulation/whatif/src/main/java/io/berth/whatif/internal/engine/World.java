@@ -87,6 +87,7 @@ public final class World implements AutoCloseable {
   private final LoopGuard loopGuard;
   private final Controllers controllers;
   private final Preemptions preemptions;
+  private final TaintEvictions taintEvictions;
   private final HeldDevices heldDevices;
   private final SimulatedRoom room;
   private final SimulatedPlans plans;
@@ -118,6 +119,7 @@ public final class World implements AutoCloseable {
     loopGuard = new LoopGuard(loops, assembly);
     controllers = assembly.join(new Controllers(assembly, loops, evictionLoops));
     preemptions = assembly.join(new Preemptions(time));
+    taintEvictions = assembly.join(new TaintEvictions(time));
     heldDevices = assembly.join(new HeldDevices());
     room = assembly.join(new SimulatedRoom(time, evictionLoops));
     assembly.join(new SimulatedVolumes(cluster));
@@ -374,6 +376,7 @@ public final class World implements AutoCloseable {
   public ControlPlane load(SimulationInput input, Problems problems) {
     ControlPlane plane = controllers.load(input, kinds(), problems);
     jobs.follow(plane);
+    taintEvictions.watch(plane.events());
     return plane;
   }
 
