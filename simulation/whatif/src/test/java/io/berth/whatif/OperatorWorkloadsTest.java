@@ -102,6 +102,16 @@ class OperatorWorkloadsTest {
   }
 
   @Test
+  void aRuntimeWithoutReplicatedJobsIsAGuess() {
+    String version = "trainer.kubeflow.org/v1alpha1";
+    String runtime = object(version, "TrainingRuntime", "torch", "", "mlPolicy: {numNodes: 2}, template: {spec: {}}");
+    String job = object(version, "TrainJob", "train", "", "runtimeRef: {kind: TrainingRuntime, name: torch}");
+
+    assertThat(cluster(1, "gpu-cluster", runtime, job).run().warnings())
+        .anySatisfy(warning -> assertThat(warning).asString().contains("TrainJob default/train", "its runtime has no replicatedJobs"));
+  }
+
+  @Test
   void volumeClaimPoliciesAreAGuess() {
     String disk = "volumeClaimPolicies: [{templates: [{metadata: {name: data}}]}],";
 

@@ -116,6 +116,19 @@ class RunTimesTest {
         .anySatisfy(warning -> assertThat(warning).asString().contains(key, "write berth.io/simulated-run-time"));
   }
 
+  @Test
+  void aMisspeltStopTimeGetsAWarningBesideARunTime() {
+    assertThat(cluster(job("a", 1, 1, "1m").replace("'1m'", "'1m', berth.io/stop-time: 5s")).run().warnings())
+        .anySatisfy(warning -> assertThat(warning).asString().contains("[berth.io/stop-time]", "write berth.io/simulated-stop-time"));
+  }
+
+  @Test
+  void aKeyAmongTheLabelsGetsAWarning() {
+    assertThat(cluster(job("a", 1, 1, "").replace("queue: ml", "queue: ml, berth.io/simulated-stop-time: 5s")).run().warnings())
+        .anySatisfy(warning -> assertThat(warning).asString()
+            .contains("spec.template.metadata.labels[berth.io/simulated-stop-time]", "move it to spec.template.metadata.annotations"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"19", "0s", "-1m", "soon", "2030-01-01T00:00:00Z"})
   void anInvalidRunTimeIsRefusedWithItsPlace(String value) {

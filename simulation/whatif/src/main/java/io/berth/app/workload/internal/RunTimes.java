@@ -21,7 +21,8 @@ public final class RunTimes {
   public static final String ANNOTATION = "berth.io/simulated-run-time";
 
   private static final String TEMPLATE = "spec.template.metadata.annotations";
-  private static final Pattern SIMILAR = Pattern.compile("(?i)berth\\.io/(sim.*|.*run.?time)");
+  private static final List<String> WRONG_PLACES = List.of("metadata.annotations", "metadata.labels", "spec.template.metadata.labels");
+  private static final Pattern SIMILAR = Pattern.compile("(?i)berth\\.io/(sim.*|.*(run.?time|stop.?time|exit.?code))");
   private static final Duration SHORTEST = Duration.ofSeconds(1);
   private static final List<Setting> SETTINGS = List.of(
       new Setting(StopExitCodes.ANNOTATION, "exit code", text -> StopExitCodes.parse(text).isPresent(), "write a number from 0 to 255"),
@@ -58,8 +59,8 @@ public final class RunTimes {
   }
 
   /**
-   * Reports an invalid value or a misspelt key on a pod or a workload's template, and an annotation on the workload itself. The {@linkplain
-   * StopExitCodes exit code} and the {@linkplain StopTimes stop time} are checked too.
+   * Reports an invalid value or a misspelt key on a pod or a workload's template, and the key among labels or on the workload itself.
+   * The {@linkplain StopExitCodes exit code} and the {@linkplain StopTimes stop time} are checked too.
    */
   public static void check(HasMetadata object, @Nullable Origin origin, Problems problems) {
     boolean workload = Workloads.isWorkload(object);
@@ -73,17 +74,16 @@ public final class RunTimes {
       if (value != null && !setting.isValid.test(value.toString())) {
         problems.error(new Problem(origin, Workloads.subject(object), path + "[" + setting.key + "]",
             "invalid " + setting.name + " \"" + value + "\"", setting.advice));
-      } else if (value == null && object.getMetadata().getAnnotations().containsKey(setting.key)) {
-        problems.guess("misplaced " + setting.name, new Problem(origin, Workloads.subject(object),
-            "metadata.annotations[" + setting.key + "]", "has no effect here", "move it to " + TEMPLATE));
+      } else if (value == null) {
+        WRONG_PLACES.stream().filter(place -> Fields.get(object, place) instanceof Map<?, ?> map && map.containsKey(setting.key))
+            .forEach(place -> problems.guess("misplaced " + setting.name, new Problem(origin, Workloads.subject(object),
+                place + "[" + setting.key + "]", "has no effect here", "move it to " + path)));
       }
     }
-    if (annotations.get(ANNOTATION) == null && !object.getMetadata().getAnnotations().containsKey(ANNOTATION)) {
-      annotations.keySet().stream().map(String::valueOf).filter(SIMILAR.asMatchPredicate())
-          .filter(key -> SETTINGS.stream().noneMatch(setting -> setting.key.equals(key)))
-          .forEach(key -> problems.guess("misspelt run time", new Problem(origin, Workloads.subject(object), path + "[" + key + "]",
-              "is unknown and has no effect", "write " + meantBy(key))));
-    }
+    annotations.keySet().stream().map(String::valueOf).filter(SIMILAR.asMatchPredicate())
+        .filter(key -> SETTINGS.stream().noneMatch(setting -> setting.key.equals(key)))
+        .forEach(key -> problems.guess("misspelt run time", new Problem(origin, Workloads.subject(object), path + "[" + key + "]",
+            "is unknown and has no effect", "write " + meantBy(key))));
   }
 
   private static String meantBy(String misspelt) {

@@ -217,6 +217,8 @@ rules:
           has(vars.set.volumeClaimPolicies) ? 'volumeClaimPolicies is not simulated, so its pods lack those volumes' : '',
           vars.jobs.exists(job, job.?dependsOn.orValue([]).exists(d, d.status == 'Complete'))
             ? 'Jobs that must complete before others start are not simulated' : '',
+          size(ref) > 0 && !has(vars.set.replicatedJobs)
+            ? 'its runtime has no replicatedJobs, so its pods have only what the object itself says' : '',
           has(vars.set.scheduling) ? 'spec.scheduling is not simulated' : '',
           size(leaders) > 0 && !has(item.jobs) ? 'the exclusive topology of its runtime is not simulated' : ''
         ].filter(gap, gap != ''),
