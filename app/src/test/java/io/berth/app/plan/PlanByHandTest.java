@@ -319,6 +319,29 @@ class PlanByHandTest {
   }
 
   @Test
+  void theLastNodeInUseIsNotToldThatOtherNodesLackRoom() throws IOException {
+    nodes(4, 2);
+    pod("a", 3, "n1");
+    pod("b", 1, "n2");
+
+    assertThat(plan("--fewest-nodes").at("/keptNodes/n1").valueStream().map(JsonNode::asString))
+        .containsExactly("it receives pods in this plan", "no other node that stays in use may run its pods");
+  }
+
+  @Test
+  void theFreedCapacityHasTheGpusOfDraDrivers() throws IOException {
+    nodes(4, 2);
+    pod("a", 1, "n2");
+    yaml.append("""
+        ---
+        {apiVersion: resource.k8s.io/v1, kind: ResourceSlice, metadata: {name: n2}, spec: {driver: gpu.example.com, nodeName: n2,
+          pool: {name: n2, generation: 1, resourceSliceCount: 1}, devices: [{name: gpu-0}, {name: gpu-1}]}}
+        """);
+
+    assertThat(run(0, "plan", file(), "--empty", "n2")).contains("Capacity freed: cpu 2, GPUs 2\n");
+  }
+
+  @Test
   void systemPodsMoveWhereTheAutoscalerWouldMoveThem() throws IOException {
     assertThat(planOf(CASES + "plan-system-pods.yaml", "--empty", "n1").get("emptiedNodes")).hasSize(1);
     nodes(1, 1, 1, 1, 9);

@@ -138,6 +138,9 @@ public final class Obstacles {
     pods.forEach(pod -> allowed.or(constraints.allowedNodes(pod)));
     Set<String> open = Set.copyOf(others);
     List<SnapshotNode> hosts = allowed.stream().mapToObj(snapshot.nodes()::get).filter(node -> open.contains(node.name())).toList();
+    if (hosts.isEmpty()) {
+      return List.of("no other node that stays in use may run its pods");
+    }
     Resources needed = pods.stream().map(SnapshotPod::requests).reduce(Resources.EMPTY, Resources::plus);
     List<String> sentences = new ArrayList<>();
     for (ResourceName name : needed.names()) {
@@ -146,7 +149,8 @@ public final class Obstacles {
           .reduce(BigInteger.ZERO, BigInteger::add);
       if (needed.getExact(name).compareTo(free) > 0) {
         BigInteger percent = free.multiply(BigInteger.valueOf(100)).divide(needed.getExact(name));
-        sentences.add("the other nodes lack " + name + ": " + percent + " % of what its pods request is free where they may run");
+        String lacking = name.equals(ResourceName.PODS) ? "pod slots" : name.toString();
+        sentences.add("the other nodes lack " + lacking + ": " + percent + " % of what its pods request is free where they may run");
       }
     }
     return sentences;

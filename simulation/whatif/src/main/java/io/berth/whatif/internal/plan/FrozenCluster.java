@@ -201,6 +201,11 @@ public final class FrozenCluster implements AutoCloseable {
     return input;
   }
 
+  /** Returns the number of GPUs that DRA drivers offer, by node. */
+  Map<String, Integer> draGpus() {
+    return Devices.gpusByNode(world.cluster().list(ResourceKind.RESOURCE_SLICES));
+  }
+
   List<String> premises() {
     return renderer.premises();
   }

@@ -3,6 +3,7 @@ package io.berth.whatif.internal.plan;
 import static io.berth.framework.internal.Plurals.count;
 
 import io.berth.app.timeline.AmountText;
+import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.plan.Goal;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the new node of each pod: the one that it got in the simulation if the plan comes true by hand, and else the planned one
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
  * @param given the pods of the input; all others were made up by simulated controllers
+ * @param draGpus the number of GPUs that DRA drivers offer, by node
  * @param lacksPods whether the input has workloads, but no running pod of any
  * @param premises the sentences that put the whole answer in doubt, or state what it counts on
  */
@@ -53,6 +55,7 @@ public record PlanReport(
     List<PlanCost> costs,
     Map<String, Object> drain,
     List<Pod> given,
+    Map<String, Integer> draGpus,
     boolean lacksPods,
     List<String> premises) {
   static final String LACKS_PODS = "No workload of the input has a running pod, so all replicas count as pending and none can move. "
@@ -165,11 +168,11 @@ public record PlanReport(
     if (!emptied().isEmpty()) {
       notes.add("Empty afterwards: " + emptied().stream().map(SnapshotNode::name).collect(Collectors.joining(", ")));
       emptied().stream().filter(node -> !node.isRemovable()).forEach(node -> notes.add("Do not remove " + node + ": it " + node.keptBy()));
-      addTotal("Capacity freed: ", emptied().stream().map(SnapshotNode::allocatable), notes);
+      addTotal("Capacity freed: ", freedCapacity(), notes);
       Optional.ofNullable(savings).map(measure -> measure.describe(goal.saving(snapshot, plan()))).ifPresent(notes::add);
     }
-    addTotal("Requests placed: ", plan().placements().stream().map(step -> step.pod().requests()), notes);
-    addTotal("Requests evicted: ", plan().evictions().stream().map(step -> step.pod().holds()), notes);
+    addTotal("Requests placed: ", total(plan().placements().stream().map(step -> step.pod().requests())), notes);
+    addTotal("Requests evicted: ", total(plan().evictions().stream().map(step -> step.pod().holds())), notes);
     if (goal.equals(Goal.PLACE_PENDING) ? !pending.isEmpty() : !kept.isEmpty()) {
       addLimits(notes);
     }
@@ -281,12 +284,23 @@ public record PlanReport(
     return name.equals(ResourceName.PODS) || name.name().startsWith("attachable-volumes-csi-");
   }
 
-  private static void addTotal(String label, Stream<Resources> amounts, List<String> notes) {
+  /** Returns the resources of the emptied nodes, and their GPUs of DRA drivers unless an extended resource shows those already. */
+  private List<String> freedCapacity() {
+    int gpus = emptied().stream().filter(node -> node.allocatable().names().stream().noneMatch(GpuNames.USUAL::isResource))
+        .mapToInt(node -> draGpus.getOrDefault(node.name(), 0)).sum();
+    List<String> resources = total(emptied().stream().map(SnapshotNode::allocatable));
+    return gpus == 0 ? resources : Stream.concat(resources.stream(), Stream.of("GPUs " + gpus)).toList();
+  }
+
+  private static List<String> total(Stream<Resources> amounts) {
     Resources total = amounts.reduce(Resources.EMPTY, Resources::plus);
-    List<String> parts = total.names().stream()
+    return total.names().stream()
         .filter(name -> !isSlot(name))
         .map(name -> name + " " + AmountText.forPeople(name, total.getExact(name)))
         .toList();
+  }
+
+  private static void addTotal(String label, List<String> parts, List<String> notes) {
     if (!parts.isEmpty()) {
       notes.add(label + String.join(", ", parts));
     }

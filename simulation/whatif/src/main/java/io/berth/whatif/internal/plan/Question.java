@@ -241,7 +241,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     List<PlanCost> costs = Stream.concat(PlanCosts.of(snapshot, nodes, emptied).stream(), played.lostAlternatives().stream()).toList();
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        costs, drain, cluster.givenPods(), cluster.lacksPods(),
+        costs, drain, cluster.givenPods(), cluster.draGpus(), cluster.lacksPods(),
         Stream.concat(cluster.premises().stream(), attempt.notes.stream()).toList());
   }
 

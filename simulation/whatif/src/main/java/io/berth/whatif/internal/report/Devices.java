@@ -139,10 +139,20 @@ public record Devices(List<Use> devices, List<Claim> claims, Map<String, Gpus> g
     return new Devices(List.copyOf(collected.uses.values()), collected.claims, gpus(slices, claims));
   }
 
-  private static Map<String, Gpus> gpus(List<ResourceSlice> slices, List<ResourceClaim> claims) {
-    Map<String, GpuPool> pools = slices.stream().map(ResourceSlice::getSpec).filter(slice -> GpuNames.USUAL.isDriver(slice.getDriver()))
+  /** Returns the number of physical GPUs that the slices offer, by node. */
+  public static Map<String, Integer> gpusByNode(List<ResourceSlice> slices) {
+    return gpuPools(slices).values().stream().flatMap(pool -> pool.gpusByNode().entrySet().stream())
+        .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Integer::sum));
+  }
+
+  private static Map<String, GpuPool> gpuPools(List<ResourceSlice> slices) {
+    return slices.stream().map(ResourceSlice::getSpec).filter(slice -> GpuNames.USUAL.isDriver(slice.getDriver()))
         .collect(Collectors.groupingBy(slice -> GpuPool.key(slice.getDriver(), slice.getPool().getName()),
             Collectors.collectingAndThen(Collectors.toList(), GpuPool::new)));
+  }
+
+  private static Map<String, Gpus> gpus(List<ResourceSlice> slices, List<ResourceClaim> claims) {
+    Map<String, GpuPool> pools = gpuPools(slices);
     Map<String, Gpus> byDriver = new HashMap<>();
     pools.values()
         .forEach(pool -> pool.gpusByNode().values().forEach(count -> byDriver.merge(pool.driver(), new Gpus(count, Ratio.ZERO), Gpus::plus)));
