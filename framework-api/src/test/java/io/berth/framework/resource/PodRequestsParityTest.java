@@ -14,6 +14,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,20 @@ class PodRequestsParityTest {
     PodResourcesOptions dra = SPEC.withUseDraNodeAllocatableResourceClaimStatus(true);
 
     assertThat(requested(pod, dra)).isEqualTo("cpu=1500m memory=12Mi");
+    assertThat(requested(pod, SPEC)).isEqualTo("cpu=1");
+  }
+
+  @Test
+  void theTotalsThatKubernetes138WritesForClaimsCount() {
+    Pod pod = pod(container("a", "cpu=1")).withNewStatus().endStatus().build();
+    Map<String, Object> taken = Map.of("cpu", "4", "hugepages-2Mi", "8Mi", "ephemeral-storage", "1Gi");
+    pod.getStatus().setAdditionalProperty("extraNodeAllocatableResources", List.of(
+        Map.of("containerName", "a", "requests", Map.of("cpu", "100m")),
+        Map.of("containerName", "", "requests", taken, "limits", taken)));
+    PodResourcesOptions dra = SPEC.withUseDraNodeAllocatableResourceClaimStatus(true);
+
+    assertThat(requested(pod, dra)).isEqualTo("cpu=5 ephemeral-storage=1Gi hugepages-2Mi=8Mi");
+    assertThat(PodRequests.podLimits(pod, dra)).containsOnlyKeys("hugepages-2Mi");
     assertThat(requested(pod, SPEC)).isEqualTo("cpu=1");
   }
 
