@@ -340,16 +340,28 @@ class LostNodesScenarioTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      karpenter.sh/disrupted                | node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
-      aws-node-termination-handler/spot-itn | node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
-      readiness.k8s.io/gpu-driver           | node n0 is still starting. That usually takes a few minutes. No action is needed.
-      example.com/reserved                  | it does not fit elsewhere. It waits as long as the taint stays. You can add a toleration, or other nodes.
+      karpenter.sh/disrupted                | ; node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
+      aws-node-termination-handler/spot-itn | ; node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
+      readiness.k8s.io/gpu-driver           | ; node n0 is still starting. That usually takes a few minutes. No action is needed.
+      example.com/reserved                  | . It waits as long as the taint stays. You can add a toleration, or other nodes.
       """)
   void aTolerationIsAdvisedOnlyForATaintThatStays(String taint, String advice) throws IOException {
     GpuOutcome outcome = GpuOutcome.of(nodes(false, 1).taint("0s", "n0", taint).at("1m", job("train", "students", 8)), "2m", folder);
 
     assertThat(outcome.message("train"))
-        .startsWith("The job would fit with node n0, but does not tolerate the taint " + taint + "; " + advice);
+        .startsWith("The job would fit with node n0, but does not tolerate the taint " + taint + advice);
+  }
+
+  @Test
+  void aJobIsToldOfTheNodeThatOneTolerationOpens() throws IOException {
+    GpuStory story = new GpuStory()
+        .node(8, "", "unschedulable: true, taints: [{key: gpu, effect: NoSchedule}]")
+        .node(8, "", "taints: [{key: dedicated, effect: NoSchedule}, {key: gpu, effect: NoSchedule}]")
+        .node(8, "", "taints: [{key: gpu, effect: NoSchedule}]")
+        .queue("a", 8).at("1m", job("train", "a", 8));
+
+    assertThat(GpuOutcome.of(story, "2m", folder).message("train"))
+        .startsWith("The job would fit with node n2, but does not tolerate the taint gpu. It waits");
   }
 
   @Test

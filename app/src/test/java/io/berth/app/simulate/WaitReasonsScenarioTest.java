@@ -229,7 +229,14 @@ class WaitReasonsScenarioTest {
   void plainWordsComeBeforeTheReasonOfAQueue(String priority, int gpus, String words) throws IOException {
     GpuStory story = nodes(1).queue("a", 2, 4, "").at("0s", job("x", "a", 2).priority("inference")).at("1m", me(gpus).priority(priority));
 
-    assertThat(message(report(story.until("2m")))).startsWith(words).contains("is held back by QueueCapacity: ").containsOnlyOnce("raise");
+    assertThat(message(report(story.until("2m")))).startsWith(words).contains("is held back by QueueCapacity: ").containsOnlyOnce("raise")
+        .doesNotContain("has set");
+  }
+
+  @Test
+  void aJobWithATurnIsStillToldOfTheRuleAgainstAPlan() throws IOException {
+    assertThat(message(report(unmovable().until("30m"))))
+        .contains("It is the job's turn", "The cause is a pod in the way that belongs to a Job (the setting movable).");
   }
 
   @ParameterizedTest

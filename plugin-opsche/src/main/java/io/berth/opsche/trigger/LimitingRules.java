@@ -141,7 +141,7 @@ final class LimitingRules {
     List<String> details = pinned.stream().limit(PlanRefusals.LISTED_PODS)
         .map(pod -> pod.info().key() + " on " + pod.node() + " " + requireNonNull(pod.pin()).description()).toList();
     return Optional.of(WaitMessage.PODS_PINNED.refusal(PlanRefusals.SEARCHED, pinned.size(), example, advice)
-        .withClause(PlanRefusals.NO_PLAN.clause()).withDetails(details));
+        .withClause(clauseNaming("a pod in the way that " + example + (isLiftable ? " (the setting movable)" : ""))).withDetails(details));
   }
 
   /** Returns the pinned pods that hold a resource which the node lacks for one more member than fit there now. */
@@ -175,12 +175,15 @@ final class LimitingRules {
         "ask an administrator to raise " + limit.argument(), "the limit " + limit.argument(), moves, pod -> "would have to move");
   }
 
-  /** The clause names the rule too, since another cause may open the message. */
   private static Refusal refusal(String subject, String cause, String advice, String rule, List<SnapshotPod> pods,
       Function<SnapshotPod, String> detail) {
     List<String> details =
         pods.stream().limit(PlanRefusals.LISTED_PODS).map(pod -> pod + " on " + pod.node() + " " + detail.apply(pod)).toList();
-    return WaitMessage.MOVES_LIMITED.refusal(subject, cause, advice)
-        .withClause(PlanRefusals.NO_PLAN.clause() + " The cause is " + rule + ".").withDetails(details);
+    return WaitMessage.MOVES_LIMITED.refusal(subject, cause, advice).withClause(clauseNaming(rule)).withDetails(details);
+  }
+
+  /** The clause names the rule too, since another cause may open the message. */
+  private static String clauseNaming(String rule) {
+    return PlanRefusals.NO_PLAN.clause() + " The cause is " + rule + ".";
   }
 }

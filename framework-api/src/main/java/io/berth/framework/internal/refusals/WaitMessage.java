@@ -77,7 +77,7 @@ public enum WaitMessage {
       "It waits until the cordon is lifted.",
       "You can ask an administrator when that is, or add nodes."),
   NODES_TAINTED(RefusalKind.NO_SUITABLE_NODE,
-      "The job would fit with %s; it does not fit elsewhere.",
+      "The job would fit with %s.",
       "It waits as long as the taint stays.",
       "You can add a toleration, or other nodes."),
   NODES_STARTING(RefusalKind.NO_SUITABLE_NODE,
@@ -121,7 +121,7 @@ public enum WaitMessage {
 
   // Its queue is at its limit or above its share.
   AT_LIMIT(RefusalKind.QUEUE_LIMIT,
-      "Queue %s has too little left of its limit, which an administrator has set in the Queue and which applies even if nodes are free.",
+      "Queue %s has too little left of its limit, which applies even if nodes are free.",
       "The job cannot start before other pods of that queue end, or give up what is reserved for them.",
       Common.IN_REASON),
   AT_QUOTA(RefusalKind.QUEUE_LIMIT,
@@ -129,7 +129,7 @@ public enum WaitMessage {
       "It cannot start before other such pods of that queue end, or give up what is reserved for them.",
       Common.HOW_TO_BORROW),
   LARGER_THAN_LIMIT(RefusalKind.QUEUE_LIMIT,
-      "The job alone requests more than the limit of queue %s, which an administrator has set in the Queue.",
+      "The job alone requests more than the limit of queue %s.",
       Common.NEVER,
       Common.IN_REASON),
   LARGER_THAN_QUOTA(RefusalKind.QUEUE_LIMIT,

@@ -10,6 +10,7 @@ import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.framework.selector.NodeTaint;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.TolerationBuilder;
 import java.util.ArrayList;
@@ -61,7 +62,10 @@ final class EmptyTrial {
     return new Verdict.Hopeless(members, topology, places.count, closed, rejections);
   }
 
-  /** Counts again with all taints tolerated. Open nodes go first, cordoned ones next and leaving ones last, to name the least change. */
+  /**
+   * Counts again with all taints tolerated. To name the least change, open nodes go first and leaving ones last. Of the others, those that
+   * need the fewest tolerations go first, and among them those that are not cordoned.
+   */
   private List<NodeInfo> closedNodesThatHelp(List<PodInfo> members, List<String> topology) {
     Set<String> closed = rejections.entrySet().stream().filter(rejection -> kinds.kindOf(rejection.getKey()) == RejectionKind.CLOSED_NODE)
         .flatMap(rejection -> rejection.getValue().stream()).map(NodeInfo::name).collect(Collectors.toSet());
@@ -70,9 +74,15 @@ final class EmptyTrial {
     }
     rejections.clear();
     Comparator<NodeInfo> order = Comparator.comparing((NodeInfo node) -> closed.contains(node.name()))
-        .thenComparing(node -> NodeStates.isLeaving(node.node())).thenComparing(node -> !node.unschedulable());
+        .thenComparing(node -> NodeStates.isLeaving(node.node()))
+        .thenComparingLong(node -> missingTolerations(members.get(0), node)).thenComparing(NodeInfo::unschedulable);
     Places places = inBestDomain(members.stream().map(this::toleratingAll).toList(), topology, nodes.stream().sorted(order).toList());
     return places.count < members.size() ? List.of() : places.nodes.stream().filter(node -> closed.contains(node.name())).toList();
+  }
+
+  private static long missingTolerations(PodInfo pod, NodeInfo node) {
+    return node.taints().stream().filter(taint -> !taint.key().equals(NodeTaint.UNSCHEDULABLE.key()))
+        .filter(taint -> pod.tolerations().firstUntolerated(List.of(taint), NodeTaint::preventsScheduling) != null).count();
   }
 
   private PodInfo toleratingAll(PodInfo pod) {
