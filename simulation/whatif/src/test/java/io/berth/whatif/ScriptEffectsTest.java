@@ -139,6 +139,14 @@ class ScriptEffectsTest {
   }
 
   @Test
+  void aScriptIsToldOfTheSlicesThatHaveGoneWithTheirNode() throws IOException {
+    SimulationResult result = play(cluster(GPU_CLASS, slice("old", "")), "{at: 1m, delete: node/n1}", "{at: 2m, create: " + NODE + "}",
+        "{at: 3m, patch: resourceslice/old, with: {spec: {devices: []}}}");
+
+    assertThat(result.warnings().toString()).contains("node n1 has no devices", "deleted with its node, so the step is skipped");
+  }
+
+  @Test
   void aScriptMayStillDeleteTheSliceOfADeletedNode() throws IOException {
     WhatIf cluster = cluster(GPU_CLASS, slice("old", ""));
 

@@ -114,6 +114,7 @@ public final class ScriptPlayer {
     if (action instanceof Action.Put put) {
       List<Manifest> manifests = detached != null ? put.manifests().stream().map(Workloads::unordered).toList() : put.manifests();
       plane.apply(manifests, put.replace() ? Applier.Mode.FORCE : Applier.Mode.CREATE);
+      warnOfNodesWithoutTheirSlices(manifests, origin);
     } else if (action instanceof Action.Sequence sequence) {
       sequence.parts().forEach(part -> act(part, origin));
     } else if (action instanceof Action.Delete delete) {
@@ -129,6 +130,17 @@ public final class ScriptPlayer {
       targets.find(scale.target(), origin).forEach(workload -> plane.scale(workload, scale.replicas()));
     } else if (action instanceof Action.Resize resize) {
       pods(resize.target(), origin).forEach(pod -> resize(pod, resize.request(), origin));
+    }
+  }
+
+  private void warnOfNodesWithoutTheirSlices(List<Manifest> manifests, Origin origin) {
+    List<String> returning = manifests.stream().map(Manifest::object).filter(Node.class::isInstance)
+        .map(node -> node.getMetadata().getName()).filter(plane.nodes().collectedSlices()::containsValue).toList();
+    for (String node : returning) {
+      if (cluster.list(ResourceKind.RESOURCE_SLICES).stream().noneMatch(slice -> node.equals(slice.getSpec().getNodeName()))) {
+        problems.warning("node without slices", new Problem(origin, "", "",
+            "node " + node + " has no devices, since its ResourceSlices were deleted with it", "create them again too"));
+      }
     }
   }
 

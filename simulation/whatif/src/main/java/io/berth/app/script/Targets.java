@@ -41,7 +41,9 @@ final class Targets {
     }
     String what = "there is no " + target + " at that time";
     Pod sibling = target.kind() == TargetKind.POD ? survivingSibling(target) : null;
-    if (sibling != null) {
+    if (hasGoneWithItsNode(target)) {
+      problems.warning("collected slice", new Problem(origin, "", "", what, "it was deleted with its node, so the step is skipped"));
+    } else if (sibling != null) {
       String advice = "its controller deleted it, so the step applies to " + sibling.getMetadata().getName() + " of the same workload";
       problems.warning("sibling", new Problem(origin, "", "", what, advice));
       return List.of(sibling);
@@ -55,11 +57,14 @@ final class Targets {
     return List.of();
   }
 
-  /** As {@link #find}, but a script may still delete a slice that has gone with its node. */
+  /** As {@link #find}, but without a warning for a slice that has gone with its node. */
   List<? extends HasMetadata> findToDelete(Target target, Origin origin) {
-    boolean collected = ResourceKind.RESOURCE_SLICES.equals(target.watched())
-        && plane.nodes().collectedSlices().stream().anyMatch(Workloads.namesLike(target.name()));
-    return collected ? lookUp(target) : find(target, origin);
+    return hasGoneWithItsNode(target) ? lookUp(target) : find(target, origin);
+  }
+
+  private boolean hasGoneWithItsNode(Target target) {
+    return ResourceKind.RESOURCE_SLICES.equals(target.watched())
+        && plane.nodes().collectedSlices().keySet().stream().anyMatch(Workloads.namesLike(target.name()));
   }
 
   private String namesakes(Target target) {

@@ -25,9 +25,11 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +50,7 @@ public final class NodeOperations {
   private final List<Drain> ended = new ArrayList<>();
   private final List<Pod> barePods = new ArrayList<>();
   private final List<Pod> runOncePods = new ArrayList<>();
-  private final Set<String> collectedSlices = new HashSet<>();
+  private final Map<String, String> nodeByCollectedSlice = new HashMap<>();
 
   NodeOperations(InMemoryCluster cluster, Kubelets kubelets, Cluster client, ControllerLoop loop) {
     this.cluster = cluster;
@@ -171,7 +173,7 @@ public final class NodeOperations {
     cluster.remove(node(name));
     for (ResourceSlice slice : cluster.list(ResourceKind.RESOURCE_SLICES)) {
       if (isOwnedBy(name, slice)) {
-        collectedSlices.add(slice.getMetadata().getName());
+        nodeByCollectedSlice.put(slice.getMetadata().getName(), name);
         cluster.remove(slice);
       }
     }
@@ -186,9 +188,9 @@ public final class NodeOperations {
         : owners.stream().allMatch(owner -> "Node".equals(owner.getKind()) && node.equals(owner.getName()));
   }
 
-  /** Returns the names of the ResourceSlices that were deleted with their nodes. */
-  public Set<String> collectedSlices() {
-    return Collections.unmodifiableSet(collectedSlices);
+  /** Returns the names of the ResourceSlices that were deleted with their nodes, each with the name of that node. */
+  public Map<String, String> collectedSlices() {
+    return Collections.unmodifiableMap(nodeByCollectedSlice);
   }
 
   /** Fails a Job's pod as upstream's pod garbage collector does, since a {@code podFailurePolicy} may ask for that condition. */
