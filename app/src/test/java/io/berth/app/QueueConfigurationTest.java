@@ -73,6 +73,13 @@ final class QueueConfigurationTest {
   }
 
   @Test
+  void aProfileIsToldThatPodGroupPostFilterDoesNotStopItsQueues() throws IOException {
+    Workspace files = withExampleConfig("multiPoint:", "podGroupPostFilter: {disabled: [{name: DefaultPreemption}]}\n      multiPoint:");
+
+    assertThat(files.run(Berth.command(), SIMULATE).err()).contains("does not stop the reclaims of FairShare");
+  }
+
+  @Test
   void aRecordingKeepsWhatTheRuleAndTheQueuesNeed() throws IOException {
     Workspace files = withExampleConfig("effectiveRequests: perContainer", "");
     files.run(Berth.command(), "record cluster.yaml --config config.yaml --out run.berth");

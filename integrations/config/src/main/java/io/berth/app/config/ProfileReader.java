@@ -146,6 +146,9 @@ final class ProfileReader {
     List<String> remaining = running.stream()
         .filter(name -> named.contains(name) || !(set.disabled.contains(ALL) || set.disabled.contains(name))).toList();
     running.stream().filter(name -> !remaining.contains(name)).forEach(profile::disableAtPodGroupPostFilter);
+    if (remaining.size() < running.size() && profile.isEnabled("QueueCapacity")) {
+      warnings.add(plugins.path(point) + ".disabled: does not stop the reclaims of FairShare, or the preemptAtLimit of QueueCapacity");
+    }
     if (!named.isEmpty() && !named.equals(remaining)) {
       warnings.add(plugins.path(point) + ".enabled: adds no plugin and changes no order; pod groups follow multiPoint and postFilter");
     }
