@@ -95,6 +95,14 @@ class OutagesScenarioTest {
   }
 
   @Test
+  void manySmallJobsThatTogetherLoseMoreAreNoCheaperVictims() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(2).at("0s", job("other", "students", 1).pods(8).on("n1")).at("5m", guest());
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));
+
+    assertThat(outcome.minutes("preempted", "guest")).containsExactly(20);
+  }
+
+  @Test
   void aPreemptorWaitsToo() throws IOException {
     GpuStory story = Outage.TAINT.nodes(2).at("0s", job("minor", "research", 8).priority("best-effort").on("n0"));
     GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));

@@ -247,7 +247,9 @@ final class Turn {
 
   /** A hold names its devices. If a pod that may pass it takes those, the node's other devices are open to all until the next review. */
   boolean mayLoseDevicesTo(PodInfo placed) {
-    return !isFor(placed) && !choice.nodes.devices().getOrDefault(placed.nodeName(), List.of()).isEmpty();
+    boolean mayUseDevices = NodeNeeds.hasClaims(placed)
+        || placed.resources().incoming().names().stream().anyMatch(name -> name.isExtended() || name.isDraExtended());
+    return mayUseDevices && !isFor(placed) && !choice.nodes.devices().getOrDefault(placed.nodeName(), List.of()).isEmpty();
   }
 
   /** The searches of other jobs do not change whether this one borrows. */

@@ -34,6 +34,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,10 +151,32 @@ public final class NodeWaits {
   /** No search can count on a node that is away. So this only estimates which pods the job could evict, and what their jobs would lose. */
   private Predicate<PodInfo> cheaperVictimsThan(Choice choice, PodInfo pod) {
     var running = new RunningJobs(queues, handle);
-    Map<Object, Boolean> byJob = new HashMap<>();
-    return other -> mayBeVictimOf(pod, other) && queues.priority(other) <= choice.price().highestPriority()
-        && byJob.computeIfAbsent(requireNonNullElse(handle.podGroups().of(other), other),
-            job -> CheaperVictims.isLess(lossOfJob(other, running), choice.price().loss()));
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    Map<Object, EvictionHarm> lossByJob = new HashMap<>();
+    Function<String, Set<Object>> cheaperJobsOn = node -> cheapestBelow(choice.price().loss(),
+        Stream.ofNullable(snapshot.node(node)).flatMap(info -> info.pods().stream())
+            .filter(other -> mayBeVictimOf(pod, other) && queues.priority(other) <= choice.price().highestPriority())
+            .map(other -> Map.entry(jobOf(other), lossByJob.computeIfAbsent(jobOf(other), job -> lossOfJob(other, running)))));
+    Map<String, Set<Object>> jobsByNode = new HashMap<>();
+    return other -> jobsByNode.computeIfAbsent(other.nodeName(), cheaperJobsOn).contains(jobOf(other));
+  }
+
+  private Object jobOf(PodInfo pod) {
+    return requireNonNullElse(handle.podGroups().of(pod), pod.uid());
+  }
+
+  /** Returns as many of the cheapest jobs as together lose less than the limit. */
+  private static Set<Object> cheapestBelow(EvictionHarm limit, Stream<Map.Entry<Object, EvictionHarm>> losses) {
+    Set<Object> jobs = new HashSet<>();
+    EvictionHarm sum = EvictionHarm.NONE;
+    for (Map.Entry<Object, EvictionHarm> loss : losses.distinct().sorted(Map.Entry.comparingByValue()).toList()) {
+      sum = sum.plus(loss.getValue());
+      if (!CheaperVictims.isLess(sum, limit)) {
+        break;
+      }
+      jobs.add(loss.getKey());
+    }
+    return jobs;
   }
 
   private boolean mayBeVictimOf(PodInfo pod, PodInfo other) {
