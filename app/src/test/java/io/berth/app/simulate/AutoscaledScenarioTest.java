@@ -149,6 +149,39 @@ class AutoscaledScenarioTest {
     assertThat(outcome.starts("last")).containsExactly(40);
   }
 
+  @Tag("slow")
+  @Test
+  void urgentJobsDoNotProlongTheTurnForEver() throws IOException {
+    GpuStory story = gangAtLimit();
+    for (int minute = 22; minute < 50; minute += 3) {
+      story.at(minute + "m", job("urgent" + minute, "research", 2).priority("urgent").runs("1m"));
+    }
+
+    assertThat(play(story, "45m").starts("later")).singleElement().satisfies(minute -> assertThat(minute).isLessThanOrEqualTo(28));
+  }
+
+  @Tag("slow")
+  @Test
+  void theTeamGoesOnWhenTheGangGivesUpOnANodeThatNeverStarts() throws IOException {
+    GpuStory story = growing(1).queue("research", 24, 24, "").at("0s", job("first", "research", 2).runs("2h"))
+        .at("1m", job("gang", "research", 8).gang(3)).at("10m", job("later", "research", 2));
+    withNewNode("121m", "122m30s", story.registers("122m", "stuck", ""));
+
+    assertThat(play(story, "160m").starts("later")).singleElement().satisfies(minute -> assertThat(minute).isBetween(126, 129));
+  }
+
+  @Tag("slow")
+  @Test
+  void aLateGangReservesPresentNodesBehindAnOlderOneThatNoNodeHelps() throws IOException {
+    GpuStory story = growing(2).queue("research", 24, 24, "").queue("vision", 8)
+        .at("0s", job("first", "research", 2).runs("10m"), job("other", "vision", 8).runs("1h"))
+        .at("1m", job("huge", "research", 8).gang(3)).at("7m", job("small", "research", 2).runs("20m"));
+    story.step("20m", "patch: queue/research, with: {spec: {resources: {gpu: {quota: 16, limit: 16}}}}")
+        .at("21m", job("gang", "research", 8).gang(2)).at("30m", job("later", "research", 2));
+
+    assertThat(play(story, "65m").starts("gang")).containsExactly(60, 60);
+  }
+
   @Test
   void otherTeamsUseTheFreeGpusUntilTheGangHasAskedInVain() throws IOException {
     GpuStory story = growing(2).queue("research", 16, 16, "").queue("students", 0)

@@ -62,8 +62,10 @@ final class LimitTurn {
   private int fewestAwaited = Integer.MAX_VALUE;
   private @Nullable JobRoom hold;
   private Stage stage = Stage.DRAINING;
-  /** The last progress while it drains, and afterwards the time at which it began to ask. */
+  /** The last progress while it drains, and afterwards the time at which it began to ask, less {@link #askedBefore}. */
   private Instant since;
+  /** How long it had asked when another pod last took the limit. Such pods would otherwise prolong the turn for ever. */
+  private Duration askedBefore = Duration.ZERO;
   private Instant nextSearch = Instant.MIN;
   /** When the turn is given up, if the last search has found no pods whose end would admit the job. */
   private Instant endOfPatience = Instant.MAX;
@@ -170,10 +172,11 @@ final class LimitTurn {
       return stage != Stage.LATE && drain(latest, now);
     }
     if (stage == Stage.DRAINING) {
-      since = now;
+      since = now.minus(askedBefore);
       holdBeside(List.of());
       enter(Stage.ASKING);
-    } else if (stage == Stage.ASKING && !now.isBefore(nextCheck())) {
+    }
+    if (stage == Stage.ASKING && !now.isBefore(nextCheck())) {
       enter(Stage.LATE);
     }
     return true;
@@ -181,6 +184,7 @@ final class LimitTurn {
 
   private boolean drain(WaitingJob latest, Instant now) {
     if (stage == Stage.ASKING) {
+      askedBefore = Duration.between(since, now);
       since = now;
       nextSearch = now;
       endOfPatience = Instant.MAX;

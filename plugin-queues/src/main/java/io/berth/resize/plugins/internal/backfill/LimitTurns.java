@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives a {@link LimitTurn} to the jobs that {@link Turns} finds first in line. A job that has asked for nodes in vain gets no second one. */
@@ -59,7 +60,8 @@ final class LimitTurns {
     List<LimitTurn> rivals = turns.stream().filter(turn -> turn.competesWith(head)).toList();
     for (LimitTurn rival : rivals) {
       if (!waiting.displaces(head, rival.job().head())) {
-        return untilNextStageOf(rival, true);
+        // A late job may be later in the same lane, and must be reached to get its nodes.
+        return untilNextStageOf(rival, rival.stage() != LimitTurn.Stage.LATE);
       }
     }
     List<Turn> ahead = withNodes.stream().filter(turn -> !waiting.displaces(head, turn.placed().get(0))).toList();
@@ -90,9 +92,9 @@ final class LimitTurns {
 
   /** The new turn admits the jobs of the earlier ones, or two turns could keep a limit from each other. */
   private LimitTurn begin(WaitingJob job, List<PodInfo> inTheWay, List<Turn> ahead) {
-    Set<LimitTurn> earlier = new HashSet<>(turns);
-    var turn =
-        new LimitTurn(parts, job, pod -> earlier.contains(byMemberUid.get(pod.uid())) || ahead.stream().anyMatch(each -> each.isFor(pod)));
+    Set<String> earlierUids = Set.copyOf(byMemberUid.keySet());
+    var turn = new LimitTurn(parts, job,
+        pod -> (earlierUids.contains(pod.uid()) && isFor(pod)) || ahead.stream().anyMatch(each -> each.isFor(pod)));
     turns.add(turn);
     job.pods().forEach(pod -> byMemberUid.put(pod.uid(), turn));
     turn.begin(inTheWay);
@@ -107,23 +109,30 @@ final class LimitTurns {
     }
   }
 
-  /**
-   * Moves each turn on, or ends it.
-   *
-   * @param awaitsNodes whether some of a job's nodes have come, and it waits for the others to start
-   */
-  void review(Predicate<PodInfo> awaitsNodes) {
-    Instant now = parts.handle().timers().now();
+  /** Moves each turn on, or ends it if its job cannot get the limit. */
+  void review() {
     for (LimitTurn turn : turns) {
       WaitingJob job = waiting.jobOf(turn.job().head());
       if (job == null || !turn.isCurrent(job)) {
         end(turn, "the job has started or changed");
       } else if (!turn.advance(job)) {
         giveUp(turn, "the pods in its way have not left it the limit");
-      } else if (turn.stage() == LimitTurn.Stage.LATE && !now.isBefore(turn.expiry()) && !awaitsNodes.test(job.head())) {
-        giveUp(turn, "no node has come for it in time");
       }
     }
+  }
+
+  /**
+   * Ends the turns whose nodes have not come in time.
+   *
+   * @param awaitsNodes whether some of a job's nodes have come, and it waits for the others to start
+   */
+  void expire(Predicate<PodInfo> awaitsNodes) {
+    Instant now = parts.handle().timers().now();
+    lateTurns(awaitsNodes).filter(turn -> !now.isBefore(turn.expiry())).forEach(turn -> giveUp(turn, "no node has come for it in time"));
+  }
+
+  private Stream<LimitTurn> lateTurns(Predicate<PodInfo> awaitsNodes) {
+    return turns.stream().filter(turn -> turn.stage() == LimitTurn.Stage.LATE && !awaitsNodes.test(turn.job().head()));
   }
 
   private void giveUp(LimitTurn turn, String reason) {
@@ -132,8 +141,8 @@ final class LimitTurns {
   }
 
   /** Must be called after a review. It may have passed a late job over for nodes, which replaces the job's notice. */
-  void showNotices() {
-    turns.stream().filter(turn -> turn.stage() == LimitTurn.Stage.LATE).forEach(LimitTurn::showNotice);
+  void showNotices(Predicate<PodInfo> awaitsNodes) {
+    lateTurns(awaitsNodes).forEach(LimitTurn::showNotice);
   }
 
   /** Returns the next time at which a review is due without any event. */

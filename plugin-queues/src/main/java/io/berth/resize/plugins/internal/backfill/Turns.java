@@ -375,19 +375,24 @@ public final class Turns implements HeldRoom.TurnGiver {
       return;
     }
     pause = Collections.min(List.of(LONGEST_PAUSE, PAUSE_PER_NODE.multipliedBy(1 + handle.planning().currentSnapshot().nodes().size())));
-    limitTurns.review(pod -> noticeOfNewNodes(pod) != null);
+    limitTurns.review();
     waiting.refresh();
     if (!waiting.hasPauses()) {
       obstacles.allChanged(); // frees their memory
     }
     reviewNewNodes();
+    limitTurns.expire(this::awaitsNewNodes);
     if (!chooseJobs(renewAll())) {
       reviewAfterPause(reviewedAt.plusSeconds(1));
     }
-    limitTurns.showNotices();
+    limitTurns.showNotices(this::awaitsNewNodes);
     reviewAfterPause(waiting.nextChange(reviewedAt));
     reviewAfterPause(limitTurns.nextCheck(reviewedAt));
     turns.forEach(turn -> reviewAfterPause(turn.nextCheck(reviewedAt)));
+  }
+
+  private boolean awaitsNewNodes(PodInfo pod) {
+    return noticeOfNewNodes(pod) != null;
   }
 
   /**
