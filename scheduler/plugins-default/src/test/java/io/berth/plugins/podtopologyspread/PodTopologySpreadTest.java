@@ -9,6 +9,7 @@ import static io.berth.testkit.Fixtures.replicaSet;
 import static io.berth.testkit.Fixtures.selector;
 import static io.berth.testkit.Fixtures.service;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.Code;
@@ -218,10 +219,8 @@ class PodTopologySpreadTest {
   }
 
   @Test
-  void theHostnameFastPathGateIsRefused() {
-    assertThatThrownBy(() -> FeatureGates.of(Map.of("InterPodAffinityHostnameFastPath", true)))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("InterPodAffinityHostnameFastPath is not supported");
+  void theHostnameFastPathGateIsAccepted() {
+    assertThatNoException().isThrownBy(() -> FeatureGates.of(Map.of("InterPodAffinityHostnameFastPath", true)));
   }
 
   @Test

@@ -54,7 +54,7 @@ public record CheaperVictims(Instant deadline) {
 
   /** Returns whether the first loss is smaller by an amount that matters. */
   static boolean isLess(EvictionHarm less, EvictionHarm more) {
-    return more.gpuSeconds() > 0 || less.gpuSeconds() > 0
+    return (more.gpuSeconds() > 0 || less.gpuSeconds() > 0)
         ? more.gpuSeconds() - less.gpuSeconds() > GPU_SECONDS
         : more.cpuSeconds() - less.cpuSeconds() > CPU_SECONDS;
   }
