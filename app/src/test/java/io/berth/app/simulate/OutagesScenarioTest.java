@@ -152,11 +152,11 @@ class OutagesScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UNREACHABLE, 21", "CORDON, 20"})
-  void aServerWaitsUnlessTheNodeIsCordoned(Outage outage, int start) throws IOException {
+  @EnumSource(names = {"UNREACHABLE", "CORDON"})
+  void aNewServerWaitsToo(Outage outage) throws IOException {
     GpuStory story = outage.of("n1", "20m", "21m", besideIdleNodes(outage, 1)).at("20m5s", deployment("web", "research", 8));
 
-    assertThat(play(story).starts("web")).containsExactly(start);
+    assertThat(play(story).starts("web")).containsExactly(21);
   }
 
   @Tag("slow")

@@ -24,14 +24,6 @@ public final class ExpectedRooms {
   private final Predicate<PodInfo> isGone;
   private @Nullable List<Room> away;
 
-  /** The nodes that a job expects. */
-  public enum Scope {
-    /** Those that are away, and not cordoned. */
-    UNCORDONED,
-    AWAY,
-    AWAY_AND_STARTING
-  }
-
   public ExpectedRooms(SchedulerQueues queues) {
     this(queues, new HashMap<>(), queues.planned()::isLeaving);
   }
@@ -48,9 +40,9 @@ public final class ExpectedRooms {
   }
 
   /** Promises room to all these members, and returns its nodes. Returns none if there is too little. */
-  public List<String> promiseTo(List<PodInfo> members, MemberPlaces places, Snapshot snapshot, Scope scope) {
-    Stream<Room> starting = scope == Scope.AWAY_AND_STARTING ? places.starting(members).map(this::withPromised) : Stream.empty();
-    Map<String, List<PodInfo>> byNode = places.firstFit(members, Stream.concat(awayIn(places, snapshot, scope), starting));
+  public List<String> promiseTo(List<PodInfo> members, MemberPlaces places, Snapshot snapshot, boolean withStartingNodes) {
+    Stream<Room> starting = withStartingNodes ? places.starting(members).map(this::withPromised) : Stream.empty();
+    Map<String, List<PodInfo>> byNode = places.firstFit(members, Stream.concat(awayIn(places, snapshot), starting));
     return byNode == null ? List.of() : promise(byNode);
   }
 
@@ -59,12 +51,12 @@ public final class ExpectedRooms {
    *
    * @param anchor a node of the domain in which the gang would evict. A gang that does not run yet may use any other domain too
    */
-  public List<String> promiseBesideOpenNodes(List<PodInfo> members, PodGroupState gang, NodeInfo anchor, Snapshot snapshot, Scope scope) {
+  public List<String> promiseBesideOpenNodes(List<PodInfo> members, PodGroupState gang, NodeInfo anchor, Snapshot snapshot) {
     Set<List<String>> domains = new HashSet<>();
     Stream<NodeInfo> anchors = gang.placed().isEmpty() ? away(snapshot).stream().map(Room::node) : Stream.of(anchor);
     for (MemberPlaces places : anchors.map(node -> new MemberPlaces(queues, gang, node)).filter(each -> domains.add(each.domain()))
         .toList()) {
-      List<Room> useful = awayIn(places, snapshot, scope).filter(room -> places.fitsAny(members, room)).toList();
+      List<Room> useful = awayIn(places, snapshot).filter(room -> places.fitsAny(members, room)).toList();
       Set<String> names = useful.stream().map(room -> room.node().name()).collect(Collectors.toSet());
       Stream<Room> open = places.open(snapshot.nodes(), pod -> !queues.planned().isLeaving(pod))
           .filter(room -> !names.contains(room.node().name())).map(this::withWinners);
@@ -82,11 +74,8 @@ public final class ExpectedRooms {
     return List.copyOf(byNode.keySet());
   }
 
-  private Stream<Room> awayIn(MemberPlaces places, Snapshot snapshot, Scope scope) {
-    return away(snapshot).stream().filter(room -> places.isInDomain(room.node()))
-        .filter(
-            room -> scope != Scope.UNCORDONED || Stream.ofNullable(snapshot.node(room.node().name())).noneMatch(NodeInfo::unschedulable))
-        .map(this::withPromised);
+  private Stream<Room> awayIn(MemberPlaces places, Snapshot snapshot) {
+    return away(snapshot).stream().filter(room -> places.isInDomain(room.node())).map(this::withPromised);
   }
 
   private List<Room> away(Snapshot snapshot) {

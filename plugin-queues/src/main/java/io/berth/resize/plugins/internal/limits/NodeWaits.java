@@ -17,7 +17,6 @@ import io.berth.framework.podgroup.internal.BrokenGangs;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.internal.accounting.ExpectedRooms;
-import io.berth.resize.plugins.internal.accounting.ExpectedRooms.Scope;
 import io.berth.resize.plugins.internal.accounting.MemberPlaces;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -51,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * that are {@linkplain NodeOutages away}. With {@code newNodeHold}, a new job also expects those that are starting. Each wait counts against
  * the job's {@link WaitAllowance}.
  *
- * <p>People wait for servers and sessions. So these expect no node that is starting or cordoned, which usually takes minutes, and the
+ * <p>People wait for servers and sessions. So these expect no node that is starting, which usually takes minutes, and the
  * replacement of a replica does not wait at all.
  *
  * <p>With {@code nodeProvisionTime}, a job that asks for a node expects it for that long, although none has registered yet. Servers,
@@ -136,12 +135,12 @@ public final class NodeWaits {
       return null;
     }
     Optional<Instant> forStartingNodes = deadlineForStartingNodes(pod);
-    boolean isAwaitedByPeople = membersInPlaceOfVictims(choice).stream().anyMatch(NodeWaits::isAwaitedByPeople);
-    Scope scope = isAwaitedByPeople ? Scope.UNCORDONED : forStartingNodes.isPresent() ? Scope.AWAY_AND_STARTING : Scope.AWAY;
+    boolean withStartingNodes =
+        forStartingNodes.isPresent() && membersInPlaceOfVictims(choice).stream().noneMatch(NodeWaits::isAwaitedByPeople);
     PodGroupState gang = handle.podGroups().of(pod);
-    List<String> withRoom = expectedNodesFor(choice, gang, rooms, scope);
+    List<String> withRoom = expectedNodesFor(choice, gang, rooms, withStartingNodes);
     List<String> nodes = !withRoom.isEmpty() || !queues.outages().areAnyAwaited() ? withRoom
-        : expectedNodesFor(choice, gang, rooms.without(cheaperVictimsThan(choice, pod)), scope);
+        : expectedNodesFor(choice, gang, rooms.without(cheaperVictimsThan(choice, pod)), withStartingNodes);
     Function<String, Optional<Instant>> ends = node -> queues.outages().endOf(node).or(() -> forStartingNodes);
     boolean isAnyAway = nodes.stream().anyMatch(node -> queues.outages().endOf(node).isPresent());
     return endOfWait(pod, nodes, ends)
@@ -201,14 +200,14 @@ public final class NodeWaits {
   }
 
   /** The members that need no victims keep their places if they can. Otherwise the gang may fit in another way, or in another domain. */
-  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms rooms, Scope scope) {
+  private List<String> expectedNodesFor(Choice choice, @Nullable PodGroupState gang, ExpectedRooms rooms, boolean withStartingNodes) {
     List<PodInfo> members = membersInPlaceOfVictims(choice);
     Snapshot snapshot = handle.planning().currentSnapshot();
     PodInfo largest = Collections.max(members, Comparator.comparingDouble(queues.gpus()::countOf));
     NodeInfo anchor = requireNonNull(snapshot.node(largest.nodeName()));
-    List<String> nodes = rooms.promiseTo(withoutNodes(members), new MemberPlaces(queues, gang, anchor), snapshot, scope);
+    List<String> nodes = rooms.promiseTo(withoutNodes(members), new MemberPlaces(queues, gang, anchor), snapshot, withStartingNodes);
     return !nodes.isEmpty() || gang == null || choice.placed().size() == 1 ? nodes
-        : rooms.promiseBesideOpenNodes(withoutNodes(choice.placed()), gang, anchor, snapshot, scope);
+        : rooms.promiseBesideOpenNodes(withoutNodes(choice.placed()), gang, anchor, snapshot);
   }
 
   private static List<PodInfo> withoutNodes(List<PodInfo> pods) {
