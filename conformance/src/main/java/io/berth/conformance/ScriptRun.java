@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -54,6 +55,10 @@ final class ScriptRun implements AutoCloseable {
   }
 
   ObjectNode step(JsonNode step) {
+    return step(step, unused -> {});
+  }
+
+  ObjectNode step(JsonNode step, Consumer<SteppedScheduler> beforeCycles) {
     int eventsBefore = scheduler.cluster().events().size();
     scheduler.advance(Duration.ofSeconds(step.path("advance").asInt()));
     for (JsonNode change : step.path("changes")) {
@@ -61,6 +66,7 @@ final class ScriptRun implements AutoCloseable {
       scheduler.settle();
       scheduler.advance(TICK);
     }
+    beforeCycles.accept(scheduler);
     ObjectNode result = KubeObjects.object();
     ArrayNode cycles = result.putArray("cycles");
     while (scheduler.offers() && cycles.size() < MOST_CYCLES) {
@@ -116,6 +122,13 @@ final class ScriptRun implements AutoCloseable {
       }
     }
     return claims;
+  }
+
+  /** Returns a field of the status of every pod that has it. */
+  ObjectNode podStatuses(String field) {
+    ObjectNode values = KubeObjects.object();
+    scheduler.pods().forEach(pod -> KubeObjects.tree(pod).path("status").optional(field).ifPresent(value -> values.set(key(pod), value)));
+    return values;
   }
 
   /** Returns the message of every queued pod whose condition PodScheduled is false. */

@@ -22,6 +22,7 @@ enum SuiteKind {
   TIMELINE("scripts played to the complete scheduler: order of cycles, bindings, who sleeps where", TimelineSuite::new),
   VOLUMES("the four volume plugins: statuses, scores and hints", VolumesSuite::new),
   CLAIMNOMINATION("scripts of preemption for devices: victims, nominations, bindings, allocations", ClaimNominationSuite::new),
+  NODEALLOCATABLE("scripts with claims that take CPUs and memory: statuses, scores, victims, the pod's status", NodeAllocatableSuite::new),
   PODGROUPS("scripts with pod groups: bindings, victims, nominations, conditions", PodGroupsSuite::new),
   JOBS("stories of a Job's pods: when the simulated controller creates pods, and how the Job ends",
       () -> new ControllerSuite(JobRun::new)),

@@ -72,6 +72,9 @@ public final class FeatureGates {
   /** Attributes of devices that are lists. */
   public static final Feature DRA_LIST_TYPE_ATTRIBUTES = Feature.beta("DRAListTypeAttributes", true);
 
+  /** Devices that take CPUs or memory of their node (KEP-5517). */
+  public static final Feature DRA_NODE_ALLOCATABLE_RESOURCES = Feature.beta("DRANodeAllocatableResources", false);
+
   /** Devices that a node need not prepare. */
   public static final Feature DRA_OPTIONAL_NODE_OPERATIONS = Feature.beta("DRAOptionalNodeOperations", true);
 
@@ -132,6 +135,7 @@ public final class FeatureGates {
           DRA_EXTENDED_RESOURCE,
           DRA_FRACTIONAL_CAPACITY_RANGE,
           DRA_LIST_TYPE_ATTRIBUTES,
+          DRA_NODE_ALLOCATABLE_RESOURCES,
           DRA_OPTIONAL_NODE_OPERATIONS,
           DRA_PARTITIONABLE_DEVICES,
           DRA_PRIORITIZED_LIST,

@@ -26,7 +26,7 @@ final class GatesByName {
 
   /** Gates that are off in kube-scheduler, and whose features Berth lacks. */
   private static final Set<String> UNSUPPORTED = Set.of("CoordinatedLeaderElection", "DRAExtendedResourceCapacity",
-      "DRANodeAllocatableResources", "DRASharedConsumableCapacity", "DRAWorkloadResourceClaims");
+      "DRASharedConsumableCapacity", "DRAWorkloadResourceClaims");
 
   /** Gates that 1.37 could switch off. Command lines that do so must still start. */
   private static final Set<Feature> NEWLY_LOCKED =

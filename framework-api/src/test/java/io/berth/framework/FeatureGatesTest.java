@@ -175,10 +175,10 @@ final class FeatureGatesTest {
   void aGateOfAFeatureThatBerthLacksMayOnlyBeOff() {
     List<String> warnings = new ArrayList<>();
 
-    assertThat(GatesByName.resolve(Map.of("DRANodeAllocatableResources", false, "DRAWorkloadResourceClaims", false), warnings::add))
+    assertThat(GatesByName.resolve(Map.of("DRAExtendedResourceCapacity", false, "DRAWorkloadResourceClaims", false), warnings::add))
         .isEmpty();
     assertThat(warnings).isEmpty();
-    assertThatIllegalArgumentException().isThrownBy(() -> GatesByName.resolve(Map.of("DRANodeAllocatableResources", true), warnings::add))
-        .withMessageContaining("DRANodeAllocatableResources is not supported");
+    assertThatIllegalArgumentException().isThrownBy(() -> GatesByName.resolve(Map.of("DRAWorkloadResourceClaims", true), warnings::add))
+        .withMessageContaining("DRAWorkloadResourceClaims is not supported");
   }
 }

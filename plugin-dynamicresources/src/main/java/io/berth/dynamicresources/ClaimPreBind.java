@@ -62,9 +62,13 @@ final class ClaimPreBind {
   /** Who writes claims, and who takes back what was written. */
   record Writers(ClaimBinder binder, Reservations reservations) {}
 
-  CompletionStage<Status> bind(ClaimsState state, PodInfo pod, String nodeName, Cancellation cancellation) {
+  /** Writes the claims once the write of the pod's status has succeeded. */
+  CompletionStage<Status> bind(ClaimsState state, PodInfo pod, String nodeName, Cancellation cancellation, CompletionStage<Status> ofPod) {
+    if (state.isEmpty()) {
+      return ofPod;
+    }
     state.preBinds(cancellation);
-    return new Binding(state, pod, nodeName, cancellation).next(0);
+    return ofPod.thenCompose(status -> status.isSuccess() ? new Binding(state, pod, nodeName, cancellation).next(0) : done(status));
   }
 
   private final class Binding {

@@ -187,6 +187,11 @@ final class ClaimsState implements StateData<ClaimsState> {
     return onNodes.computeIfPresent(nodeName, (name, first) -> new NodeAllocation(first.found().packed(), first.special()));
   }
 
+  /** Returns what Filter found on the node, and keeps packing from choosing other devices there. */
+  @Nullable NodeAllocation keepOn(String nodeName) {
+    return onNodes.computeIfPresent(nodeName, (name, first) -> new NodeAllocation(first.found().kept(), first.special()));
+  }
+
   /** Records that these claims are allocated, and not available on some node. */
   void unavailable(BitSet indices) {
     synchronized (unavailable) {

@@ -143,6 +143,10 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     return new PoolTotals(pools(), allocated, cel);
   }
 
+  NodeResourceDevices nodeResourceDevices() {
+    return slices.nodeResourceDevices();
+  }
+
   /** The class of this name, or {@code null}. */
   @Nullable DeviceClass deviceClass(String name) {
     return classes.get("", name);

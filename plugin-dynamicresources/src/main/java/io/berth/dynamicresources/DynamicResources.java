@@ -132,6 +132,7 @@ public final class DynamicResources
   private final ClaimHints hints;
   private final ClaimPreFilter preFilter;
   private final ClaimFilter filter;
+  private final NodeResourceClaims nodeResources;
   private final GateAdvice gateAdvice;
   private final WideDeviceAdvice wideAdvice;
   private final AllowedAlternatives allowed;
@@ -166,6 +167,7 @@ public final class DynamicResources
     hints = new ClaimHints(podClaims, users(handle));
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, UndecidedNodes.of(handle));
+    nodeResources = new NodeResourceClaims(handle, manager, podClaims, trial, filter);
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     allowed = AllowedAlternatives.of(handle);
@@ -249,6 +251,7 @@ public final class DynamicResources
       events.add(
           ClusterEventWithHint.of(EventResource.NODE, ActionType.UPDATE_NODE_DECLARED_FEATURE, ClaimHints::afterDeclaredFeaturesChange));
     }
+    events.addAll(nodeResources.events());
     return events;
   }
 
@@ -280,6 +283,7 @@ public final class DynamicResources
       return PreFilterDecision.reject(Status.unresolvable("ResourceClaims cannot be listed, so it is unknown which devices are free"));
     }
     preemption.preFilter(state, preFilter.afterGivingUp(pod, outcome.state().demand(), List.of()));
+    nodeResources.preFilter(state, outcome.state(), pod);
     return PreFilterDecision.ALL_NODES;
   }
 
@@ -294,7 +298,7 @@ public final class DynamicResources
     if (claims == null) {
       return NO_STATE;
     }
-    return claims.isEmpty() ? Status.SUCCESS : filter.filter(state, claims, pod, node);
+    return claims.isEmpty() ? Status.SUCCESS : nodeResources.filter(state, claims, pod, node);
   }
 
   @Override
@@ -308,7 +312,7 @@ public final class DynamicResources
   @Override
   public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
     ClaimsState claims = state.find(ClaimsState.KEY);
-    return claims == null ? null : signatures.of(state, claims, pod);
+    return claims == null || NodeResourceClaims.concern(state) ? null : signatures.of(state, claims, pod);
   }
 
   /** Score and Reserve search again on a node that passed by a cached result. With claim nomination, the search also depends on the pod. */
@@ -326,6 +330,7 @@ public final class DynamicResources
   @Override
   public CompletionStage<PostFilterResult> postFilter(
       CycleState state, PodInfo pod, NodeToStatus statuses, Cancellation cancellation) {
+    nodeResources.clearStaleEntries(pod);
     ClaimsState claims = state.find(ClaimsState.KEY);
     if (claims == null) {
       return CompletableFuture.completedFuture(new PostFilterResult(NO_STATE, NominatingInfo.NOOP));
@@ -352,6 +357,7 @@ public final class DynamicResources
 
   @Override
   public PostFilterResult podGroupPostFilter(PodGroupState group, List<PodInfo> members) {
+    members.forEach(nodeResources::clearStaleEntries);
     members.stream().filter(ClaimRelease::mayNeedDevices).limit(1)
         .forEach(member -> gateAdvice.warnOnce(member, () -> preFilter.look(member).state(), node -> true));
     return awaitingQueues(postFilter.giveUpLeftovers(members), members.stream().flatMap(manager.release()::namedBy));
@@ -414,7 +420,7 @@ public final class DynamicResources
     if (claims == null) {
       return new PreFlightDecision.Fail(NO_STATE);
     }
-    return claims.isEmpty() ? new PreFlightDecision.Skip(true) : new PreFlightDecision.Run(true);
+    return claims.isEmpty() && !nodeResources.hasStaleEntries(pod) ? new PreFlightDecision.Skip(true) : new PreFlightDecision.Run(true);
   }
 
   @Override
@@ -422,7 +428,7 @@ public final class DynamicResources
     ClaimsState claims = state.find(ClaimsState.KEY);
     return claims == null
         ? CompletableFuture.completedFuture(NO_STATE)
-        : preBind.bind(claims, pod, nodeName, cancellation);
+        : preBind.bind(claims, pod, nodeName, cancellation, nodeResources.preBind(state, pod, nodeName));
   }
 
   @Override
@@ -529,6 +535,6 @@ public final class DynamicResources
   @Override
   public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
     ClaimsState claims = state.find(ClaimsState.KEY);
-    return claims == null ? null : EqualClaims.signatureOf(claims, pod);
+    return claims == null || NodeResourceClaims.concern(state) ? null : EqualClaims.signatureOf(claims, pod);
   }
 }

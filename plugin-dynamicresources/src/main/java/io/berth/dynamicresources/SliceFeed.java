@@ -11,6 +11,7 @@ import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.devices.DeviceSelectors;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.internal.FitCheckLink;
@@ -20,7 +21,6 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,16 +39,19 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
   private final EventPublisher events;
   private final Handle handle;
   private final Map<PoolId, Long> warned = new HashMap<>();
-  /** The drivers of the slices whose devices take resources of their node, by slice. */
-  private final Map<String, String> takingNodeResources = new HashMap<>();
+  private final NodeResourceDevices nodeResourceDevices;
+  private final boolean countsNodeResources;
   private DevicePools pools;
 
   SliceFeed(Handle handle, Features features) {
     events = handle.events();
     this.handle = handle;
     pools = DevicePools.empty(features);
-    FitCheckLink.of(handle)
-        .addStandingDoubts(() -> takingNodeResources.values().stream().distinct().sorted().map(SliceFeed::uncountedResources).toList());
+    nodeResourceDevices = new NodeResourceDevices(DeviceSelectors.of(handle));
+    countsNodeResources = handle.featureGates().enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES);
+    if (!countsNodeResources) {
+      FitCheckLink.of(handle).addStandingDoubts(() -> nodeResourceDevices.drivers().stream().map(SliceFeed::uncountedResources).toList());
+    }
     if (hasTaintRules(handle.featureGates())) {
       handle.informer(ResourceKind.DEVICE_TAINT_RULES).addHandler(new RuleHandler());
     }
@@ -65,6 +68,10 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
     return pools;
   }
 
+  NodeResourceDevices nodeResourceDevices() {
+    return nodeResourceDevices;
+  }
+
   @Override
   public void onAdd(ResourceSlice slice) {
     reportNodesOf(slice);
@@ -76,22 +83,22 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
     }
     pools = pools.with(slices.put(slice));
     warnOnce(slice);
-    checkNodeResources(slice);
+    noteNodeResources(slice);
   }
 
-  /** Warns once for each driver that relies on DRANodeAllocatableResources. */
-  private void checkNodeResources(ResourceSlice slice) {
-    boolean takesAny = Stream.ofNullable(slice.getSpec().getDevices()).flatMap(List::stream)
-        .anyMatch(device -> device.getNodeAllocatableResources() != null && !device.getNodeAllocatableResources().isEmpty());
+  /** Without DRANodeAllocatableResources, warns once for each driver that relies on it. */
+  private void noteNodeResources(ResourceSlice slice) {
     String driver = slice.getSpec().getDriver();
-    if (takesAny && !takingNodeResources.containsValue(driver)) {
+    boolean wasKnown = nodeResourceDevices.drivers().contains(driver);
+    nodeResourceDevices.put(slice);
+    if (!countsNodeResources && !wasKnown && nodeResourceDevices.drivers().contains(driver)) {
       warn(slice, "NodeResourcesIgnored", uncountedResources(driver));
     }
-    takingNodeResources.compute(slice.getMetadata().getName(), (name, before) -> takesAny ? driver : null);
   }
 
   private static String uncountedResources(String driver) {
-    return "the nodeAllocatableResources of driver " + driver + " are not counted, so its nodes may be overcommitted";
+    return "the nodeAllocatableResources of driver " + driver + " are not counted, so its nodes may be overcommitted; "
+        + "enable the feature gate DRANodeAllocatableResources";
   }
 
   @Override
@@ -136,7 +143,7 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
 
   private void remove(String name) {
     slices.remove(name);
-    takingNodeResources.remove(name);
+    nodeResourceDevices.remove(name);
     pools = pools.without(name);
   }
 

@@ -122,7 +122,11 @@ final class TrialClaims {
 
   /** Returns whether a trial has changed the claim or given it a consumer, so that the cluster's copy says nothing about its use. */
   boolean hasTouched(ClaimInfo claim) {
-    return changedClaims.containsKey(claim.uid()) || placedConsumers.getOrDefault(claim.uid(), 0) > 0;
+    return changedClaims.containsKey(claim.uid()) || hasPlacedConsumer(claim);
+  }
+
+  boolean hasPlacedConsumer(ClaimInfo claim) {
+    return placedConsumers.getOrDefault(claim.uid(), 0) > 0;
   }
 
   void deallocate(ClaimInfo claim) {

@@ -10,6 +10,7 @@ import io.berth.framework.PreFilterPlugin;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.guard.HandleGuard;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -196,7 +197,7 @@ record FakePlanning(FakeHandle handle, List<Plugin> plugins, HandleGuard guard) 
       CycleState state = new CycleState();
       Status status = filter(state, pending(pod), nodeName);
       if (status.isSuccess()) {
-        PodInfo placed = pod.withNodeName(nodeName);
+        PodInfo placed = SizeByNode.placed(state, pod, nodeName);
         hideNomination(pod);
         cache.put(placed);
         undo.push(() -> cache.remove(placed));

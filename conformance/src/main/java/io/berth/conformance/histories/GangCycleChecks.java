@@ -139,7 +139,7 @@ final class GangCycleChecks implements WorldObserver {
   private void checkPlacement(World world, KnownCluster known, Cycle cycle) {
     NaiveGang gang = cycle.gang;
     Predicate<Member> stays = member -> cycle.counts(member) && !isVictim(member);
-    if (!gang.isCompleteFor(cycle.nodes.keySet(), stays)) {
+    if (!gang.isCompleteFor(cycle.nodes.keySet(), stays) && !(gang.looksScaledDown() && gang.members().stream().allMatch(stays))) {
       world.violated("core", "a cycle places only " + cycle.nodes + " of " + gang);
     }
     run.count(cycle.placesCore() ? "gangs placed" : "cycles that added members to a gang");

@@ -62,7 +62,7 @@ final class NaiveFit {
         beside.add(other);
       }
     }
-    NaiveWorld more = seen.with(node.name(), beside.stream().map(other -> read(other.pod())).toList());
+    NaiveWorld more = seen.with(node.name(), beside.stream().map(other -> read(other.pod()).asNominee()).toList());
     if (seen.isResizing(pod)) {
       var question = new ThemeRun.Question(asks.seen, pod.bean(), node.bean(), beside, asks.gone, asks.surely);
       return themes.stream().anyMatch(theme -> theme.protectsVictim(question)) ? "a victim is protected"

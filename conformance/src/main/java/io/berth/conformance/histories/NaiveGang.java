@@ -53,6 +53,15 @@ record NaiveGang(String name, Map<String, Leaf> leaves, int minLeaves, List<Stri
     return hasMinimum(counts) && members.stream().filter(it -> uids.contains(it.uid())).allMatch(it -> missing(it.leaf, counts) == 0);
   }
 
+  /**
+   * Returns whether the gang runs, and has fewer pods than its minimum, all of ReplicaSets. No object tells that from a gang that was scaled
+   * down, whose minimum is then what exists; see {@code ScaledGangsScenarioTest.aNewSchedulerSeesThatTheGangWasScaledDown}.
+   */
+  boolean looksScaledDown() {
+    return !hasMinimum(any -> true) && members.stream().anyMatch(member -> PodStates.hasNode(member.pod)) && members.stream()
+        .allMatch(member -> member.pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> owner.getKind().equals("ReplicaSet")));
+  }
+
   /** Returns whether the pod may be placed by itself, on any node. */
   boolean canGoAlone(String uid) {
     return !hasTopology && isCompleteFor(Set.of(uid), member -> member.isPlaced() || member.uid().equals(uid));

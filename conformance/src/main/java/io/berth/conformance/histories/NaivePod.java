@@ -56,9 +56,13 @@ record NaivePod(
     }
     Map<String, Long> takes = new HashMap<>(allocated);
     actual.forEach((name, amount) -> takes.merge(name, amount, Math::max));
-    Map<String, Long> has = Map.copyOf(takes);
+    Map<String, Long> has = new HashMap<>(takes);
     if (!hasPendingResize(pod, "Infeasible")) {
       wants.forEach((name, amount) -> takes.merge(name, amount, Math::max));
+    }
+    long claimed = ClaimedCpus.of(pod);
+    if (claimed > 0) {
+      List.of(wants, takes, has).forEach(amounts -> amounts.merge("cpu", claimed, Long::sum));
     }
     Affinity rules = pod.getSpec().getAffinity();
     return new NaivePod(
@@ -89,6 +93,13 @@ record NaivePod(
     fewer.keySet().removeAll(resources);
     return new NaivePod(
         key, uid, namespace, labels, priority, going, fewer, takes, has, ports, nodeTerms, affinity, antiAffinity, bean);
+  }
+
+  /** As upstream, a nominee holds no room for its cores; the parity suite {@code nodeallocatable} has such cases. */
+  NaivePod asNominee() {
+    Map<String, Long> held = new HashMap<>(takes);
+    held.computeIfPresent("cpu", (name, amount) -> amount - ClaimedCpus.of(bean));
+    return new NaivePod(key, uid, namespace, labels, priority, going, wants, held, has, ports, nodeTerms, affinity, antiAffinity, bean);
   }
 
   private static Map<String, List<String>> nodeTerms(Pod pod) {

@@ -70,6 +70,7 @@ record NodeSpec(String name, Size size, Place place, int beat) {
         .withNewStatus()
         .withCapacity(amounts)
         .withAllocatable(amounts)
+        .withDeclaredFeatures("DRAExtraNodeAllocatableResources")
         .endStatus()
         .build();
   }

@@ -1,6 +1,7 @@
 package io.berth.conformance.histories;
 
 import io.berth.conformance.histories.dra.DraTheme;
+import io.berth.conformance.histories.dra.NodeResourcesTheme;
 import io.berth.conformance.histories.volumes.VolumesTheme;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ final class Themes {
     ALL.put(GroupsTheme.NAME, GroupsTheme::new);
     ALL.put(MovingClockTheme.NAME, MovingClockTheme::new);
     ALL.put(NewNodesTheme.NAME, NewNodesTheme::new);
+    ALL.put(NodeResourcesTheme.NAME, NodeResourcesTheme::new);
     ALL.put(OpscheTheme.NAME, OpscheTheme::new);
     ALL.put(PackingTheme.NAME, PackingTheme::new);
     ALL.put(PluginsTheme.NAME, PluginsTheme::new);
@@ -42,19 +44,22 @@ final class Themes {
   /**
    * The themes, separated by commas, in their alphabetical order, each once. {@code all} has one of the two themes about devices, and
    * leaves out {@code failover}, under which few plans would end, {@code constraints}, under which few pods are plain,
-   * {@code new-nodes}, under which the cluster grows, {@code waits}, which turns on an alpha gate, and {@code moving-clock}, under which
-   * no task runs exactly at a deadline.
+   * {@code new-nodes}, under which the cluster grows, {@code node-resources} and {@code waits}, which turn on gates, and
+   * {@code moving-clock}, under which no task runs exactly at a deadline.
    */
   static List<Theme> named(String names) {
     Set<String> chosen = new TreeSet<>(List.of(names.split(",")));
     if (chosen.remove("all")) {
       String other = chosen.contains("dra-alpha") ? "dra" : "dra-alpha";
-      List<String> leftOut =
-          List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME, NewNodesTheme.NAME, WaitsTheme.NAME, MovingClockTheme.NAME);
+      List<String> leftOut = List.of(other, FailoverTheme.NAME, ConstraintsTheme.NAME, NewNodesTheme.NAME, NodeResourcesTheme.NAME,
+          WaitsTheme.NAME, MovingClockTheme.NAME);
       ALL.keySet().stream().filter(name -> !leftOut.contains(name)).forEach(chosen::add);
     }
     if (chosen.contains(NewNodesTheme.NAME)) {
       chosen.addAll(List.of(BackfillTheme.NAME, GroupsTheme.NAME, QueuesTheme.NAME));
+    }
+    if (chosen.contains(NodeResourcesTheme.NAME) && !chosen.contains("dra-alpha")) {
+      chosen.add("dra");
     }
     List<Theme> themes = new ArrayList<>();
     for (String name : chosen) {

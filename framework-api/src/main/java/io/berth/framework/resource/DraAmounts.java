@@ -1,13 +1,13 @@
 package io.berth.framework.resource;
 
+import io.berth.framework.internal.ExtraResources;
 import io.fabric8.kubernetes.api.model.NodeAllocatableMappedResources;
 import io.fabric8.kubernetes.api.model.NodeAllocatableOverheadResources;
 import io.fabric8.kubernetes.api.model.NodeAllocatableResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * Node resources that the claims of a pod take. Since Kubernetes 1.38, the status has their totals in {@code
@@ -24,9 +24,9 @@ final class DraAmounts {
     if (!options.useDraNodeAllocatableResourceClaimStatus() || pod.getStatus() == null) {
       return;
     }
-    Map<?, ?> totals = totals(pod, options);
-    if (!totals.isEmpty()) {
-      Amounts.add(sum, amounts(totals.get("requests")));
+    Optional<ExtraResources> total = total(pod, options);
+    if (total.isPresent()) {
+      Amounts.add(sum, total.get().requests());
       return;
     }
     for (NodeAllocatableResourceClaimStatus claim : orNone(pod.getStatus().getNodeAllocatableResourceClaimStatuses())) {
@@ -51,9 +51,9 @@ final class DraAmounts {
 
   /** Amounts that are listed by claim raise only the limits that exist, and those of huge pages, which cannot be overcommitted. */
   static void addToLimits(Map<String, ExactQuantity> limits, Pod pod, PodResourcesOptions options) {
-    Map<?, ?> totals = totals(pod, options);
-    if (!totals.isEmpty()) {
-      amounts(totals.get("limits")).forEach((name, quantity) -> {
+    Optional<ExtraResources> total = total(pod, options);
+    if (total.isPresent()) {
+      total.get().limits().forEach((name, quantity) -> {
         if (limits.containsKey(name) || !name.equals(EPHEMERAL_STORAGE)) {
           add(limits, name, quantity);
         }
@@ -69,25 +69,8 @@ final class DraAmounts {
     });
   }
 
-  /** Returns the entry for the whole pod, which is the one that names no container. Empty if there is none, or it does not count. */
-  private static Map<?, ?> totals(Pod pod, PodResourcesOptions options) {
-    if (options.useDraNodeAllocatableResourceClaimStatus() && pod.getStatus() != null
-        && pod.getStatus().getAdditionalProperties().get("extraNodeAllocatableResources") instanceof List<?> entries) {
-      for (Object entry : entries) {
-        if (entry instanceof Map<?, ?> fields && Objects.toString(fields.get("containerName"), "").isEmpty()) {
-          return fields;
-        }
-      }
-    }
-    return Map.of();
-  }
-
-  private static Map<String, ExactQuantity> amounts(@Nullable Object list) {
-    Map<String, ExactQuantity> amounts = Amounts.none();
-    if (list instanceof Map<?, ?> quantities) {
-      quantities.forEach((name, quantity) -> amounts.put(String.valueOf(name), ExactQuantity.parse(Objects.toString(quantity, "0"))));
-    }
-    return amounts;
+  private static Optional<ExtraResources> total(Pod pod, PodResourcesOptions options) {
+    return options.useDraNodeAllocatableResourceClaimStatus() ? ExtraResources.totalOf(pod) : Optional.empty();
   }
 
   private static void add(Map<String, ExactQuantity> sum, String name, ExactQuantity quantity) {

@@ -163,6 +163,13 @@ final class PodFigures {
   /** Returns the requests by {@link RequestRule#PER_CONTAINER}. */
   TreeMap<String, ExactQuantity> requestsPerContainer(PodResourcesOptions options) {
     TreeMap<String, ExactQuantity> requests = aggregate(options.nonMissingContainerRequests(), this::effectiveRequests);
+    if (options.useDraNodeAllocatableResourceClaimStatus()) {
+      // What claims take is part of a container's actual requests, and not of the other two.
+      TreeMap<String, ExactQuantity> withClaims = aggregate(options.nonMissingContainerRequests(),
+          figures -> figures.reported ? effective(figures.requests, figures.allocated, Map.of()) : figures.requests);
+      DraAmounts.add(withClaims, pod, options);
+      Amounts.max(requests, withClaims);
+    }
     Amounts.add(requests, overhead);
     if (!options.skipPodLevelResources() && PodRequests.isPodLevelRequestsSet(pod)) {
       applyPodLevel(requests, effectivePodLevel(options));

@@ -24,7 +24,7 @@ public enum RequestRule {
         gates.enabled(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING),
         gates.enabled(FeatureGates.IN_PLACE_POD_LEVEL_RESOURCES_VERTICAL_SCALING),
         gates.enabled(FeatureGates.POD_LEVEL_RESOURCES),
-        false);
+        gates.enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES));
     return new UpstreamRequests(options, this);
   }
 

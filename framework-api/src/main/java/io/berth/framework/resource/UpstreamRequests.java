@@ -1,7 +1,10 @@
 package io.berth.framework.resource;
 
+import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.ExtraResources;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Upstream's computation of {@link PodResources}. The {@link RequestRule} selects how spec and status are combined for a pod on a node.
@@ -25,6 +28,7 @@ final class UpstreamRequests implements EffectiveRequests {
   private final PodResourcesOptions nodeOptions;
   private final PodResourcesOptions scoreOptions;
   private final PodResourcesOptions specScoreOptions;
+  private final Supplier<UpstreamRequests> withoutClaims;
 
   UpstreamRequests(UpstreamRequestOptions options, RequestRule rule) {
     this.rule = rule;
@@ -35,13 +39,20 @@ final class UpstreamRequests implements EffectiveRequests {
         .withUseDraNodeAllocatableResourceClaimStatus(options.draNodeAllocatableResources());
     scoreOptions = nodeOptions.withNonMissingContainerRequests(FILL);
     specScoreOptions = incomingOptions.withNonMissingContainerRequests(FILL);
+    withoutClaims = () -> new UpstreamRequests(new UpstreamRequestOptions(options.inPlacePodVerticalScaling(),
+        options.inPlacePodLevelResourcesVerticalScaling(), options.podLevelResources(), false), rule);
   }
 
   @Override
   public PodResources of(Pod pod) {
     HandwrittenPods.check(pod);
     PodFigures figures = new PodFigures(pod);
-    Map<String, ExactQuantity> incomingList = figures.requests(incomingOptions);
+    boolean hasEntries = nodeOptions.useDraNodeAllocatableResourceClaimStatus() && ExtraResources.areIn(pod);
+    if (hasEntries && (pod.getSpec() == null || Beans.isEmpty(pod.getSpec().getNodeName()))) {
+      return withoutClaims.get().of(pod); // a failed attempt has left them
+    }
+    Map<String, ExactQuantity> incomingList =
+        figures.requests(hasEntries ? incomingOptions.withUseDraNodeAllocatableResourceClaimStatus(true) : incomingOptions);
     boolean specAlone = figures.specAlone() && !nodeOptions.useDraNodeAllocatableResourceClaimStatus();
     Map<String, ExactQuantity> nodeList = specAlone ? incomingList : onNode(figures, nodeOptions);
     Resources incoming = vector(incomingList);

@@ -5,6 +5,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ExtraResources;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -83,6 +84,9 @@ final class RestWrites {
     }
     if (patch.extendedResourceClaimStatus() != null) {
       status.put("extendedResourceClaimStatus", patch.extendedResourceClaimStatus());
+    }
+    if (patch.extraNodeAllocatableResources() != null) {
+      status.put(ExtraResources.FIELD, patch.extraNodeAllocatableResources());
     }
     Map<String, Object> body = new LinkedHashMap<>();
     if (!pod.uid().isEmpty()) {

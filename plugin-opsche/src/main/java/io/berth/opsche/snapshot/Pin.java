@@ -49,6 +49,7 @@ public record Pin(String name, String description) {
   public static final Pin OPERATOR_MANAGED =
       new Pin("operator-managed", "has a controller of an unknown kind, and neither a disruption budget nor safe-to-evict=true");
   public static final Pin SESSION = new Pin("sessions", "is a notebook or another session, whose state a move would destroy");
+  static final Pin NODE_RESOURCES = new Pin(DEVICE_CLAIM.name, "has a resource claim that takes CPUs or memory of its node");
   static final Pin REPLICA_FAILURE =
       new Pin(NOT_REPLACED.name, "has a controller that cannot create pods (see its condition ReplicaFailure)");
   static final Pin REPLACEMENT_MISSING =

@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.ReplicaNames;
@@ -66,6 +67,9 @@ public final class Pods {
     }
     if (sharesGpu(pod)) {
       return List.of(Pin.GPU_FRACTION);
+    }
+    if (ExtraResources.areIn(pod.pod())) {
+      return List.of(Pin.NODE_RESOURCES);
     }
     List<Pin> pins = new ArrayList<>();
     OwnerReference owner = OwnerReferences.controllerOf(pod.pod());

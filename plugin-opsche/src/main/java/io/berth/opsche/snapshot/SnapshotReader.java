@@ -19,6 +19,7 @@ import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.PlanPremises;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ProtectionEnds;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -216,9 +217,10 @@ public final class SnapshotReader {
     var held = new HeldNodes(HeldRoom.of(handle), RoomPrecedence.of(handle), nodes);
     var confined = new ConfinedNodes(NodeConfinement.of(handle), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();
+    SizeByNode.Pods ofUnknownSize = SizeByNode.Pods.of(handle);
     all.stream().filter(pod -> pod.pin() == null)
-        .forEach(pod -> admitted.compute(pod.uid(),
-            (uid, none) -> held.openAmong(confined.allowedAmong(reading.volumes.reachedNodes(pod.arriving()), pod), pod)));
+        .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> ofUnknownSize.contains(pod.info()) ? Set.of()
+            : held.openAmong(confined.allowedAmong(reading.volumes.reachedNodes(pod.arriving()), pod), pod)));
     return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), admitted, handle.featureGates());
   }
 

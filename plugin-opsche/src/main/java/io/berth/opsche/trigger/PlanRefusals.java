@@ -3,6 +3,7 @@ package io.berth.opsche.trigger;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.internal.NodeConfinement;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
@@ -36,6 +37,7 @@ final class PlanRefusals {
   static final int LISTED_PODS = 20;
   static final Refusal NO_PLAN = WaitMessage.NO_PLAN.refusal(SEARCHED)
       .withClause("no placement plan makes room for the pod.");
+  private static final Refusal SIZED_BY_CLAIMS = withoutPlan(SEARCHED, "its claims take CPUs or memory of its node, which plans cannot count");
 
   private final Handle handle;
   private final Refusals refusals;
@@ -145,6 +147,7 @@ final class PlanRefusals {
 
   /** A wait for terminating pods says more than any other answer. */
   private void answer(PodInfo pod, Refusal refusal) {
-    refusals.record(pod, Remedy.PLAN, waitOf(pod).orElse(refusal));
+    boolean isLeftAlone = SizeByNode.Pods.of(handle).containsJobOf(pod);
+    refusals.record(pod, Remedy.PLAN, waitOf(pod).orElse(isLeftAlone ? SIZED_BY_CLAIMS : refusal));
   }
 }

@@ -39,6 +39,7 @@ import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
@@ -134,11 +135,12 @@ public final class QueueCapacity
   private final QueueVictimRules victimRules;
   private final SharedGpus sharedGpus;
   private final PodControllers controllers;
+  private final SizeByNode.Pods sized;
   private boolean preEnqueueEnabled;
   private @Nullable OwnerRef lastGang;
 
-  /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its GPUs depends on the node. */
-  private record NodeChecks(NodeConfinement.@Nullable Rule pool, boolean gpus) {}
+  /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its charge depends on the node. */
+  private record NodeChecks(NodeConfinement.@Nullable Rule pool, boolean charge) {}
 
   private record Factory(boolean writeQueueStatus, Duration queueStatusInterval, boolean foldReports, boolean preemptAtLimit,
       Duration nodeProvisionTime, JobRules rules) implements PluginFactory {
@@ -180,6 +182,7 @@ public final class QueueCapacity
     this.victimRules = new QueueVictimRules(handle, queues);
     this.sharedGpus = new SharedGpus(accounting);
     this.controllers = PodControllers.of(handle);
+    this.sized = SizeByNode.Pods.of(handle);
   }
 
   /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */
@@ -370,7 +373,7 @@ public final class QueueCapacity
     QueuePod pending = pending(pod);
     NodeChecks checks = nodeChecks(pod, pending);
     PreFilterDecision otherwise = PreFilterDecision.SKIP;
-    if (checks.pool != null || checks.gpus) {
+    if (checks.pool != null || checks.charge) {
       state.write(NODE_CHECKS, checks);
       otherwise = PreFilterDecision.ALL_NODES;
     }
@@ -388,7 +391,7 @@ public final class QueueCapacity
     if (hold != null) {
       return PreFilterDecision.reject(status(pod, hold));
     }
-    if (checks.gpus && isInItsCycle(pod) && mayMeetBoundInFilter(pending)) {
+    if (checks.charge && isInItsCycle(pod) && mayMeetBoundInFilter(pending)) {
       limits.preemption().held(pod);
     }
     return otherwise;
@@ -401,8 +404,8 @@ public final class QueueCapacity
 
   /** A pod that is resized stays on its node, in any pool. */
   private NodeChecks nodeChecks(PodInfo pod, @Nullable QueuePod pending) {
-    return new NodeChecks(pod.resizeDeferred() ? null : queues.nodePoolOf(pod),
-        sharedGpus.concerns(pod) || (pending != null && !queues.ignoresBounds() && accounting.demandDependsOnNode(pending)));
+    boolean dependsOnNode = pending != null && !queues.ignoresBounds() && (accounting.demandDependsOnNode(pending) || sized.contains(pod));
+    return new NodeChecks(pod.resizeDeferred() ? null : queues.nodePoolOf(pod), sharedGpus.concerns(pod) || dependsOnNode);
   }
 
   private boolean isNominated(PodInfo pod) {
@@ -415,7 +418,7 @@ public final class QueueCapacity
     return wait != null && wait.stage() == PodWait.Stage.SCHEDULING && !handle.planning().isInTrial();
   }
 
-  /** Runs only for pods in a node pool, those whose number of GPUs depends on the node, and those that compete with fractions of GPUs. */
+  /** Runs only for pods in a node pool, those whose charge depends on the node, and those that compete with fractions of GPUs. */
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
     NodeChecks checks = state.find(NODE_CHECKS);
@@ -423,10 +426,13 @@ public final class QueueCapacity
     if (pool != null && !pool.allows(node.labels())) {
       return OTHER_POOL;
     }
-    if (checks != null && !checks.gpus) {
+    if (checks != null && !checks.charge) {
       return Status.SUCCESS;
     }
     QueuePod pending = pending(pod);
+    if (pending != null && state.find(SizeByNode.KEY) != null) {
+      pending = QueuePod.of(SizeByNode.inFilter(state, pod, node));
+    }
     Hold hold = pending == null || queues.ignoresBounds() ? null : capacity.hold(pending, node.name());
     if (hold == null && pending != null && !queues.ignoresBounds() && queues.planned().wouldBorrowBeyondReclaim(pending, node.name())) {
       return BEYOND_RECLAIM;
@@ -440,7 +446,7 @@ public final class QueueCapacity
   @Override
   public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
     NodeChecks checks = state.find(NODE_CHECKS);
-    return checks == null || checks.gpus ? null : checks.pool;
+    return checks == null || checks.charge ? null : checks.pool;
   }
 
   @Override

@@ -263,7 +263,8 @@ public final class InMemoryCluster implements Cluster {
         new PodStatusPatch(
             patch.conditions().stream().map(Beans::frozen).toList(),
             patch.nominatedNodeName(),
-            patch.extendedResourceClaimStatus() == null ? null : Beans.frozen(patch.extendedResourceClaimStatus()));
+            patch.extendedResourceClaimStatus() == null ? null : Beans.frozen(patch.extendedResourceClaimStatus()),
+            patch.extraNodeAllocatableResources());
     return write(Verb.PATCH_STATUS, pod, () -> pods.patchStatus(key(pod), pod.uid(), own));
   }
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The statuses that a kubelet writes. Pure. */
 final class KubeletStatus {
+  private static final PodResourcesOptions WITH_CLAIMS = PodResourcesOptions.SPEC.withUseDraNodeAllocatableResourceClaimStatus(true);
   static final String RESIZE_PENDING = "PodResizePending";
   static final String RESIZE_IN_PROGRESS = "PodResizeInProgress";
 
@@ -147,18 +148,18 @@ final class KubeletStatus {
     return List.copyOf(conditions);
   }
 
-  /** Sets the allocated and the actual resources of each container, in new statuses, and of the pod. The pod's include its overhead. */
+  /** Sets the allocated and the actual resources of each container, in new statuses, and of the pod with its overhead and claims. */
   private static void setResources(PodStatus status, Pod pod, PodRun run) {
     status.setContainerStatuses(containers(pod.getSpec().getContainers(), pod, run));
     status.setInitContainerStatuses(containers(pod.getSpec().getInitContainers(), pod, run));
     Pod actual = run.actual.applyTo(pod);
     var resources = new ResourceRequirements();
-    resources.setRequests(quantities(PodRequests.podRequests(actual, PodResourcesOptions.SPEC)));
-    resources.setLimits(quantities(PodRequests.podLimits(actual, PodResourcesOptions.SPEC)));
+    resources.setRequests(quantities(PodRequests.podRequests(actual, WITH_CLAIMS)));
+    resources.setLimits(quantities(PodRequests.podLimits(actual, WITH_CLAIMS)));
     status.setResources(resources);
     status.setAllocatedResources(run.allocated.sameAs(run.actual)
         ? resources.getRequests()
-        : quantities(PodRequests.podRequests(run.allocated.applyTo(pod), PodResourcesOptions.SPEC)));
+        : quantities(PodRequests.podRequests(run.allocated.applyTo(pod), WITH_CLAIMS)));
   }
 
   private static Map<String, Quantity> quantities(Map<String, ExactQuantity> amounts) {

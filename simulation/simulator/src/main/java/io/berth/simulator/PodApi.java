@@ -5,6 +5,7 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.Beans;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Node;
@@ -64,7 +65,7 @@ final class PodApi {
     return new WriteOutcome.Done<>(objects.write(ResourceKind.PODS, next));
   }
 
-  /** Changes conditions, nomination and the claim for extended resources. */
+  /** Changes conditions, nomination, and what a scheduler tells of claims. */
   WriteOutcome<Pod> patchStatus(ObjectKey key, String uid, PodStatusPatch patch) {
     Pod there = core.table(ResourceKind.PODS).get(key);
     if (there == null) {
@@ -87,6 +88,9 @@ final class PodApi {
     }
     if (patch.extendedResourceClaimStatus() != null) {
       status.setExtendedResourceClaimStatus(patch.extendedResourceClaimStatus());
+    }
+    if (patch.extraNodeAllocatableResources() != null) {
+      ExtraResources.setIn(status, patch.extraNodeAllocatableResources());
     }
     if (status.equals(there.getStatus())) {
       return there;

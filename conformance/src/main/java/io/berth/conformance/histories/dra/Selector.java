@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 enum Selector {
   WHOLE("DOMAIN.kind == \"whole\"", device -> "whole".equals(text(device, "kind"))),
   SHARED("device.allowMultipleAllocations", device -> Boolean.TRUE.equals(device.getAllowMultipleAllocations())),
-  ANY("DOMAIN.slot >= 0", device -> true),
+  ANY("DOMAIN.slot >= 0", device -> !"core".equals(text(device, "kind"))),
+  CORE("DOMAIN.kind == \"core\"", device -> "core".equals(text(device, "kind"))),
   MODEL_A("DOMAIN.model == \"a\"", device -> "a".equals(text(device, "model"))),
   MODEL_B("DOMAIN[\"model\"] == \"b\"", device -> "b".equals(text(device, "model"))),
   NUMA("DOMAIN.?numa.orValue(0) == 1", device -> isOne(attribute(device, "numa"))),

@@ -217,7 +217,8 @@ public final class IndexedGroup implements PodGroupState {
     return requireNonNull(members.get(pod.uid()));
   }
 
-  boolean isGated(PodInfo pod) {
+  /** Returns whether a plugin holds this pending member before the scheduling queue. */
+  public boolean isGated(PodInfo pod) {
     return member(pod).gated;
   }
 

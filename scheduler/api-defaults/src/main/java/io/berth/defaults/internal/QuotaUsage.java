@@ -28,7 +28,8 @@ final class QuotaUsage {
   private static final ExactQuantity ONE = ExactQuantity.ofValue(1);
   private static final Set<String> COMPUTE = Set.of("cpu", "memory", "ephemeral-storage");
   private static final PodResourcesOptions WITH_STATUS =
-      PodResourcesOptions.SPEC.withUseStatusResources(true).withInPlacePodLevelResourcesVerticalScaling(true);
+      PodResourcesOptions.SPEC.withUseStatusResources(true).withInPlacePodLevelResourcesVerticalScaling(true)
+          .withUseDraNodeAllocatableResourceClaimStatus(true);
 
   /** A request for all devices is charged the largest possible allocation. */
   private static final long ALL_DEVICES = 32;

@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.devices.DeviceClassResolver;
 import io.berth.framework.devices.DeviceTotals;
 import io.berth.framework.internal.DefaultScore;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import java.util.List;
@@ -56,6 +57,10 @@ public final class NodeResourcesBalancedAllocation implements PreScorePlugin, De
   @Override
   public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
     ScoredRequest request = request(state, pod);
+    SizeByNode sizes = state.find(SizeByNode.KEY);
+    if (sizes != null && nodes.stream().anyMatch(node -> !sizes.entriesOn(node.name()).isEmpty())) {
+      return Status.SUCCESS;
+    }
     if (request.isEmpty()) {
       return Status.SKIP;
     }
@@ -76,8 +81,8 @@ public final class NodeResourcesBalancedAllocation implements PreScorePlugin, De
   public long score(CycleState state, PodInfo pod, NodeInfo node) {
     ScoredRequest request = state.find(PRE_SCORE);
     if (request == null) {
-      request = request(state, pod);
-      if (request.isEmpty()) {
+      request = request(state, SizeByNode.placed(state, pod, node.name()));
+      if (request.isEmpty() && state.find(SizeByNode.KEY) == null) {
         return 0;
       }
     }

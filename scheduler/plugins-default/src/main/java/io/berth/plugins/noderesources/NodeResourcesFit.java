@@ -19,10 +19,12 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.DefaultScore;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RejectionSource;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.Placement;
@@ -65,6 +67,7 @@ public final class NodeResourcesFit
   private final AllocationScorer scorer;
   private final FitHints hints;
   private final EffectiveRequests effectiveRequests;
+  private final EffectiveRequests ofKubelet;
   private final boolean defaultStrategy;
   private final boolean inPlaceVerticalScaling;
   private final boolean extendedResourcesByDevices;
@@ -80,6 +83,8 @@ public final class NodeResourcesFit
     defaultStrategy = args.scoringStrategy().equals(ScoringStrategy.DEFAULT);
     hints = new FitHints(classes);
     effectiveRequests = handle.effectiveRequests();
+    ofKubelet = handle.featureGates().enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES) ? ExtraResources.COUNTING
+        : EffectiveRequests.upstream();
     extendedResourcesByDevices = classes != DeviceClassResolver.NONE;
     inPlaceVerticalScaling = handle.featureGates().enabled(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING);
   }
@@ -123,7 +128,7 @@ public final class NodeResourcesFit
   public PreFilterDecision preFilter(CycleState state, PodInfo pod, Snapshot snapshot) {
     state.write(PRE_FILTER, requests.of(pod.resources().incoming()));
     if (pod.resizeDeferred()) {
-      state.write(RESIZE, new ResizeFit(state.read(PRE_FILTER), pod, snapshot.node(pod.nodeName()), effectiveRequests));
+      state.write(RESIZE, new ResizeFit(state.read(PRE_FILTER), pod, snapshot.node(pod.nodeName()), effectiveRequests, ofKubelet));
     }
     return PreFilterDecision.ALL_NODES;
   }
@@ -148,7 +153,9 @@ public final class NodeResourcesFit
 
   @Override
   public Status preScore(CycleState state, PodInfo pod, List<NodeInfo> nodes) {
-    state.write(PRE_SCORE, scorer.request(state, pod));
+    if (state.find(SizeByNode.KEY) == null) {
+      state.write(PRE_SCORE, scorer.request(state, pod));
+    }
     return Status.SUCCESS;
   }
 
@@ -160,7 +167,7 @@ public final class NodeResourcesFit
   @Override
   public long score(CycleState state, PodInfo pod, NodeInfo node) {
     ScoredRequest request = state.find(PRE_SCORE);
-    return scorer.score(request != null ? request : scorer.request(state, pod), node);
+    return scorer.score(request != null ? request : scorer.request(state, SizeByNode.placed(state, pod, node.name())), node);
   }
 
   @Override

@@ -36,10 +36,10 @@ final class ResizeFit implements StateData<ResizeFit> {
   /** The part of each other deferred pod's requests that is not granted yet, by UID. */
   private final Map<String, Resources> ungranted = new HashMap<>();
 
-  ResizeFit(FitRequest request, PodInfo pod, @Nullable NodeInfo node, EffectiveRequests requests) {
+  ResizeFit(FitRequest request, PodInfo pod, @Nullable NodeInfo node, EffectiveRequests requests, EffectiveRequests ofKubelet) {
     this.request = request;
     surcharge = requests.name().equals(EffectiveRequests.perContainer().name())
-        ? pod.resources().onNode().minus(EffectiveRequests.upstream().of(pod.pod()).onNode())
+        ? pod.resources().onNode().minus(ofKubelet.of(pod.pod()).onNode())
         : Resources.EMPTY;
     for (PodInfo other : node == null ? List.<PodInfo>of() : node.pods()) {
       if (other.resizeDeferred() && !other.uid().equals(pod.uid())) {

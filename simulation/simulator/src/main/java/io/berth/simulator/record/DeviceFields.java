@@ -106,6 +106,11 @@ final class DeviceFields {
                   "validValues", list(amount()),
                   "validRange", object("min", amount(), "max", amount(), "step", amount())));
 
+  private static final Field NODE_RESOURCE =
+      object(
+          "mapping", object("capacityKey", name("capacity"), "capacityMultiplier", amount(), "deviceMultiplier", amount()),
+          "overhead", object("perPod", amount(), "perContainer", amount()));
+
   private static final Field DEVICE =
       object(
           "name", name("device"),
@@ -120,7 +125,8 @@ final class DeviceFields {
           "bindsToNode", amount(),
           "bindingConditions", CONDITIONS,
           "bindingFailureConditions", CONDITIONS,
-          "allowMultipleAllocations", amount());
+          "allowMultipleAllocations", amount(),
+          "nodeAllocatableResources", map(Names::resource, NODE_RESOURCE));
 
   static final Field SLICE =
       object(

@@ -15,6 +15,7 @@ import static io.berth.simulator.record.Field.text;
 import static io.berth.simulator.record.Field.unlessEmpty;
 import static io.berth.simulator.record.Field.word;
 
+import io.berth.framework.internal.ExtraResources;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -93,7 +94,8 @@ final class RecordedFields {
       object(
           "name", name("container"),
           "image", IMAGE,
-          "resources", REQUESTS,
+          "resources",
+              object("requests", resources(), "limits", resources(), "claims", list(object("name", name("claim"), "request", name("request")))),
           "restartPolicy", oneOf(POLICIES),
           "ports", list(RecordedFields::hostPort),
           "restartPolicyRules", list(object("action", oneOf("Restart", "RestartAllContainers"))),
@@ -172,6 +174,11 @@ final class RecordedFields {
           "containers", list(name("container")),
           "mapping", list(object("name", word(Names::resource), "quantity", amount())),
           "overhead", list(object("name", word(Names::resource), "perPod", amount(), "perContainer", amount())));
+  private static final Field EXTRA_RESOURCES =
+      object(
+          "containerName", word((names, name) -> name.isEmpty() ? name : names.name("container", name)),
+          "requests", resources(),
+          "limits", resources());
 
   private static final Field POD_STATUS =
       object(
@@ -184,6 +191,7 @@ final class RecordedFields {
           "resourceClaimStatuses", list(object("name", name("claim"), "resourceClaimName", name("claim"))),
           "extendedResourceClaimStatus", EXTENDED_CLAIM_STATUS,
           "nodeAllocatableResourceClaimStatuses", list(ALLOCATABLE_CLAIM_STATUS),
+          ExtraResources.FIELD, list(EXTRA_RESOURCES),
           "containerStatuses", list(CONTAINER_STATUS),
           "initContainerStatuses", list(CONTAINER_STATUS));
 

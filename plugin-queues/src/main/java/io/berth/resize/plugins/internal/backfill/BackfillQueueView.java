@@ -9,6 +9,7 @@ import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -141,7 +142,7 @@ public final class BackfillQueueView {
   /** Returns whether the pod's job stays within its quota, and a job that room is held for does not. */
   boolean isOwnerAgainst(PodInfo pod, Supplier<QuotaStanding> held) {
     QuotaStanding own = standingOf(pod);
-    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get());
+    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get()) && !SizeByNode.Pods.of(handle).containsJobOf(pod);
   }
 
   /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */

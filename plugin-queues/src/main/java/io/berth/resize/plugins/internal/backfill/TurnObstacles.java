@@ -3,6 +3,7 @@ package io.berth.resize.plugins.internal.backfill;
 import io.berth.framework.Handle;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -42,10 +43,11 @@ final class TurnObstacles {
     emptyCluster = EmptyCluster.of(handle);
   }
 
-  /** Returns a reason that needs no search: the job is hopeless, has held room, or would not leave the other queues their shares. */
+  /** Returns a reason that needs no search: the job is hopeless, has held room, has no known size, or would take others' shares. */
   @Nullable NoTurn beforeSearch(WaitingJob job) {
     Predicate<PodInfo> maySearch =
-        head -> !emptyCluster.isHopeless(head) && !queues.awaitsPredecessor(head) && queues.leavesOthersTheirShares(head);
+        head -> !emptyCluster.isHopeless(head) && !queues.awaitsPredecessor(head) && queues.leavesOthersTheirShares(head)
+            && !SizeByNode.Pods.of(handle).containsJobOf(head);
     return maySearch.test(job.head()) ? null : NoTurn.until(ofLatest(job.head(), maySearch));
   }
 

@@ -4,6 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
@@ -42,12 +43,19 @@ public final class PreemptionDelays {
     if (queues.vacancies().awaitsPredecessor(pod)) {
       return new PreemptionEligibility.NotEligible("the pod gets the room of the replica that it replaces", QueueCapacity.NAME);
     }
+    if (queues.usesQueues(pod) && isSizedByClaims(pod)) {
+      return new PreemptionEligibility.NotEligible(PreemptionRefusals.SIZED_BY_CLAIMS.clause(), QueueCapacity.NAME);
+    }
     Instant end = endOf(pod);
     if (!end.isAfter(handle.timers().now())) {
       return mayPreemptForItsGang(pod);
     }
     remedies.refuseForNow(pod, PreemptionRefusals.delayed(end));
     return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
+  }
+
+  private boolean isSizedByClaims(PodInfo pod) {
+    return SizeByNode.Pods.of(handle).containsJobOf(pod);
   }
 
   private PreemptionEligibility mayPreemptForItsGang(PodInfo pod) {

@@ -18,6 +18,7 @@ import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
@@ -119,7 +120,8 @@ public final class QueuePreemption implements QueueVictims.Search {
       DisruptionBudgets budgets) {
     List<PodInfo> leaving = queues.planned().leaving();
     List<PodInfo> core = gang.neededWith(members.get(0));
-    if (core.isEmpty() || (possible.isEmpty() && (queues.savesWork() || leaving.isEmpty()))) {
+    boolean hasGatedMember = gang.hasMinimum() && gang instanceof IndexedGroup indexed && core.stream().anyMatch(indexed::isGated);
+    if (core.isEmpty() || hasGatedMember || (possible.isEmpty() && (queues.savesWork() || leaving.isEmpty()))) {
       return Optional.empty();
     }
     StepBudget steps = StepBudget.ofTask(queues);

@@ -16,6 +16,8 @@ public final class PreemptionRefusals {
   public static final Refusal DEVICES_COMING_FREE = WaitMessage.DEVICES_COMING_FREE.refusal("claims")
       .withClause("the devices of ended pods are being released");
   public static final Refusal GAVE_UP = WaitMessage.GAVE_UP.refusal("search").withClause("the search for victims has given up");
+  public static final Refusal SIZED_BY_CLAIMS = WaitMessage.SIZED_BY_CLAIMS.refusal("nodeAllocatableResources")
+      .withClause("the job's claims take CPUs or memory of its node");
 
   private PreemptionRefusals() {}
 

@@ -110,7 +110,8 @@ public final class ReclaimRefusals {
 
   /** Returns the refusal of a plugin's rule for preemptors. */
   public static Refusal of(PreemptionEligibility.NotEligible answer) {
-    return refused(answer.plugin(), answer.reason());
+    return answer.reason().equals(PreemptionRefusals.SIZED_BY_CLAIMS.clause()) ? PreemptionRefusals.SIZED_BY_CLAIMS
+        : refused(answer.plugin(), answer.reason());
   }
 
   public static Refusal wouldNotStart(Status verdict) {

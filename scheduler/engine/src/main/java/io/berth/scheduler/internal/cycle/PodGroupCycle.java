@@ -14,6 +14,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Histogram;
 import io.berth.framework.model.PodInfo;
@@ -404,7 +405,7 @@ public final class PodGroupCycle implements PodGroupIndex.Searcher {
     if (search.feasible().isEmpty()) {
       return search.status().isSuccess() ? CycleFailure.unfit(search.diagnosis(), 1) : CycleFailure.error(search.status());
     }
-    PodInfo assumed = attempt.pod().withNodeName(node);
+    PodInfo assumed = SizeByNode.placed(attempt.state(), attempt.pod(), node);
     Status status = context.cache().assume(assumed);
     if (!status.isSuccess()) {
       return CycleFailure.error(status);

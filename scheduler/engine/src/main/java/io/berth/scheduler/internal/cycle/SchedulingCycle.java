@@ -9,6 +9,7 @@ import io.berth.framework.Status;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.ClusterSnapshot;
 import io.berth.scheduler.internal.queue.QueuedPod;
@@ -303,7 +304,7 @@ public final class SchedulingCycle {
   /** Assumes the pod on the node, reserves and asks for permission; then its binding cycle begins. */
   private void place(Attempt attempt, String nodeName) {
     ProfileRunner profile = attempt.profile();
-    PodInfo assumed = attempt.pod().withNodeName(nodeName);
+    PodInfo assumed = SizeByNode.placed(attempt.state(), attempt.pod(), nodeName);
     Status status = context.cache().assume(assumed);
     if (!status.isSuccess()) {
       failures.failed(attempt, CycleFailure.error(status), NominatingInfo.CLEAR);

@@ -32,7 +32,8 @@ public final class PodChanges {
         PodResourcesOptions.SPEC
             .withUseStatusResources(gates.enabled(FeatureGates.IN_PLACE_POD_VERTICAL_SCALING))
             .withInPlacePodLevelResourcesVerticalScaling(
-                gates.enabled(FeatureGates.IN_PLACE_POD_LEVEL_RESOURCES_VERTICAL_SCALING));
+                gates.enabled(FeatureGates.IN_PLACE_POD_LEVEL_RESOURCES_VERTICAL_SCALING))
+            .withUseDraNodeAllocatableResourceClaimStatus(gates.enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES));
   }
 
   /**

@@ -16,6 +16,7 @@ import io.berth.framework.internal.JointAllocator;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
@@ -250,7 +251,8 @@ final class CacheTrial implements SearchTrial {
   }
 
   /** Adds the pod to its node, and takes it back if a plugin fails or Reserve refuses. */
-  private Status put(CycleState state, PodInfo placed, boolean reserves, Predicate<Plugin> told) {
+  private Status put(CycleState state, PodInfo pod, boolean reserves, Predicate<Plugin> told) {
+    PodInfo placed = state.find(SizeByNode.KEY) == null ? pod : SizeByNode.placed(state, pod, pod.nodeName());
     int mark = mark();
     Consumer<TrialExtensions> announce = plugin -> {
       if (told.test(plugin)) {
