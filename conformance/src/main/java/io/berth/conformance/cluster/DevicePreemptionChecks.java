@@ -58,6 +58,9 @@ public final class DevicePreemptionChecks {
     try (World world = new World(Path.of(args[0]), List.of())) {
       var berth = new BerthProcess.Command(Path.of(args[2]), Path.of(args[1]), Path.of(args[3]));
       new DevicePreemptionChecks(world, berth, Path.of(args[0])).run(checks);
+      if (System.getenv("NODE_RESOURCES") != null) {
+        new NodeResourceChecks(world).run(checks, berth, Path.of(args[0]));
+      }
     }
     checks.close();
     System.exit(checks.failed() == 0 ? 0 : 1);

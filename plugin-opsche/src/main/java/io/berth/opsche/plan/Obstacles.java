@@ -3,6 +3,7 @@ package io.berth.opsche.plan;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.ComingRoom;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
@@ -53,13 +54,19 @@ public final class Obstacles {
     emptied = Set.copyOf(goal.emptied(snapshot, plan));
   }
 
+  private String whyNotPlaced(SnapshotPod pod) {
+    return SizeByNode.Pods.of(handle).contains(pod.info())
+        ? "it fits, but plans leave it to the scheduler, because its claims take CPUs or memory of its node"
+        : "it fits, but this plan does not place it";
+  }
+
   /** Returns why each pod that the plan leaves pending has no node, by {@code namespace/name}. */
   public Map<String, String> ofPendingPods() {
     return afterPlan(trial -> {
       Map<String, String> reasons = new LinkedHashMap<>();
       List<String> nodes = destinations("");
       snapshot.pending().stream().filter(pod -> !planned.contains(pod.uid()))
-          .forEach(pod -> reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElse("it fits, but this plan does not place it")));
+          .forEach(pod -> reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElseGet(() -> whyNotPlaced(pod))));
       snapshot.gangs().forEach(members -> explainGang(trial, members, reasons));
       Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream)).map(SnapshotPod::info)
           .forEach(pod -> ComingRoom.of(handle).waitOf(pod)

@@ -11,6 +11,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,15 @@ class RayUnitsScenarioTest {
   @Test
   void aPodThatNeedsOneNodeEvictsOneWholeReplica() {
     twoReplicas(KAI).arrives(urgent()).after(LONG).then(evicted("ray-gpu-b0", "ray-gpu-b1")).run();
+  }
+
+  @Test
+  void aReplicaWithAGatedHostAsksForNoRoom() {
+    cluster(1, 1, 1, 1).with(KAI.group(1, 2)).arrives(KAI.head("ray"), KAI.host("a", 0), KAI.host("a", 1))
+        .arrives(other("low-0").priority(-5), other("low-1").priority(-5)).after(LONG)
+        .arrives(KAI.host("b", 0), KAI.host("b", 1).schedulingGates("example.com/wait")).after(LONG).then(evicted())
+        .when("the gate opens", stage -> stage.changePod("ray-gpu-b1", pod -> pod.editSpec().withSchedulingGates(List.of()).endSpec()))
+        .after(LONG).then(evicted("low-0", "low-1")).run();
   }
 
   @Test

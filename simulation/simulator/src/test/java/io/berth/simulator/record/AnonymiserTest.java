@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,26 @@ class AnonymiserTest {
 
   private Node node(String json) {
     return JSON.convertValue(RecordedFields.NODE.copy(JSON.readValue(json.replace('\'', '"'), Map.class), names), Node.class);
+  }
+
+  @Test
+  void whatClaimsTakeOfANodeIsKeptWithItsContainer() {
+    Pod pod = pod("{'metadata':{'name':'a'},'spec':{'resourceClaims':[{'name':'cores'}],'containers':[{'name':'main','resources':"
+        + "{'claims':[{'name':'cores'}]}}]},'status':{'extraNodeAllocatableResources':[{'containerName':'','requests':{'cpu':'2'}},"
+        + "{'containerName':'main','limits':{'cpu':'2'}}]}}");
+    var container = pod.getSpec().getContainers().get(0);
+    assertThat(container.getResources().getClaims().get(0).getName()).isEqualTo(pod.getSpec().getResourceClaims().get(0).getName());
+    assertThat(pod.getStatus().getAdditionalProperties().get("extraNodeAllocatableResources")).isEqualTo(List.of(
+        Map.of("containerName", "", "requests", Map.of("cpu", "2")), Map.of("containerName", container.getName(), "limits", Map.of("cpu", "2"))));
+  }
+
+  @Test
+  void aDeviceKeepsTheCapacityThatItsCpusAreMappedTo() {
+    String json = "{'metadata':{'name':'s'},'spec':{'devices':[{'name':'socket','capacity':{'cores':{'value':'8'}},"
+        + "'nodeAllocatableResources':{'cpu':{'mapping':{'capacityKey':'cores'}}}}]}}";
+    Object copy = DeviceFields.SLICE.copy(JSON.readValue(json.replace('\'', '"'), Map.class), names);
+    var device = JSON.convertValue(copy, ResourceSlice.class).getSpec().getDevices().get(0);
+    assertThat(device.getCapacity()).containsOnlyKeys(device.getNodeAllocatableResources().get("cpu").getMapping().getCapacityKey());
   }
 
   @Test

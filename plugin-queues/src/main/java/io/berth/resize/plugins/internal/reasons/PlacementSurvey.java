@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.disruption.internal.RoomPrecedence;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
@@ -260,6 +261,9 @@ public final class PlacementSurvey implements Refusals.Survey {
     }
     if (lacksRoom && hasUnmetAffinity(pod, snapshot)) {
       return PlacementRefusals.UNMET_AFFINITY;
+    }
+    if (others.isEmpty() && queues != null && queues.usesQueues(pod) && SizeByNode.Pods.of(handle).containsJobOf(pod)) {
+      return PreemptionRefusals.SIZED_BY_CLAIMS;
     }
     Finding finding = find(pod, snapshot);
     Refusal ofRoom = finding.shortage != null ? finding.shortage : heldAgainstJob(pod, finding.room);
