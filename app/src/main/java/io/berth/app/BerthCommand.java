@@ -12,10 +12,12 @@ import io.berth.app.simulate.SimulateCommand;
 import io.berth.app.webhook.WebhookCommand;
 import io.berth.framework.config.InvalidArgsException;
 import io.berth.framework.internal.Build;
+import io.berth.framework.internal.NearNames;
 import java.io.PrintWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -148,10 +150,13 @@ public final class BerthCommand implements Runnable {
   }
 
   private static String told(ParameterException exception) {
-    boolean named = exception instanceof UnmatchedArgumentException unmatched && !unmatched.isUnknownOption();
-    return named && !exception.getCommandLine().getSubcommands().isEmpty()
-        ? "There is no command " + ((UnmatchedArgumentException) exception).getUnmatched().get(0) + "."
-        : exception.getMessage();
+    Set<String> commands = exception.getCommandLine().getSubcommands().keySet();
+    if (commands.isEmpty() || !(exception instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
+      return exception.getMessage();
+    }
+    String name = unmatched.getUnmatched().get(0);
+    return "There is no command " + name + "."
+        + commands.stream().filter(other -> NearNames.isNear(name, other)).findFirst().map(other -> " Did you mean " + other + "?").orElse("");
   }
 
   private static int failed(Exception exception, PrintWriter err) {

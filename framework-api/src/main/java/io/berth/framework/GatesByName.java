@@ -1,5 +1,6 @@
 package io.berth.framework;
 
+import io.berth.framework.internal.NearNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,9 +124,9 @@ final class GatesByName {
       }
     }
     if (!unknown.isEmpty()) {
-      problems.add(
-          "unknown feature gates: " + String.join(", ", unknown) + "; known: " + String.join(", ", GROUPS.keySet()) + ", "
-              + String.join(", ", known));
+      String all = "known: " + String.join(", ", GROUPS.keySet()) + ", " + String.join(", ", known);
+      problems.add("unknown feature gates: " + String.join(", ", unknown) + "; "
+          + (unknown.size() == 1 ? NearNames.suggestion(unknown.get(0), known).orElse(all) : all));
     }
   }
 

@@ -106,8 +106,19 @@ class UnusualInputScenarioTest {
   }
 
   @Test
+  void aMisspeltPodGetsTheNearestName() {
+    assertThat(Ran.berth("simulate", "../examples/manifests/shop", "--explain", "trainig").err()).contains("did you mean shop/training?");
+  }
+
+  @Test
+  void theValuesOfTheChartAreNoConfiguration() {
+    assertThat(Ran.berth("simulate", "../examples/manifests/shop", "--config", "../charts/berth/examples/gpu-cluster.yaml").err())
+        .hasLineCount(1).contains("looks like values for the Helm chart; pass the part under config");
+  }
+
+  @Test
   void aCommandThatThereIsNotIsTold() {
-    assertThat(Ran.berth("simulat", "x.yaml").err()).startsWith("There is no command simulat.\nUsage: berth ");
+    assertThat(Ran.berth("simulat", "x.yaml").err()).startsWith("There is no command simulat. Did you mean simulate?\nUsage: berth ");
     assertThat(Ran.berth("--nope").err()).startsWith("Unknown option: '--nope'\n");
   }
 
@@ -146,7 +157,7 @@ class UnusualInputScenarioTest {
   void anUnknownFeatureGateIsRefusedWithTheKnownOnes() {
     var ran = Ran.withStdin(node("n1", "8Gi"), "simulate", "--feature-gates", "DRAPreemtion=true", "-");
     assertThat(ran.status()).isEqualTo(2);
-    assertThat(ran.err()).contains("--feature-gates: unknown feature gates: DRAPreemtion; known: ").contains("DRAPreemption");
+    assertThat(ran.err()).contains("--feature-gates: unknown feature gates: DRAPreemtion; did you mean DRAPreemption?");
   }
 
   @Test

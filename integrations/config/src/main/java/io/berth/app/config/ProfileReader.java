@@ -5,6 +5,7 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.config.InvalidArgsException;
+import io.berth.framework.internal.NearNames;
 import io.berth.plugins.defaultbinder.DefaultBinder;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.plugins.volumes.VolumePlugins;
@@ -302,7 +303,7 @@ final class ProfileReader {
   }
 
   private String hint(String name) {
-    return UnknownParts.suggestion(name, registry.names()).orElse("known: " + String.join(", ", registry.names()));
+    return NearNames.suggestion(name, registry.names()).orElse("known: " + String.join(", ", registry.names()));
   }
 
   private PluginFactory factory(String name) {

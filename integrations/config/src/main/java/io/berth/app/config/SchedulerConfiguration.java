@@ -164,6 +164,10 @@ public record SchedulerConfiguration(
     if (tree == null) {
       return null;
     }
+    if (!tree.containsKey("kind") && tree.get("config") instanceof Map) {
+      problems.error(Problem.ofFile(file.toString(), "looks like values for the Helm chart", "pass the part under config, with its apiVersion and kind"));
+      return null;
+    }
     try {
       return of(file.toString(), tree, plugins, problems, process, unknown);
     } catch (InvalidArgsException e) {

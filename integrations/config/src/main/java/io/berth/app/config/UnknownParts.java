@@ -1,11 +1,11 @@
 package io.berth.app.config;
 
+import io.berth.framework.internal.NearNames;
 import io.berth.plugins.noderesources.NodeResourcesFit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class UnknownParts {
   /** Returns the error for an unknown plugin. A file names a plugin at many points, so only the first error lists the known ones. */
   String error(String name, List<String> known) {
     String error = "\"" + name + "\" is no plugin";
-    Optional<String> suggestion = suggestion(name, known);
+    Optional<String> suggestion = NearNames.suggestion(name, known);
     if (suggestion.isPresent()) {
       return error + "; " + suggestion.get();
     }
@@ -52,25 +52,6 @@ final class UnknownParts {
     }
     listedKnown = true;
     return error + "; known: " + String.join(", ", known) + "; " + advice.add + ", " + advice.skip;
-  }
-
-  /** Suggests a plugin whose name differs only in case and in at most two adjacent letters. */
-  static Optional<String> suggestion(String name, List<String> known) {
-    return known.stream().filter(other -> isClose(name.toLowerCase(Locale.ROOT), other.toLowerCase(Locale.ROOT))).findFirst()
-        .map(other -> "did you mean " + other + "?");
-  }
-
-  private static boolean isClose(String a, String b) {
-    int shorter = Math.min(a.length(), b.length());
-    int prefix = 0;
-    while (prefix < shorter && a.charAt(prefix) == b.charAt(prefix)) {
-      prefix++;
-    }
-    int suffix = 0;
-    while (prefix + suffix < shorter && a.charAt(a.length() - 1 - suffix) == b.charAt(b.length() - 1 - suffix)) {
-      suffix++;
-    }
-    return Math.max(a.length(), b.length()) - prefix - suffix <= 2;
   }
 
   /** Removes the extenders from the file's tree. Returns false if there are some and they are not skipped. */

@@ -11,9 +11,6 @@ import java.util.Set;
 
 /** Finds what is wrong with a profile, all of it at once. */
 final class ProfileProblems {
-  private static final String TAKE_OUT_SORTERS = "; disable the others: in the configuration file, with offByDefault of the PluginRegistry,"
-      + " with disable of the profile's builder, or with without of a Scenario";
-
   private ProfileProblems() {}
 
   static void collect(Profile profile, Map<String, Plugin> byName, List<String> problems) {
@@ -30,11 +27,16 @@ final class ProfileProblems {
     List<String> sorters = serving(profile, byName, ExtensionPoint.QUEUE_SORT);
     if (sorters.size() != 1) {
       problems.add("exactly one QueueSort plugin is needed, not "
-          + (sorters.isEmpty() ? "none; enable one, such as PrioritySort" : sorters + TAKE_OUT_SORTERS));
+          + (sorters.isEmpty() ? "none; enable one, such as PrioritySort" : sorters + adviceFor(sorters)));
     }
     if (serving(profile, byName, ExtensionPoint.BIND).stream().allMatch(ResizeRunner.PLUGIN::equals)) {
       problems.add("at least one Bind plugin is needed");
     }
+  }
+
+  private static String adviceFor(List<String> sorters) {
+    String surplus = String.join(" and ", sorters.subList(0, sorters.size() - 1));
+    return "; disable the others: add " + surplus + " to plugins.multiPoint.disabled, or in Java to offByDefault, disable or without";
   }
 
   /** The names of all plugins in their order at the point, whether they serve it or not. */

@@ -89,6 +89,6 @@ class ProfilePluginsTest {
     Profile profile = Plugins.profile("p").enable("Own", handle -> own).build();
 
     assertThatThrownBy(() -> ProfilePlugins.load(profile, name -> RunnerFixture.noHandle(), plugin -> {}))
-        .hasMessageContainingAll("not [Sort, Own]; disable the others", "offByDefault", "without");
+        .hasMessageContainingAll("not [Sort, Own]; disable the others: add Sort to plugins.multiPoint.disabled", "offByDefault", "without");
   }
 }

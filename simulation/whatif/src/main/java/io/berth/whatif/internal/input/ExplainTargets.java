@@ -3,6 +3,7 @@ package io.berth.whatif.internal.input;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.framework.internal.NearNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,7 +50,9 @@ public final class ExplainTargets {
       return "name one that is running or waiting";
     }
     String part = name.substring(name.indexOf('/') + 1);
-    List<String> similar = keys(input).filter(key -> key.contains(part)).limit(MOST_HINTS).toList();
+    List<String> containing = keys(input).filter(key -> key.contains(part)).limit(MOST_HINTS).toList();
+    List<String> similar = !containing.isEmpty() ? containing
+        : keys(input).filter(key -> NearNames.isNear(part, key.substring(key.indexOf('/') + 1))).limit(MOST_HINTS).toList();
     return similar.isEmpty() ? "check the spelling" : "did you mean " + String.join(" or ", similar) + "?";
   }
 
