@@ -52,7 +52,7 @@ final class ResizeFitTest {
       PodInfo other = PodInfo.of(growing, rule);
       Function<String, NodeInfo> alone = cpu -> node("n").cpu(cpu).info().withPod(pod);
       FitRequest request = new FitRequests(List.of(), List.of(), DeviceClassResolver.NONE).of(pod.resources().incoming());
-      ResizeFit fit = new ResizeFit(request, pod, alone.apply("10").withPod(other), rule);
+      ResizeFit fit = new ResizeFit(request, pod, alone.apply("10").withPod(other), rule, EffectiveRequests.upstream());
 
       assertThat(other.resources().onNode()).hasToString("{cpu=6000m}");
       assertThat(fit.check(pod, alone.apply("10").withPod(other)).isSuccess()).isTrue();
@@ -69,7 +69,7 @@ final class ResizeFitTest {
     shifting.getStatus().setInitContainerStatuses(List.of(allocated(shifting.getSpec().getInitContainers())));
     PodInfo pod = PodInfo.of(shifting, EffectiveRequests.perContainer());
     FitRequest request = new FitRequests(List.of(), List.of(), DeviceClassResolver.NONE).of(pod.resources().incoming());
-    ResizeFit fit = new ResizeFit(request, pod, null, EffectiveRequests.perContainer());
+    ResizeFit fit = new ResizeFit(request, pod, null, EffectiveRequests.perContainer(), EffectiveRequests.upstream());
 
     assertThat(pod.resources().onNode()).hasToString("{cpu=12000m}");
     assertThat(fit.check(pod, node("n").cpu("9").info().withPod(pod)).isSuccess()).isTrue();
