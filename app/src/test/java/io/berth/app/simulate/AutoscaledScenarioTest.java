@@ -157,7 +157,45 @@ class AutoscaledScenarioTest {
       story.at(minute + "m", job("urgent" + minute, "research", 2).priority("urgent").runs("1m"));
     }
 
-    assertThat(play(story, "45m").starts("later")).singleElement().satisfies(minute -> assertThat(minute).isLessThanOrEqualTo(28));
+    assertThat(play(story, "45m").starts("later")).as("six minutes of asking from minute 20, and three interruptions").containsExactly(29);
+  }
+
+  @Tag("slow")
+  @Test
+  void anUrgentJobDoesNotEndTheTurnOfALateGang() throws IOException {
+    GpuStory story = gangAtLimit().at("24m", job("urgent", "research", 2).priority("urgent").runs("1m"));
+
+    assertThat(play(withNewNode("26m", "26m30s", story), "30m").starts("gang")).containsExactly(26, 26);
+  }
+
+  @Tag("slow")
+  @Test
+  void aNewSchedulerKeepsTheLimitOfAGangThatWaitsForItsLastNode() throws IOException {
+    GpuStory story = growing(1).node(2, "").queue("research", 24, 24, "").at("0s", job("first", "research", 2).runs("20m"))
+        .at("1m", job("gang", "research", 8).gang(3)).at("10m", job("later", "research", 2));
+    withNewNode("21m", "22m30s", story.registers("22m", "last", "").starts("25m", "last"));
+
+    assertThat(GpuOutcome.withRestart(Duration.ofMinutes(24), story, "30m", folder).starts("gang")).containsExactly(25, 25, 25);
+  }
+
+  @Tag("slow")
+  @Test
+  void aGangGoesOnWithItsTimeAfterAHigherPriorityHasReservedTheLimit() throws IOException {
+    GpuStory story = gangAtLimit().at("22m", job("urgent", "research", 2).priority("urgent").runs("10m"))
+        .at("23m", job("huge", "research", 8).priority("urgent").gang(2)).step("31m", "delete: job/huge");
+
+    assertThat(play(story, "45m").starts("later")).containsExactly(36);
+  }
+
+  @Tag("slow")
+  @Test
+  void aLaterJobDoesNotKeepTheLimitFromAJobThatWaitsForItsTurn() throws IOException {
+    GpuStory story = growing(3).queue("research", 16, 16, "").queue("vision", 24)
+        .at("0s", job("long", "research", 8), job("a", "vision", 8).runs("30m"), job("b", "vision", 8).runs("40m"))
+        .at("1m", job("ahead", "vision", 8)).at("2m", job("first", "research", 8).priority("polite"))
+        .at("3m", job("later", "research", 6).priority("polite").gang(2).on("n0"));
+
+    assertThat(play(story, "45m").starts("first")).containsExactly(40);
   }
 
   @Tag("slow")

@@ -38,8 +38,8 @@ import org.slf4j.event.Level;
  *
  * <pre>
  * DRAINING --its queues admit it--&gt; ASKING --no node in nodeProvisionTime--&gt; LATE --the same time again--&gt; OVER
- *     ^                               |
- *     '--another pod takes the limit--'
+ *     ^                               |                                      |
+ *     '-------------------------------'--another pod takes the limit---------'
  * </pre>
  *
  * <p>A late job gets an ordinary {@link Turn} if the present nodes can hold it. For example, a team runs small jobs on one node, and a gang
@@ -65,19 +65,25 @@ final class LimitTurn {
   /** The last progress while it drains, and afterwards the time at which it began to ask, less {@link #askedBefore}. */
   private Instant since;
   /** How long it had asked when another pod last took the limit. Such pods would otherwise prolong the turn for ever. */
-  private Duration askedBefore = Duration.ZERO;
+  private Duration askedBefore;
   private Instant nextSearch = Instant.MIN;
   /** When the turn is given up, if the last search has found no pods whose end would admit the job. */
   private Instant endOfPatience = Instant.MAX;
 
   enum Stage { DRAINING, ASKING, LATE, OVER }
 
-  /** Creates a turn that has not begun. The predicate selects the pods of the turns that go before it. */
-  LimitTurn(Turn.Parts parts, WaitingJob job, Predicate<PodInfo> goesFirst) {
+  /**
+   * Creates a turn that has not begun.
+   *
+   * @param askedBefore how long the job has asked for nodes in earlier turns
+   * @param goesFirst selects the pods of the turns that go before it
+   */
+  LimitTurn(Turn.Parts parts, WaitingJob job, Duration askedBefore, Predicate<PodInfo> goesFirst) {
     this.parts = parts;
     this.handle = parts.handle();
     this.queues = parts.queues();
     this.job = job;
+    this.askedBefore = askedBefore;
     this.goesFirst = goesFirst;
     members = uidsOf(job.pods());
     queue = queues.queueOf(job.head());
@@ -138,6 +144,11 @@ final class LimitTurn {
     return stage;
   }
 
+  /** Returns how long the job has asked for nodes so far. */
+  Duration timeAsked() {
+    return stage == Stage.DRAINING ? askedBefore : Duration.between(since, handle.timers().now());
+  }
+
   /** A queue has one such turn at a time, or the jobs of a backlog would each keep a part of the limit from the others. */
   boolean competesWith(PodInfo other) {
     return queue.equals(queues.queueOf(other)) || queues.competeForBound(job.head(), other);
@@ -163,13 +174,13 @@ final class LimitTurn {
         && queues.queueOf(latest.head()).equals(queue);
   }
 
-  /** Moves on to the next stage if that is due. Returns false if the job cannot get its limit, or has lost it when it was late. */
+  /** Moves on to the next stage if that is due. Returns false if the job cannot get its limit, or has lost it when its time was up. */
   boolean advance(WaitingJob latest) {
     Instant now = handle.timers().now();
     boolean isAdmitted = TrialView.REAL.assuming(Assumption.NO_PAUSES)
         .trial(handle, trial -> StartCheck.admit(trial, List.of(latest.head())).isSuccess());
     if (!isAdmitted) {
-      return stage != Stage.LATE && drain(latest, now);
+      return (stage != Stage.LATE || now.isBefore(expiry())) && drain(latest, now);
     }
     if (stage == Stage.DRAINING) {
       since = now.minus(askedBefore);
@@ -183,8 +194,8 @@ final class LimitTurn {
   }
 
   private boolean drain(WaitingJob latest, Instant now) {
-    if (stage == Stage.ASKING) {
-      askedBefore = Duration.between(since, now);
+    if (stage != Stage.DRAINING) {
+      askedBefore = timeAsked();
       since = now;
       nextSearch = now;
       endOfPatience = Instant.MAX;

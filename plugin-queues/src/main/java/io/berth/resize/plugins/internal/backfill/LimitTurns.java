@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +25,8 @@ final class LimitTurns {
   /** Oldest first. Copied on write, since beginning or ending a turn calls back. */
   private final List<LimitTurn> turns = new CopyOnWriteArrayList<>();
   private final Map<String, LimitTurn> byMemberUid = new HashMap<>();
-  private final Set<String> askedInVain = new HashSet<>();
+  /** How long the pods of ended turns have asked for nodes, by UID. */
+  private final Map<String, Duration> timeAsked = new HashMap<>();
 
   LimitTurns(Turn.Parts parts, WaitingOrder waiting) {
     this.parts = parts;
@@ -46,8 +46,9 @@ final class LimitTurns {
    * Begins the job's turn if its limit blocks it. Returns why it gets no nodes reserved for now, or {@code null} if it may.
    *
    * @param withNodes the ordinary turns
+   * @param firstBlocked an earlier job that waits for an ordinary turn. It would never get one while later jobs keep its limit
    */
-  @Nullable NoTurn insteadOfNodes(WaitingJob job, List<Turn> withNodes) {
+  @Nullable NoTurn insteadOfNodes(WaitingJob job, List<Turn> withNodes, @Nullable WaitingJob firstBlocked) {
     PodInfo head = job.head();
     LimitTurn own = byMemberUid.get(head.uid());
     if (own != null) {
@@ -71,13 +72,27 @@ final class LimitTurns {
       }
     }
 
-    List<PodInfo> inTheWay = askedInVain.contains(head.uid()) ? List.of() : LimitTurn.podsInTheWayOf(job, parts);
+    if (firstBlocked != null && queues.competeForBound(firstBlocked.head(), head)) {
+      List<Turn> present = List.copyOf(withNodes);
+      return new NoTurn(Refusal.NOT_NEEDED, () -> !withNodes.containsAll(present) || waiting.jobOf(firstBlocked.head()) == null, true);
+    }
+
+    boolean hasAskedInVain = timeAskedBy(job).compareTo(allowedTime()) >= 0;
+    List<PodInfo> inTheWay = hasAskedInVain ? List.of() : LimitTurn.podsInTheWayOf(job, parts);
     if (inTheWay.isEmpty() || (awaitsOtherQueues(head, inTheWay) && !queues.leavesOthersTheirShares(head))) {
       return null;
     }
-    rivals.forEach(rival -> end(rival, job.name() + " goes before it"));
+    rivals.forEach(rival -> end(rival, rival.timeAsked(), job.name() + " goes before it"));
     LimitTurn turn = begin(job, inTheWay, ahead);
     return untilNextStageOf(turn, false).saying(turn.notice());
+  }
+
+  private Duration timeAskedBy(WaitingJob job) {
+    return timeAsked.getOrDefault(job.head().uid(), Duration.ZERO);
+  }
+
+  private Duration allowedTime() {
+    return queues.nodeProvisionTime().multipliedBy(2);
   }
 
   /** New nodes raise the shares of all queues, but not below the limit of a common parent. */
@@ -93,7 +108,7 @@ final class LimitTurns {
   /** The new turn admits the jobs of the earlier ones, or two turns could keep a limit from each other. */
   private LimitTurn begin(WaitingJob job, List<PodInfo> inTheWay, List<Turn> ahead) {
     Set<String> earlierUids = Set.copyOf(byMemberUid.keySet());
-    var turn = new LimitTurn(parts, job,
+    var turn = new LimitTurn(parts, job, timeAskedBy(job),
         pod -> (earlierUids.contains(pod.uid()) && isFor(pod)) || ahead.stream().anyMatch(each -> each.isFor(pod)));
     turns.add(turn);
     job.pods().forEach(pod -> byMemberUid.put(pod.uid(), turn));
@@ -158,10 +173,13 @@ final class LimitTurns {
     }
   }
 
+  /** A late job has had its turn, unless another job displaces it. */
   private void end(LimitTurn turn, String reason) {
-    if (turn.stage() == LimitTurn.Stage.LATE) {
-      turn.job().pods().stream().filter(pod -> LivePods.latest(parts.handle(), pod) != null).forEach(pod -> askedInVain.add(pod.uid()));
-    }
+    end(turn, turn.stage() == LimitTurn.Stage.LATE ? allowedTime() : turn.timeAsked(), reason);
+  }
+
+  private void end(LimitTurn turn, Duration asked, String reason) {
+    turn.job().pods().stream().filter(pod -> LivePods.latest(parts.handle(), pod) != null).forEach(pod -> timeAsked.put(pod.uid(), asked));
     turns.remove(turn);
     turn.job().pods().forEach(pod -> byMemberUid.remove(pod.uid(), turn));
     turn.end(reason);
@@ -173,6 +191,6 @@ final class LimitTurns {
   }
 
   void podGone(PodInfo pod) {
-    askedInVain.remove(pod.uid());
+    timeAsked.remove(pod.uid());
   }
 }

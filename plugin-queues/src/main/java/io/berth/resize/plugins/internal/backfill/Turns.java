@@ -434,8 +434,11 @@ public final class Turns implements HeldRoom.TurnGiver {
   private boolean tryToBegin(WaitingOrder.First first, Map<Turn, WaitingJob> holders, @Nullable WaitingJob firstBlocked) {
     WaitingJob job = first.job();
     Refusal notice = noticeOfNewNodes(job.head());
+    if (notice != null && limitTurns.isFor(job.head())) {
+      notice = TurnRefusals.withHeldLimit(notice);
+    }
     NoTurn withoutSearch = notice != null ? NoTurn.until(() -> noticeOfNewNodes(job.head()) == null).saying(notice)
-        : Optional.ofNullable(limitTurns.insteadOfNodes(job, turns)).orElseGet(() -> obstacles.beforeSearch(job));
+        : Optional.ofNullable(limitTurns.insteadOfNodes(job, turns, firstBlocked)).orElseGet(() -> obstacles.beforeSearch(job));
     if (withoutSearch != null) {
       waiting.passOver(job, withoutSearch, pause);
       return true;

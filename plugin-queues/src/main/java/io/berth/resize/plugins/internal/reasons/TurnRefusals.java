@@ -46,6 +46,11 @@ public final class TurnRefusals {
         .withClause(TurnNotice.LIMIT_HELD);
   }
 
+  /** Returns another answer to such a job, with the clause by which a new leader recognises its turn. */
+  public static Refusal withHeldLimit(Refusal answer) {
+    return answer.isNeeded() ? answer.withClause(TurnNotice.LIMIT_HELD) : answer;
+  }
+
   /** Returns the answer to a gang that keeps new nodes until these others have started. */
   public static Refusal awaitsStartingNodes(List<String> starting, Instant expiry) {
     return starting.isEmpty() ? Refusal.NOT_NEEDED
