@@ -66,10 +66,12 @@ final class ClaimedAmounts {
 
   private static void addTo(Map<String, Map<String, ExactQuantity>> byContainer, Collection<String> containers, String name,
       ExactQuantity amount) {
-    containers.forEach(container -> byContainer.computeIfAbsent(container, unused -> new TreeMap<>()).merge(name, amount, ExactQuantity::plus));
+    containers
+        .forEach(container -> byContainer.computeIfAbsent(container, unused -> new TreeMap<>()).merge(name, amount, ExactQuantity::plus));
   }
 
-  private static @Nullable ExactQuantity mapped(String name, @Nullable NodeAllocatableMapping mapping, DeviceRequestAllocationResult device) {
+  private static @Nullable ExactQuantity mapped(String name, @Nullable NodeAllocatableMapping mapping,
+      DeviceRequestAllocationResult device) {
     String key = mapping == null ? "" : requireNonNullElse(mapping.getCapacityKey(), "");
     if (mapping == null || key.isEmpty()) {
       return mapping == null ? null : read(name, mapping.getDeviceMultiplier());

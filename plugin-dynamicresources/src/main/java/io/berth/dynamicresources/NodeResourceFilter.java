@@ -80,7 +80,8 @@ final class NodeResourceFilter {
       return status;
     }
     NodeAllocation found = state.keepOn(node.name());
-    List<Claimed> devices = devicesOf(state, Optional.ofNullable(found)).filter(each -> !published.resourcesOf(each.device).isEmpty()).toList();
+    List<Claimed> devices =
+        devicesOf(state, Optional.ofNullable(found)).filter(each -> !published.resourcesOf(each.device).isEmpty()).toList();
     if (devices.isEmpty()) {
       sizes.put(node.name(), new SizeByNode.Size(pod, List.of()));
       return Status.SUCCESS;
@@ -105,7 +106,8 @@ final class NodeResourceFilter {
     List<Claimed> devices = new ArrayList<>();
     for (int i = 0; i < state.size(); i++) {
       ClaimInfo claim = state.claim(i);
-      ClaimAllocation allocation = claim.allocation() == null && results.hasNext() ? ClaimAllocation.of(results.next()) : claim.allocation();
+      ClaimAllocation allocation =
+          claim.allocation() == null && results.hasNext() ? ClaimAllocation.of(results.next()) : claim.allocation();
       for (DeviceRequestAllocationResult device : allocation == null ? List.<DeviceRequestAllocationResult>of() : allocation.devices()) {
         devices.add(new Claimed(claim, device, i == state.specialIndex() ? mappedTo(device, found) : containersWith(claim, device)));
       }

@@ -38,10 +38,13 @@ final class PodLevelCover {
       return Optional.empty();
     }
     return exceeded(podLevel.getRequests(), PodRequests.podRequests(pod, CONTAINERS_AND_CLAIMS), PodRequests::isSupportedPodLevelResource)
-        .map(name -> "pod level request for " + name + " is insufficient to cover the aggregated container and node-allocatable DRA requests")
+        .map(name -> "pod level request for " + name
+            + " is insufficient to cover the aggregated container and node-allocatable DRA requests")
         .or(() -> exceeded(podLevel.getLimits(), PodRequests.podLimits(pod, CONTAINERS_AND_CLAIMS), PodLevelCover::isHugePage)
-            .map(name -> "pod level limit for " + name + " is insufficient to cover the aggregated container and node-allocatable DRA limits"))
-        .or(() -> ClaimedAmounts.containers(pod.getSpec()).flatMap(container -> problemOf(container, podLevel, entries).stream()).findFirst());
+            .map(name -> "pod level limit for " + name
+                + " is insufficient to cover the aggregated container and node-allocatable DRA limits"))
+        .or(() -> ClaimedAmounts.containers(pod.getSpec()).flatMap(container -> problemOf(container, podLevel, entries).stream())
+            .findFirst());
   }
 
   private static Optional<String> problemOf(Container container, ResourceRequirements podLevel, List<ExtraResources> entries) {
@@ -52,10 +55,12 @@ final class PodLevelCover {
     entries.stream().filter(entry -> entry.containerName().equals(container.getName()))
         .forEach(entry -> limits.replaceAll((name, limit) -> limit.plus(entry.limits().getOrDefault(name, ExactQuantity.ZERO))));
     return exceeded(podLevel.getLimits(), limits, name -> !isHugePage(name))
-        .map(name -> "pod level limit for " + name + " is insufficient to cover the limit and DRA overhead for container " + container.getName());
+        .map(name -> "pod level limit for " + name + " is insufficient to cover the limit and DRA overhead for container "
+            + container.getName());
   }
 
-  private static Optional<String> exceeded(@Nullable Map<String, Quantity> bounds, Map<String, ExactQuantity> amounts, Predicate<String> counts) {
+  private static Optional<String> exceeded(@Nullable Map<String, Quantity> bounds, Map<String, ExactQuantity> amounts,
+      Predicate<String> counts) {
     return new TreeMap<>(requireNonNullElse(bounds, Map.of())).entrySet().stream().filter(bound -> counts.test(bound.getKey()))
         .filter(bound -> amounts.getOrDefault(bound.getKey(), ExactQuantity.ZERO).compareTo(ExactQuantity.of(bound.getValue())) > 0)
         .map(Map.Entry::getKey).findFirst();

@@ -38,7 +38,8 @@ public final class ClaimedCpus implements ThemeRun, WorldObserver {
 
   private static long byTemplate(Pod pod) {
     return pod.getSpec().getResourceClaims().stream().map(PodResourceClaim::getResourceClaimTemplateName).filter(Objects::nonNull)
-        .filter(name -> name.startsWith(TEMPLATE)).mapToLong(name -> MILLI_OF_CORE * Long.parseLong(name.substring(TEMPLATE.length()))).sum();
+        .filter(name -> name.startsWith(TEMPLATE)).mapToLong(name -> MILLI_OF_CORE * Long.parseLong(name.substring(TEMPLATE.length())))
+        .sum();
   }
 
   private static long inStatus(Pod pod) {

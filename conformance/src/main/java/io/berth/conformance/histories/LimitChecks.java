@@ -71,7 +71,8 @@ final class LimitChecks implements WorldObserver {
 
   /** Returns the product's decision on a resize of CPU, made from the whole cluster as {@code berth resize check} makes it. */
   boolean admits(Pod old, Pod resized) {
-    EffectiveRequests requests = RequestRule.PER_CONTAINER.requests(FeatureGates.defaults().with(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES, true));
+    EffectiveRequests requests =
+        RequestRule.PER_CONTAINER.requests(FeatureGates.defaults().with(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES, true));
     var accounting = new QueueAccounting();
     accounting.setRules(JobRules.defaults().onlyFor(world.profiles().stream()
         .filter(profile -> profile.toBuilder().isEnabled(QueueCapacity.NAME)).map(Profile::schedulerName).toList()));

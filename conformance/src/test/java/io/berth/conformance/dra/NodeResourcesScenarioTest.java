@@ -89,7 +89,8 @@ class NodeResourcesScenarioTest {
 
   @Test
   void aClassThatSelectsNoSuchDeviceKeepsItsReclaim() {
-    var others = slice("n1", "port").edit().editMetadata().withName("others").endMetadata().editSpec().withDriver("nic.example.com").endSpec();
+    var others =
+        slice("n1", "port").edit().editMetadata().withName("others").endMetadata().editSpec().withDriver("nic.example.com").endSpec();
     queues(queue("a", 8), queue("b", 0)).with(others.build(), selecting(deviceClass("nic"), "device.driver == 'nic.example.com'"))
         .with(claim("nic", "nic", 1)).arrives(of("b", "borrower").cpu("8")).after(ofMinutes(3))
         .arrives(of("a", "owner").cpu("4").claims("nic")).after(ofMinutes(3)).then(bound("owner")).run();
@@ -132,7 +133,8 @@ class NodeResourcesScenarioTest {
   private static Scenario fragmented(PodFixture second) {
     PodFixture first = pod("first").cpu("4").nodeSelector("kubernetes.io/hostname", "n1");
     return nodes("n1", "n2").with(claim("two", "core", 2), claim("four", "core", 4)).using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
-        .arrives(first).when("a node is closed", stage -> stage.changeNode("n1", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
+        .arrives(first)
+        .when("a node is closed", stage -> stage.changeNode("n1", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
         .arrives(second.ownerReference("apps/v1", "ReplicaSet", "second"))
         .when("it is opened", stage -> stage.changeNode("n1", node -> node.editOrNewSpec().withUnschedulable(false).endSpec()))
         .after(ofMinutes(20));
@@ -157,7 +159,8 @@ class NodeResourcesScenarioTest {
 
   @Test
   void aPlanMovesNothingForAPodWithCores() {
-    fragmented(pod("second").cpu("4")).arrives(pod("large").claims("four")).after(ofMinutes(2)).then(NodeResourcesScenarioTest::movedNothing)
+    fragmented(pod("second").cpu("4")).arrives(pod("large").claims("four")).after(ofMinutes(2))
+        .then(NodeResourcesScenarioTest::movedNothing)
         .then(stage -> assertThat(message(stage, "large")).contains(LEFT_ALONE)).run();
   }
 }

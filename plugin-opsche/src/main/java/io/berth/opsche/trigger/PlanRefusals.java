@@ -37,7 +37,8 @@ final class PlanRefusals {
   static final int LISTED_PODS = 20;
   static final Refusal NO_PLAN = WaitMessage.NO_PLAN.refusal(SEARCHED)
       .withClause("no placement plan makes room for the pod.");
-  private static final Refusal SIZED_BY_CLAIMS = withoutPlan(SEARCHED, "its claims take CPUs or memory of its node, which plans cannot count");
+  private static final Refusal SIZED_BY_CLAIMS =
+      withoutPlan(SEARCHED, "its claims take CPUs or memory of its node, which plans cannot count");
 
   private final Handle handle;
   private final Refusals refusals;
