@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ExtraResources(String containerName, Map<String, ExactQuantity> requests, Map<String, ExactQuantity> limits) {
   public static final String FIELD = "extraNodeAllocatableResources";
 
-  /** Upstream's formula with these entries, for reports that show what a pod takes whatever the scheduler's gates are. */
+  /** Upstream's formula with these entries, for kubelets and reports, which count them whatever the scheduler's gates are. */
   public static final EffectiveRequests COUNTING = EffectiveRequests.upstream(new UpstreamRequestOptions(true, true, true, true));
 
   private static final String CONTAINER_NAME = "containerName";
@@ -40,6 +41,14 @@ public record ExtraResources(String containerName, Map<String, ExactQuantity> re
     return rawEntries(pod).stream().filter(Map.class::isInstance).map(entry -> (Map<?, ?>) entry)
         .filter(entry -> Objects.toString(entry.get(CONTAINER_NAME), "").isEmpty()).findFirst()
         .map(entry -> new ExtraResources("", amounts(entry.get(REQUESTS)), amounts(entry.get(LIMITS))));
+  }
+
+  /** Returns the texts of all amounts in a value of the field, for a reader that has to check them. */
+  public static Stream<String> amountsIn(Object value) {
+    return (value instanceof List<?> entries ? entries.stream() : Stream.empty())
+        .flatMap(entry -> entry instanceof Map<?, ?> fields ? Stream.of(fields.get(REQUESTS), fields.get(LIMITS)) : Stream.empty())
+        .flatMap(list -> list instanceof Map<?, ?> amounts ? amounts.values().stream() : Stream.empty())
+        .map(amount -> Objects.toString(amount, "0"));
   }
 
   private static List<?> rawEntries(Pod pod) {

@@ -1,9 +1,9 @@
 package io.berth.scenario;
 
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.fabric8.kubernetes.api.model.Node;
@@ -32,7 +32,7 @@ final class Overcommitment implements WorldObserver {
     }
     Resources used = Resources.EMPTY;
     for (Pod other : there) {
-      used = used.plus(EffectiveRequests.upstream().of(other).onNode());
+      used = used.plus(ExtraResources.COUNTING.of(other).onNode());
     }
     Resources wanted = pod.resources().incoming();
     if (!fits(world, wanted, info.allocatable(), used)) {

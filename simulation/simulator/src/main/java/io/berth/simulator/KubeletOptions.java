@@ -1,5 +1,6 @@
 package io.berth.simulator;
 
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.resource.EffectiveRequests;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -44,7 +45,7 @@ public record KubeletOptions(
         second,
         ofJobs(Duration.ofMinutes(1)),
         pod -> false,
-        EffectiveRequests.upstream(),
+        ExtraResources.COUNTING,
         ResizeRule.upstream(),
         Optional.empty());
   }

@@ -39,7 +39,8 @@ public final class FeatureGatesOption {
       }
       return gates;
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), "--feature-gates: " + e.getMessage() + ".");
+      String problem = String.valueOf(e.getMessage());
+      throw new ParameterException(spec.commandLine(), "--feature-gates: " + problem + (problem.endsWith("?") ? "" : "."));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.berth.app.manifest;
 
 import io.berth.app.manifest.internal.ClearedFields;
 import io.berth.app.manifest.internal.NewerFields;
+import io.berth.framework.internal.ExtraResources;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -115,12 +116,23 @@ final class Binder {
   }
 
   private void untypedField(Object bean, String name, Tokens tokens) {
+    int line = tokens.line();
     Object value = new DocumentTree(tokens, issues::duplicate).value(tokens.next());
     if (value == null) {
       cleared.add(path.steps());
-    } else {
-      NewerFields.of(bean).put(name, value);
+      return;
     }
+    List<String> wrong = name.equals(ExtraResources.FIELD) ? ExtraResources.amountsIn(value).filter(this::isNoAmount).toList() : List.of();
+    if (wrong.isEmpty()) {
+      NewerFields.of(bean).put(name, value);
+    } else {
+      issues.wrong(line, path.toString(), "\"" + abridged(wrong.get(0)) + "\" is no amount", "write it like 2, 500m, 0.5, 128Mi or 1e3");
+    }
+  }
+
+  private boolean isNoAmount(String text) {
+    var result = quantities.read(text);
+    return result.quantity() == null || result.negative() || result.capped();
   }
 
   private void duplicate(Tokens tokens) {

@@ -1,13 +1,15 @@
 package io.berth.app.manifest.internal;
 
+import io.berth.framework.internal.ExtraResources;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.SeccompProfile;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import java.util.Map;
 
 /**
- * The fields of a pod's spec that Kubernetes has and fabric8's model lacks. They are kept as additional properties, as fabric8's client
+ * The fields of a pod that Kubernetes has and fabric8's model lacks. They are kept as additional properties, as fabric8's client
  * does. Other unknown fields are dropped, as an API server drops them, so that a misplaced field starts no rollout.
  *
  * <p>Source: api/core/v1/types.go, v0.38.0-rc.0.
@@ -15,6 +17,7 @@ import java.util.Map;
 public final class NewerFields {
   private static final Map<Class<?>, String> NAMES = Map.of(
       PodSpec.class, "podNetwork",
+      PodStatus.class, ExtraResources.FIELD,
       Container.class, "hostCgroupNamespace",
       SecurityContext.class, "cgroupOptions",
       SeccompProfile.class, "oci");
@@ -30,6 +33,8 @@ public final class NewerFields {
   public static Map<String, Object> of(Object bean) {
     if (bean instanceof PodSpec spec) {
       return spec.getAdditionalProperties();
+    } else if (bean instanceof PodStatus status) {
+      return status.getAdditionalProperties();
     } else if (bean instanceof Container container) {
       return container.getAdditionalProperties();
     } else if (bean instanceof SecurityContext context) {

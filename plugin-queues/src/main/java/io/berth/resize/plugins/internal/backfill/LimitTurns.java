@@ -1,6 +1,7 @@
 package io.berth.resize.plugins.internal.backfill;
 
 import io.berth.framework.internal.LivePods;
+import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.reasons.TurnRefusals;
@@ -54,7 +55,7 @@ final class LimitTurns {
     if (own != null) {
       return own.stage() == LimitTurn.Stage.LATE ? null : untilNextStageOf(own, false).saying(own.notice());
     }
-    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head)) {
+    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head) || SizeByNode.Pods.of(parts.handle()).containsJobOf(head)) {
       return null;
     }
 
@@ -72,15 +73,14 @@ final class LimitTurns {
       }
     }
 
-    if (firstBlocked != null && queues.competeForBound(firstBlocked.head(), head)) {
-      List<Turn> present = List.copyOf(withNodes);
-      return new NoTurn(Refusal.NOT_NEEDED, () -> !withNodes.containsAll(present) || waiting.jobOf(firstBlocked.head()) == null, true);
-    }
-
     boolean hasAskedInVain = timeAskedBy(job).compareTo(allowedTime()) >= 0;
     List<PodInfo> inTheWay = hasAskedInVain ? List.of() : LimitTurn.podsInTheWayOf(job, parts);
     if (inTheWay.isEmpty() || (awaitsOtherQueues(head, inTheWay) && !queues.leavesOthersTheirShares(head))) {
       return null;
+    }
+    if (firstBlocked != null && queues.competeForBound(firstBlocked.head(), head)) {
+      List<Turn> present = List.copyOf(withNodes);
+      return new NoTurn(Refusal.NOT_NEEDED, () -> !withNodes.containsAll(present) || waiting.jobOf(firstBlocked.head()) == null, true);
     }
     rivals.forEach(rival -> end(rival, rival.timeAsked(), job.name() + " goes before it"));
     LimitTurn turn = begin(job, inTheWay, ahead);

@@ -1,9 +1,9 @@
 package io.berth.app.workload.internal;
 
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.KindCatalogue;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.simulator.Admission;
 import io.berth.simulator.InMemoryCluster;
@@ -77,7 +77,7 @@ final class KubeletAdmission {
   }
 
   private static PodInfo read(Pod pod) {
-    return PodInfo.of(pod, EffectiveRequests.upstream());
+    return PodInfo.of(pod, ExtraResources.COUNTING);
   }
 
   private static @Nullable String reason(PodInfo pod, NodeInfo node) {
