@@ -69,6 +69,26 @@ public final class Hold {
     return cause instanceof OverBound over && over.request.compareTo(over.max) > 0;
   }
 
+  /**
+   * Returns the resource of the {@link #bound}, which must exist.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public QueueResource resource() {
+    return ((OverBound) cause).resource;
+  }
+
+  /**
+   * Returns the amount of the {@link #bound}, which must exist.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public BigDecimal max() {
+    return ((OverBound) cause).max;
+  }
+
   /** Returns the cause and a way out. */
   public String message() {
     return cause.toString();

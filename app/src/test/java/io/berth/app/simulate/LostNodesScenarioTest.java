@@ -340,10 +340,10 @@ class LostNodesScenarioTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      karpenter.sh/disrupted                | ; node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
-      aws-node-termination-handler/spot-itn | ; node n0 is being removed. The job starts when other nodes join. You can wait for new nodes, or add some.
-      readiness.k8s.io/gpu-driver           | ; node n0 is still starting. That usually takes a few minutes. No action is needed.
-      example.com/reserved                  | . It waits as long as the taint stays. You can add a toleration, or other nodes.
+      karpenter.sh/disrupted                | ; node n0 is being removed. Wait for new nodes, or add some.
+      aws-node-termination-handler/spot-itn | ; node n0 is being removed. Wait for new nodes, or add some.
+      readiness.k8s.io/gpu-driver           | ; node n0 is still starting. No action is needed.
+      example.com/reserved                  | . Add a toleration, or other nodes.
       """)
   void aTolerationIsAdvisedOnlyForATaintThatStays(String taint, String advice) throws IOException {
     GpuOutcome outcome = GpuOutcome.of(nodes(false, 1).taint("0s", "n0", taint).at("1m", job("train", "students", 8)), "2m", folder);
@@ -361,7 +361,7 @@ class LostNodesScenarioTest {
         .queue("a", 8).at("1m", job("train", "a", 8));
 
     assertThat(GpuOutcome.of(story, "2m", folder).message("train"))
-        .startsWith("The job would fit with node n2, but does not tolerate the taint gpu. It waits");
+        .startsWith("The job would fit with node n2, but does not tolerate the taint gpu. Add a toleration");
   }
 
   @Test

@@ -195,7 +195,7 @@ class NewNodesScenarioTest {
   @ValueSource(strings = {"students", "research"})
   void thatJobIsToldOfTheNode(String queueOfVictim) throws IOException {
     assertThat(GpuOutcome.of(besideVictim(false, queueOfVictim, "0s", job("asker", "research", 8)), "11m", folder).message("asker"))
-        .contains("it waits for node new to start. If it has no room at");
+        .contains("the job waits for node new to start, and evicts no other job before 2026");
   }
 
   @Tag("slow")

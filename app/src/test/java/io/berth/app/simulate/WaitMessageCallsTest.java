@@ -65,7 +65,7 @@ class WaitMessageCallsTest {
   }
 
   private static long placesIn(WaitMessage message) {
-    return message.text(Collections.nCopies(9, "…").toArray()).chars().filter(letter -> letter == '…').count();
+    return message.text(Collections.nCopies(9, "…").toArray()).toString().chars().filter(letter -> letter == '…').count();
   }
 
   @Test

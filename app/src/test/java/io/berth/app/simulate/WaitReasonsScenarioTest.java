@@ -120,13 +120,13 @@ class WaitReasonsScenarioTest {
         situation("another job's turn without a start", "RoomHeld", "its start is not known",
             turnAfter(nodes(1), job("x", "a", 4)).at("20m", me(1).deadline(120)).until("22m")),
         situation("no deadline", "RoomHeld",
-            "until 2026-01-01T02:47:10Z. That job starts by then",
+            "until 2026-01-01T02:47:10Z. To run meanwhile",
             turnAfter(nodes(1), job("x", "a", 4).deadline(10_000)).at("20m", me(1)).until("22m")),
-        situation("no deadline, with claims", "RoomHeld", "with an activeDeadlineSeconds",
+        situation("no deadline, with claims", "RoomHeld", "set an activeDeadlineSeconds",
             turnAfter(nodeWithClaims(), job("x", "a", 4).deadline(10_000)).at("20m", me(1)).until("22m")),
         situation("its own turn", "OwnTurn", "it can start by 2026-01-01T02:47:10Z",
             nodes(1).queue("a", 8).at("0s", job("x", "a", 4).deadline(10_000)).at("1m", me(8)).until("22m")),
-        situation("passed over", "PassedOver", "pods that do not end",
+        situation("passed over", "PassedOver", "notebooks or servers on node n0",
             nodes(1).queue("a", 16).at("0s", notebook("x", "a", 1)).at("1m", me(8)).until("60m")),
         situation("crashed gang", "RoomHeld", "held for a lost member of gang default/x",
             nodes(2).queue("a", 16).at("0s", job("x", "a", 8).gang(2)).at("19m", me(1))
@@ -213,12 +213,11 @@ class WaitReasonsScenarioTest {
   }
 
   @Test
-  void aJobAboveItsShareIsToldWhatIsLackingThenWhenThatEndsThenWhatToDo() throws IOException {
+  void aJobAboveItsShareIsToldItsFiguresAndThenWhatToDo() throws IOException {
     GpuStory story = nodes(1).queue("a", 0).queue("b", 8).at("0s", job("x", "b", 8)).at("20m", me(4)).until("22m");
 
-    assertThat(message(report(story))).startsWith("Too few GPUs are free").containsSubsequence(
-        "The job still starts when",
-        "4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end. Details: 0/1");
+    assertThat(message(report(story))).startsWith("Too few GPUs are free. Queue a uses 0 GPUs, "
+        + "and 4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end. Details: 0/1");
   }
 
   @ParameterizedTest
@@ -257,7 +256,7 @@ class WaitReasonsScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"30s, no pods are being moved for it now", "3m, has found no pods to move for it"})
+  @CsvSource({"30s, has no plan: the pod first waits until", "3m, has found no pods to move for it"})
   void withoutQueuesThePlannersAnswerOpensTheMessage(String until, String words) {
     Ran ran = new Sample().add("{apiVersion: v1, kind: Node, metadata: {name: n0}, status: {allocatable: {cpu: 1}}}")
         .add("""
@@ -265,7 +264,7 @@ class WaitReasonsScenarioTest {
              spec: {containers: [{name: c, image: x, resources: {limits: {cpu: 2}}}]}}""")
         .simulate("--config=../examples/config/opsche.yaml", "--until", until);
 
-    assertThat(ran.out()).containsSubsequence("The job fits on no node", words, "It is tried again", "0/1 nodes are available");
+    assertThat(ran.out()).containsSubsequence("The job fits on no node", words, "Details: 0/1 nodes are available");
   }
 
   @Test
@@ -292,7 +291,7 @@ class WaitReasonsScenarioTest {
 
   @Test
   void theEndOfAProtectionIsTheOnlyTimeInTheMessage() throws IOException {
-    assertThat(message(report(protectedForAnHour().until("10m")))).containsOnlyOnce("2026-").endsWith("held for this job on node n0");
+    assertThat(message(report(protectedForAnHour().until("10m")))).containsOnlyOnce("2026-").contains("held for this job on node n0.");
   }
 
   @Test
@@ -339,7 +338,7 @@ class WaitReasonsScenarioTest {
         .at("5m", me(1).priority("urgent").spec(APART_FROM_X));
 
     assertThat(message(report(story.until("30m")))).contains("The job is rejected by InterPodAffinity")
-        .containsPattern("not tried again until 2026-\\S+ \\(its last evictions were in vain");
+        .containsPattern("No pod is evicted for the job until 2026-\\S+, because its last evictions were in vain");
   }
 
   @Test
@@ -347,7 +346,7 @@ class WaitReasonsScenarioTest {
     JsonNode timeline = report(preempting(nodes(1), me(8)).until("22m")).get("timeline");
 
     assertThat(mine(timeline).map(entry -> entry.path("text").asString("")).filter(text -> text.contains("request less"))).isNotEmpty()
-        .allMatch(text -> text.startsWith("The scheduler is still checking"));
+        .allMatch(text -> text.contains("request less. The scheduler is still checking whether it can make room. Details:"));
   }
 
   @Test

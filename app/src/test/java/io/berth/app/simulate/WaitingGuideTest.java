@@ -15,9 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares the list of causes in {@code waiting.md} with the scheduler's texts. */
+/** Compares the kinds in {@code waiting.md} and the promised phrases in {@code messages.md} with the scheduler's texts. */
 class WaitingGuideTest {
   private static final Path GUIDE = Path.of("../docs/guides/waiting.md");
+  private static final Path PHRASES = Path.of("../docs/reference/messages.md");
+  /** As long as a time, and longer than most figures and short names. */
+  private static final String VALUE = "#".repeat(20);
 
   private record Quote(String kind, String phrase) {
     boolean isFrom(WaitMessage message) {
@@ -26,13 +29,17 @@ class WaitingGuideTest {
   }
 
   private static String textOf(WaitMessage message) {
-    return message.text(Collections.nCopies(9, "…").toArray());
+    return message.text(Collections.nCopies(9, "…").toArray()).toString();
+  }
+
+  private static List<String> openings() {
+    return Stream.of(WaitMessage.values()).map(message -> message.text(Collections.nCopies(9, VALUE).toArray()).opening()).toList();
   }
 
   private static List<Quote> quotes() throws IOException {
     List<Quote> quotes = new ArrayList<>();
     String kind = "";
-    for (String line : Files.readAllLines(GUIDE)) {
+    for (String line : Files.readAllLines(PHRASES)) {
       if (line.startsWith("- `")) {
         kind = line.split("`", -1)[1];
       } else if (line.startsWith("  - \"")) {
@@ -45,22 +52,16 @@ class WaitingGuideTest {
   @Test
   void theGuideHasEveryKind() throws IOException {
     assertThat(Files.readString(GUIDE))
-        .contains(Stream.of(RefusalKind.values()).filter(kind -> kind != RefusalKind.NOT_NEEDED).map(kind -> "`" + kind + "`").toList());
-  }
-
-  @Test
-  void theGuideQuotesEveryMessageUnderItsKind() throws IOException {
-    List<Quote> quotes = quotes();
-
-    assertThat(WaitMessage.values()).allMatch(message -> quotes.stream().anyMatch(quote -> quote.isFrom(message)));
+        .contains(
+            Stream.of(RefusalKind.values()).filter(kind -> kind != RefusalKind.NOT_NEEDED).map(kind -> "| `" + kind + "` |").toList());
   }
 
   @Test
   void everyQuotedPhraseIsStillInAMessage() throws IOException {
-    assertThat(quotes()).allMatch(quote -> Stream.of(WaitMessage.values()).anyMatch(quote::isFrom));
+    assertThat(quotes()).hasSize(66).allMatch(quote -> Stream.of(WaitMessage.values()).anyMatch(quote::isFrom));
   }
 
-  /** The guide may change together with a message, but these phrases may not. */
+  /** The reference may change together with a message, but these phrases may not. */
   @ParameterizedTest
   @ValueSource(strings = {
     "Queue … uses …, and … more would exceed its fair share of …, so the job cannot reclaim; ….",
@@ -87,13 +88,26 @@ class WaitingGuideTest {
   }
 
   @Test
-  void everyMessageEndsWithOneSentenceOfAdviceAndHasNoPrivateWord() {
+  void everyMessageHasOneActionAndNoPrivateWord() {
     assertThat(WaitMessage.values()).allSatisfy(message -> {
-      String text = textOf(message);
-      boolean hasAdvice = text.substring(text.lastIndexOf(". ") + 2).matches("(You can|If|Ask|No action|.*;) .*\\.");
-      boolean queueAdvises = message == WaitMessage.AT_LIMIT || message == WaitMessage.LARGER_THAN_LIMIT;
-      assertThat(hasAdvice).as(text).isNotEqualTo(queueAdvises);
-      assertThat(text).doesNotContain("brake", "bounds", "winner", "the hold");
+      assertThat(message.text(Collections.nCopies(9, "…").toArray()).action()).endsWith(".").doesNotContain(". ");
+      assertThat(textOf(message)).doesNotContain("brake", "bounds", "winner", "the hold");
     });
+  }
+
+  @Test
+  void halfOfTheOpeningsHaveAtMost200CharactersAndNoneHasOver320() {
+    List<Integer> lengths = openings().stream().map(String::length).sorted().toList();
+
+    assertThat(lengths.get(lengths.size() / 2)).isLessThanOrEqualTo(200);
+    assertThat(lengths).allMatch(length -> length <= 320);
+  }
+
+  @Test
+  void nineInTenOpeningsHaveAFigureTimeOrNameInTheirFirst100Characters() {
+    List<String> openings = openings();
+
+    assertThat(openings).filteredOn(text -> !text.contains(VALUE) || text.indexOf(VALUE) >= 100)
+        .hasSizeLessThanOrEqualTo(openings.size() / 10);
   }
 }

@@ -97,7 +97,7 @@ final class RewordedRefusalsPropertyTest {
 
     private Refusal withCounter(Refusal refusal) {
       counter++;
-      return new Refusal(refusal.kind(), refusal.subject(), refusal.until(), refusal.sentence() + " " + counter + ".",
+      return new Refusal(refusal.kind(), refusal.subject(), refusal.until(), refusal.text().qualified(" " + counter),
           refusal.clause().isEmpty() ? "" : refusal.clause() + " " + counter);
     }
   }

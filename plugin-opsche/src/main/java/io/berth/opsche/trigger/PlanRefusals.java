@@ -139,7 +139,8 @@ final class PlanRefusals {
   }
 
   private static Refusal withoutPlan(String subject, String clause) {
-    return WaitMessage.NO_PLAN_YET.refusal(subject, clause.endsWith(".") ? clause : clause + ".").withClause(clause);
+    return WaitMessage.NO_PLAN_YET.refusal(subject, clause.endsWith(".") ? clause.substring(0, clause.length() - 1) : clause)
+        .withClause(clause);
   }
 
   private Optional<Refusal> last(PodInfo pod) {

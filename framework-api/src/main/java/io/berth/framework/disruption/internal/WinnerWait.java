@@ -134,7 +134,7 @@ final class WinnerWait {
       PodInfo first = winners.get(0);
       LOG.warn("pod {} waits for the release of {}; check the controller that releases them", first.key(), resources);
       handle.eventRecorder().event(first, null,
-          EventNote.warning("ReleaseOverdue", "Scheduling", overdue.sentence(), first.schedulerName()));
+          EventNote.warning("ReleaseOverdue", "Scheduling", overdue.text().opening(), first.schedulerName()));
     }
   }
 

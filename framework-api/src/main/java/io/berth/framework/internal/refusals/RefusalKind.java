@@ -72,15 +72,6 @@ public enum RefusalKind {
     return isTimed() || isHopeless();
   }
 
-  /** Returns whether the kind says only why no room is made now, and so leaves open what the job lacks. */
-  boolean presumesShortage() {
-    return switch (this) {
-      case EVICTIONS_DELAYED, VICTIMS_PROTECTED, DISRUPTION_BUDGET, EVICTION_REFUSED -> true;
-      case OWNER_WAITS, ONLY_A_LOAN, ABOVE_SHARE, OWN_TURN, PASSED_OVER -> true;
-      default -> false;
-    };
-  }
-
   /** Returns whether the kind explains a wait. That a search has found nothing is no cause of a wait by itself. */
   boolean isCause() {
     return this != NO_VICTIMS && this != NO_PLAN;

@@ -76,9 +76,9 @@ public final class Refusals {
       return null;
     }
 
-    /** Returns the plain words for the reason of a blocked pod's hold, or the empty string. */
-    default String explainHold(PodWait wait) {
-      return "";
+    /** Returns the plain words for the reason of a blocked pod's hold, or {@code null}. */
+    default @Nullable WaitText explainHold(PodWait wait) {
+      return null;
     }
 
     /** Returns the pod's tenant queue, or the empty string. */
@@ -256,11 +256,11 @@ public final class Refusals {
     }
     RefusalKind kind = blocked.isHeldBy(PodGroupSource.GANG_SCHEDULING) ? RefusalKind.GANG_INCOMPLETE : RefusalKind.BLOCKED;
     answers.put(Remedy.ADMISSION,
-        ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), blocked.message()));
-    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainHold(blocked) : "");
+        ofQueue != null ? ofQueue : Refusal.of(kind, String.join(",", blocked.holds().keySet()), WaitText.of(blocked.message())));
+    return new WaitReason(WaitReason.of(answers).entries(), isEnabledFor(blocked.pod()) ? explainHold(blocked) : null);
   }
 
-  private String explainHold(PodWait blocked) {
+  private @Nullable WaitText explainHold(PodWait blocked) {
     return blocked.holds().keySet().stream().flatMap(plugin -> Stream.ofNullable(holdMessages.get(plugin))).findFirst()
         .map(WaitMessage::text).orElseGet(() -> survey.explainHold(blocked));
   }

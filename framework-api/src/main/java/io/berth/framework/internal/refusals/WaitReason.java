@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The refusals of one pod at one moment, and the message that they make.
  *
  * @param entries the deciding one first
- * @param ofHold the plain words for the reason of a blocked pod's hold; may be empty
+ * @param ofHold the plain words for the reason of a blocked pod's hold, if there are any
  */
-public record WaitReason(List<Entry> entries, String ofHold) {
+public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
   public static final WaitReason NONE = new WaitReason(List.of());
 
   private static final List<Remedy> WITH_CLAUSES = List.of(Remedy.RECLAIM, Remedy.BACKFILL, Remedy.PLAN);
@@ -33,7 +34,7 @@ public record WaitReason(List<Entry> entries, String ofHold) {
       fields.put("kind", refusal.kind().toString());
       fields.put("subject", refusal.subject());
       Optional.ofNullable(refusal.until()).ifPresent(end -> fields.put("until", end.truncatedTo(ChronoUnit.SECONDS).toString()));
-      fields.put("message", refusal.sentence());
+      fields.put("message", refusal.text().toString());
       if (!refusal.details().isEmpty()) {
         fields.put("details", refusal.details());
       }
@@ -46,7 +47,7 @@ public record WaitReason(List<Entry> entries, String ofHold) {
   }
 
   private WaitReason(List<Entry> entries) {
-    this(entries, "");
+    this(entries, null);
   }
 
   /** Orders the answers by kind, except that a protection comes last if the job's turn lets it start sooner. */
@@ -80,7 +81,7 @@ public record WaitReason(List<Entry> entries, String ofHold) {
       return this;
     }
     Refusal first = entries.get(0).refusal;
-    Refusal longer = first.withSentence(first.sentence() + " " + remark);
+    Refusal longer = first.withText(first.text().withRemark(remark));
     return new WaitReason(Stream.concat(Stream.of(new Entry(entries.get(0).remedy, longer)), entries.stream().skip(1)).toList());
   }
 
@@ -92,22 +93,29 @@ public record WaitReason(List<Entry> entries, String ofHold) {
     return entries.stream().filter(entry -> entry.remedy == remedy).findFirst().map(Entry::refusal);
   }
 
-  /** Returns the deciding text, after the resource that is lacking if the text does not name it. The reason must have an entry. */
-  public String summary() {
+  /** Returns the words of the deciding cause. The reason must have an entry. */
+  public WaitText summary() {
     Refusal first = deciding().orElseThrow();
-    String lack = first.kind().presumesShortage() ? shortage() : "";
+    WaitText text = withShortage(first);
     // A pause of the job's evictions can last for hours, so it is stated even if another cause decides.
-    return lack + of(Remedy.EVICTION).filter(answer -> answer.kind().isTimed() && !answer.equals(first))
-        .map(pause -> WaitMessage.qualifyEnd(first.sentence(), "; " + pause.clause())).orElse(first.sentence());
+    return of(Remedy.EVICTION).filter(answer -> answer.kind().isTimed() && !answer.equals(first))
+        .map(pause -> text.withAside(pause.text().fact())).orElse(text);
   }
 
   /** The words have no figures, and are the same for a full and a fragmented cluster, since each change of a message costs a write. */
-  private String shortage() {
-    return switch (of(Remedy.PLACEMENT).map(Refusal::subject).orElse("")) {
-      case "gpu" -> "Too few GPUs are free where the job could run. ";
-      case "cpu" -> "Too few CPUs are free where the job could run. ";
-      case "memory" -> "Too little memory is free where the job could run. ";
-      default -> "The job does not fit now. ";
+  private WaitText withShortage(Refusal cause) {
+    String shortage = switch (of(Remedy.PLACEMENT).map(Refusal::subject).orElse("")) {
+      case "gpu" -> "Too few GPUs are free.";
+      case "cpu" -> "Too few CPUs are free.";
+      case "memory" -> "Too little memory is free.";
+      default -> "";
+    };
+    return switch (cause.kind()) {
+      // These say only why no pod is evicted, which by itself explains no wait.
+      case DISRUPTION_BUDGET, EVICTION_REFUSED, OWNER_WAITS, ONLY_A_LOAN, ABOVE_SHARE ->
+          cause.text().after(shortage.isEmpty() ? "The job does not fit now." : shortage);
+      case EVICTIONS_DELAYED, VICTIMS_PROTECTED, OWN_TURN, PASSED_OVER -> cause.text().withAside(shortage);
+      default -> cause.text();
     };
   }
 
@@ -115,11 +123,21 @@ public record WaitReason(List<Entry> entries, String ofHold) {
    * Returns the message of a pod that has found no node: the {@link #summary}, the text of its cycle, and the clauses of the remedies.
    *
    * @param endsWithClause whether the cycle's text ends with the answer of a PostFilter plugin, so that a comma follows it
+   * @param lacksFirstAnswer whether a remedy has yet to answer for the first time. The advice on a shortage may be needless then
    */
-  public String message(String ofCycle, boolean endsWithClause) {
+  public String message(String ofCycle, boolean endsWithClause, boolean lacksFirstAnswer) {
+    String details = withClauses(ofCycle, endsWithClause);
     // Without queues or backfill, nothing finds the cause, and the planner's answer is all that is known.
-    boolean hasSummary = deciding().filter(first -> first.kind().isCause() || first.kind() == RefusalKind.NO_PLAN).isPresent();
-    String message = (hasSummary ? summary() + " Details: " : "") + ofCycle;
+    Refusal first = deciding().filter(cause -> cause.kind().isCause() || cause.kind() == RefusalKind.NO_PLAN).orElse(null);
+    if (first == null) {
+      return details;
+    }
+    boolean mayBeNeedless = lacksFirstAnswer && SHORTAGES.contains(first.kind());
+    return summary().withRemark(mayBeNeedless ? "The scheduler is still checking whether it can make room." : "").around(details);
+  }
+
+  private String withClauses(String ofCycle, boolean endsWithClause) {
+    String message = ofCycle;
     String separator = endsWithClause ? ", " : ". ";
     for (Remedy remedy : WITH_CLAUSES) {
       String clause = of(remedy).map(this::clauseOf).orElse("");
@@ -129,12 +147,6 @@ public record WaitReason(List<Entry> entries, String ofHold) {
       }
     }
     return message;
-  }
-
-  /** Returns the words that open a first message while a remedy has yet to answer. The advice on a shortage may be needless then. */
-  public String caveatBeforeFirstAnswer() {
-    boolean isShortage = deciding().map(Refusal::kind).filter(SHORTAGES::contains).isPresent();
-    return isShortage ? "The scheduler is still checking whether it can make room; what follows applies only if it cannot. " : "";
   }
 
   /** The start of a turn is left out if the job can evict before it, so that the message has one time. */
@@ -170,9 +182,13 @@ public record WaitReason(List<Entry> entries, String ofHold) {
   }
 
   /** Returns the text that comes before the reason of a blocked pod's hold. */
-  public Optional<String> introductionOfHold() {
-    return beforeHold().map(cause -> (cause.kind().isTimed() ? "The job's queue is at its limit or quota. " : "") + cause.sentence())
-        .or(() -> Optional.of(ofHold).filter(text -> !text.isEmpty()));
+  public Optional<WaitText> introductionOfHold() {
+    return beforeHold().map(this::besideBound).or(() -> Optional.ofNullable(ofHold));
+  }
+
+  private WaitText besideBound(Refusal cause) {
+    String queue = of(Remedy.ADMISSION).map(Refusal::subject).orElse("");
+    return cause.kind().isTimed() ? cause.text().after("Queue " + queue + " is at its limit or quota.") : cause.text();
   }
 
   /** Returns the fields {@code kind} and {@code refusals} of a pod in JSON; none if nothing is known. */

@@ -19,10 +19,8 @@ import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.RemedyOrder;
-import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
-import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
@@ -31,6 +29,7 @@ import io.berth.framework.usage.Usage;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Vacancies;
 import io.berth.resize.plugins.internal.accounting.Vacancy;
+import io.berth.resize.plugins.internal.reasons.HeldRoomRefusals;
 import io.berth.resize.plugins.internal.search.WaitingJob;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
@@ -71,7 +70,6 @@ import org.jspecify.annotations.Nullable;
  * room of three is held. The first three steps run before any other pod has a cycle; the review follows within a second.
  */
 final class ReplicaHolds {
-  private static final Refusal COMING_FREE = WaitMessage.PREDECESSOR.refusal("replica");
   private static final Duration REVIEW_DELAY = Duration.ofSeconds(1);
   /** No event of a pod shows that a service has shrunk after its old pods have gone. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(5);
@@ -266,7 +264,8 @@ final class ReplicaHolds {
         .filter(pod -> !RoomTracker.of(handle).isPlaced(pod) && handle.room().reservationOf(pod) == null).toList();
     for (PodInfo pod : waiting) {
       if (vacancies.awaitsPredecessor(pod)) {
-        Refusals.of(handle).record(pod, Remedy.EVICTION, COMING_FREE);
+        String node = requireNonNull(vacancies.claimedBy(pod)).pod().nodeName();
+        Refusals.of(handle).record(pod, Remedy.EVICTION, HeldRoomRefusals.awaitsPredecessor(node));
       } else {
         Refusals.of(handle).withdraw(pod, Remedy.EVICTION);
         RemedyOrder.of(handle).beforePlans().startOver(pod);

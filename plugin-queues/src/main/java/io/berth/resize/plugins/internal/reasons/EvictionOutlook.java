@@ -155,6 +155,6 @@ public final class EvictionOutlook {
 
   /** Returns the refusal with the words of a promise that is not checked. */
   static Refusal hedged(Refusal refusal) {
-    return isPromise(refusal) ? refusal.withSentence(WaitMessage.qualifyEnd(refusal.sentence(), ", if that makes enough room")) : refusal;
+    return isPromise(refusal) ? refusal.qualified(", if that makes enough room") : refusal;
   }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 /** Amounts and times as sentences have them. */
 public final class Figures {
   private static final BigDecimal GIB = BigDecimal.valueOf(1L << 30);
+  private static final int NAMES_IN_BRACKETS = 3;
 
   private Figures() {}
 
@@ -51,8 +52,18 @@ public final class Figures {
   }
 
   static String named(String noun, List<String> names, int most) {
-    return noun + (names.size() == 1 ? " " : "s ") + String.join(", ", names.subList(0, Math.min(most, names.size())))
+    return noun + (names.size() == 1 ? " " : "s ") + listed(names, most);
+  }
+
+  private static String listed(List<String> names, int most) {
+    return String.join(", ", names.subList(0, Math.min(most, names.size())))
         + (names.size() > most ? " and " + (names.size() - most) + " more" : "");
+  }
+
+  /** Returns text such as {@code (a, b)} after a space, or the empty string if there is no name. */
+  static String inBrackets(Stream<String> names) {
+    List<String> all = names.filter(name -> name != null && !name.isEmpty()).distinct().toList();
+    return all.isEmpty() ? "" : " (" + listed(all, NAMES_IN_BRACKETS) + ")";
   }
 
   static String time(Instant time) {

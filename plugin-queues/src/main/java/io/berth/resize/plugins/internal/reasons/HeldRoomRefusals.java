@@ -8,19 +8,32 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.WaitMessage;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
+import java.util.List;
 
 /** The sentences about held room: the job's own, and that of other jobs. */
-final class HeldRoomRefusals {
+public final class HeldRoomRefusals {
   static final Refusal FOR_PLAN = WaitMessage.HELD_FOR_PLAN.refusal("plan");
 
   private static final String STRANGER = "a job in another namespace";
+  private static final int NAMED_NODES = 3;
 
   private HeldRoomRefusals() {}
 
   static Refusal comingFree(RoomRequest request) {
     EvictionCause cause = request.cause();
     String remedy = cause.isPlan() ? "plan" : cause.isPreemption() ? "preemption" : "reclaim";
-    return WaitMessage.ROOM_WON.refusal(remedy, request.victims().isEmpty() ? "" : " by a " + remedy);
+    List<String> nodes =
+        request.placements().stream().map(RoomRequest.Placement::node).filter(node -> !node.isEmpty()).distinct().sorted().toList();
+    return WaitMessage.ROOM_WON.refusal(remedy, (request.victims().isEmpty() ? "" : " by a " + remedy) + on(nodes));
+  }
+
+  /** Returns the refusal of a replica whose predecessor is still on this node, which may be empty. */
+  public static Refusal awaitsPredecessor(String node) {
+    return WaitMessage.PREDECESSOR.refusal("replica", on(node.isEmpty() ? List.of() : List.of(node)));
+  }
+
+  private static String on(List<String> nodes) {
+    return nodes.isEmpty() ? "" : " on " + Figures.nodes(nodes, NAMED_NODES);
   }
 
   /** Returns the refusal of a pod that the hold keeps out. */

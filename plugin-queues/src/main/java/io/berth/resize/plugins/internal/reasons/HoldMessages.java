@@ -2,15 +2,20 @@ package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.refusals.WaitMessage;
+import io.berth.framework.internal.refusals.WaitText;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupInfo;
+import io.berth.framework.podgroup.internal.IndexedGroup;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 
-/** The texts for a pod that its queue blocks. */
+/** The texts for a pod that its queue or its gang blocks. */
 public final class HoldMessages {
   public static final String SURGE_ADVICE = "the rollout cannot go on until this surge pod has room, because it deletes no old pod first; "
       + "to roll out without further room, set maxSurge: 0 and maxUnavailable: 1 in the Deployment";
+  private static final String BEFORE_ADVICE = "; ";
 
   private HoldMessages() {}
 
@@ -20,18 +25,50 @@ public final class HoldMessages {
     return owner != null && owner.kind().equals("Deployment") && !job.topOwnerAnnotations().containsKey(AnnotationKeys.CUSTOM_WORKLOAD);
   }
 
-  /** Returns the plain words that come before this reason, which the plugin has given for the hold. */
-  static String explain(Hold hold, String reason) {
+  /** Returns the words that come before this reason, which the plugin has given for the hold of a pod in this queue. */
+  static WaitText explain(Hold hold, String reason, String ownQueue) {
     Bound bound = hold.bound();
     if (bound == null) {
-      return WaitMessage.QUEUE_UNUSABLE.text();
+      return WaitMessage.QUEUE_UNUSABLE.text(causeIn(reason), adviceIn(reason, "If that lasts, ask an administrator"));
+    }
+    String queue = (hold.queue().equals(ownQueue) ? "queue " : "parent queue ") + hold.queue();
+    String max = Figures.amount(hold.resource(), hold.max());
+    if (hold.exceedsBoundAlone() && bound == Bound.LIMIT && hold.max().signum() == 0) {
+      return WaitMessage.LIMIT_IS_ZERO.text(queue, max, hold.resource().key());
     }
     if (hold.exceedsBoundAlone()) {
-      return (bound == Bound.LIMIT ? WaitMessage.LARGER_THAN_LIMIT : WaitMessage.LARGER_THAN_QUOTA).text(hold.queue());
+      return (bound == Bound.LIMIT ? WaitMessage.LARGER_THAN_LIMIT : WaitMessage.LARGER_THAN_QUOTA).text(queue, max);
     }
     if (reason.contains(SURGE_ADVICE)) {
-      return WaitMessage.SURGE.text(hold.queue(), bound);
+      return WaitMessage.SURGE.text(capitalised(queue), bound, max);
     }
-    return (bound == Bound.LIMIT ? WaitMessage.AT_LIMIT : WaitMessage.AT_QUOTA).text(hold.queue());
+    return (bound == Bound.LIMIT ? WaitMessage.AT_LIMIT : WaitMessage.AT_QUOTA).text(capitalised(queue), max);
+  }
+
+  /** Only the minimum is named, since the number of members changes with each new one. */
+  static WaitText incomplete(IndexedGroup gang, PodInfo pod) {
+    PodGroupInfo root = gang.root();
+    String minimum = root.minChildren() > 1 ? root.minChildren() + " groups of pods"
+        : root.minPods() > 1 ? root.minPods() + " pods" : "further pods";
+    return (gang.awaitedStart(pod).isEmpty() ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_AWAITS_ITS_START).text(root, minimum);
+  }
+
+  /** Returns the words for a member that has another reason than its gang's quorum. */
+  static WaitText blocked(String reason) {
+    return WaitMessage.GANG_BLOCKED.text(causeIn(reason), adviceIn(reason, "If that lasts, check the workload and its PodGroup"));
+  }
+
+  /** The reasons of queues and gangs have the form {@code cause; advice}, or only a cause. */
+  private static String causeIn(String reason) {
+    return reason.split(BEFORE_ADVICE, 2)[0];
+  }
+
+  private static String adviceIn(String reason, String otherwise) {
+    String[] parts = reason.split(BEFORE_ADVICE, 2);
+    return parts.length < 2 || parts[1].isEmpty() ? otherwise : capitalised(parts[1]);
+  }
+
+  private static String capitalised(String words) {
+    return Character.toUpperCase(words.charAt(0)) + words.substring(1);
   }
 }

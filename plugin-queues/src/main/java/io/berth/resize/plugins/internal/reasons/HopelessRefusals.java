@@ -1,5 +1,7 @@
 package io.berth.resize.plugins.internal.reasons;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.nodes.NodeStates;
@@ -11,13 +13,19 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.resize.plugins.internal.emptycluster.PodNeeds;
 import io.berth.resize.plugins.internal.emptycluster.Verdict;
+import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
+import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sentences about a job that would not fit the empty cluster. Nodes fail for different reasons, and the sentence is about those that
@@ -47,8 +55,8 @@ final class HopelessRefusals {
   Refusal refusal() {
     Refusal today = ofPresentNodes();
     List<String> starting = nodesAwaitingGpus();
-    return starting.isEmpty() ? today : today.withSentence(WaitMessage.qualifyEnd(today.sentence(),
-        "; " + inWords(starting) + " still starting, and may bring the missing GPUs within minutes"));
+    return starting.isEmpty() ? today
+        : today.qualified("; " + inWords(starting) + " still starting, and may bring the missing GPUs within minutes");
   }
 
   private Refusal ofPresentNodes() {
@@ -64,10 +72,32 @@ final class HopelessRefusals {
     List<NodeInfo> selected = rejectedBy(kind -> kind != RejectionKind.NODE_SELECTION).toList();
     List<NodeInfo> usable = selected.stream().filter(needs::isInPool).toList();
     if (usable.isEmpty()) {
-      return selected.isEmpty() ? WaitMessage.SELECTOR.refusal("selector") : WaitMessage.OTHER_POOL.refusal("pool");
+      return selected.isEmpty() ? WaitMessage.SELECTOR.refusal("selector", Figures.inBrackets(selectedLabels()))
+          : WaitMessage.OTHER_POOL.refusal("pool", selected.get(0).name());
     }
     return missingClass().or(() -> tooLarge(usable)).or(this::lacksDevices).or(this::lacksVolumes).or(() -> lacksResource(usable))
-        .orElse(WaitMessage.REQUESTS_TOO_LARGE.refusal("", wayOut(usable)));
+        .orElse(WaitMessage.REQUESTS_TOO_LARGE.refusal("", Figures.inBrackets(requests()), wayOut(usable)));
+  }
+
+  /** Returns the labels of the pod's node selector, and the keys of its required node affinity. */
+  private Stream<String> selectedLabels() {
+    PodSpec spec = pod.pod().getSpec();
+    Stream<String> ofAffinity = Stream.ofNullable(spec.getAffinity()).flatMap(affinity -> Stream.ofNullable(affinity.getNodeAffinity()))
+        .flatMap(affinity -> Stream.ofNullable(affinity.getRequiredDuringSchedulingIgnoredDuringExecution()))
+        .flatMap(selector -> each(selector.getNodeSelectorTerms()))
+        .flatMap(term -> Stream.concat(each(term.getMatchExpressions()), each(term.getMatchFields()))).map(NodeSelectorRequirement::getKey);
+    Map<String, String> labels = requireNonNullElse(spec.getNodeSelector(), Map.of());
+    return Stream.concat(labels.entrySet().stream().map(label -> label.getKey() + "=" + label.getValue()).sorted(), ofAffinity);
+  }
+
+  private static <T> Stream<T> each(@Nullable List<T> list) {
+    return Stream.ofNullable(list).flatMap(List::stream).filter(Objects::nonNull);
+  }
+
+  private Stream<String> requests() {
+    QueueAmounts requested = amounts.of(pod);
+    return PlacementRefusals.SCARCEST_FIRST.stream().filter(resource -> requested.get(resource).signum() > 0)
+        .map(resource -> Figures.amount(resource, requested.get(resource)));
   }
 
   private Stream<NodeInfo> rejectedBy(Predicate<RejectionKind> kind) {
@@ -155,12 +185,15 @@ final class HopelessRefusals {
   }
 
   private Optional<Refusal> lacksDevices() {
+    Stream<String> claims = each(pod.pod().getSpec().getResourceClaims())
+        .map(claim -> claim.getResourceClaimName() == null ? claim.getResourceClaimTemplateName() : claim.getResourceClaimName());
     return rejectedBy(RejectionKind.DEVICES::equals).filter(needs::isInPool).findAny()
-        .map(any -> WaitMessage.DEVICES_MISSING.refusal("devices"));
+        .map(any -> WaitMessage.DEVICES_MISSING.refusal("devices", Figures.inBrackets(claims)));
   }
 
   private Optional<Refusal> lacksVolumes() {
-    return rejectedBy(RejectionKind.VOLUMES::equals).filter(needs::isInPool).findAny().map(any -> WaitMessage.VOLUMES.refusal("volumes"));
+    return rejectedBy(RejectionKind.VOLUMES::equals).filter(needs::isInPool).findAny()
+        .map(any -> WaitMessage.VOLUMES.refusal("volumes", Figures.inBrackets(needs.volumes().stream())));
   }
 
   private Optional<Refusal> lacksResource(List<NodeInfo> usable) {

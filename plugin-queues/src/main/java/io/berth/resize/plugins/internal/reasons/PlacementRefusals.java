@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** The sentences about the room on nodes. */
 final class PlacementRefusals {
   static final List<QueueResource> SCARCEST_FIRST = List.of(QueueResource.GPU, QueueResource.CPU, QueueResource.MEMORY);
-  static final Refusal UNMET_AFFINITY = WaitMessage.UNMET_AFFINITY.refusal("affinity");
   private static final int NAMED_PODS = 2;
 
   private PlacementRefusals() {}
@@ -62,6 +61,11 @@ final class PlacementRefusals {
     return job.pods() == 1
         ? "The job needs " + Figures.amount(job.each()) + domain
         : "The gang needs " + job.pods() + " pods with " + Figures.amount(job.each()) + " each" + domain;
+  }
+
+  static Refusal unmetAffinity(PodInfo pod) {
+    return WaitMessage.UNMET_AFFINITY
+        .refusal("affinity", Figures.inBrackets(pod.requiredAffinityTerms().stream().map(term -> term.selector().toString())));
   }
 
   static boolean lacksGpus(Refusal refusal) {

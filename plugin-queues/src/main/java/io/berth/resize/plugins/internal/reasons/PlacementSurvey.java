@@ -2,6 +2,7 @@ package io.berth.resize.plugins.internal.reasons;
 
 import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.internal.SizeByNode;
+import io.berth.framework.internal.refusals.WaitText;
 import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
@@ -225,23 +226,23 @@ public final class PlacementSurvey implements Refusals.Survey {
     Hold hold = text == null ? null : holdInQueue.apply(wait.pod());
     return text == null || hold == null
         ? null
-        : Refusal.of(hold.isOverBound() ? RefusalKind.QUEUE_LIMIT : RefusalKind.INVALID_QUEUE, hold.queue(), text);
+        : Refusal.of(hold.isOverBound() ? RefusalKind.QUEUE_LIMIT : RefusalKind.INVALID_QUEUE, hold.queue(), WaitText.of(text));
   }
 
   @Override
-  public String explainHold(PodWait wait) {
+  public @Nullable WaitText explainHold(PodWait wait) {
     String reason = wait.holds().get(QueueCapacity.NAME);
     Hold hold = reason == null ? null : holdInQueue.apply(wait.pod());
     if (reason != null && hold != null) {
-      return HoldMessages.explain(hold, reason);
+      return HoldMessages.explain(hold, reason, queueOf(wait.pod()));
     }
-    if (wait.stage() != PodWait.Stage.PRE_ENQUEUE || !wait.isHeldBy(PodGroupSource.GANG_SCHEDULING)) {
-      return "";
+    String ofGang = wait.stage() == PodWait.Stage.PRE_ENQUEUE ? wait.holds().get(PodGroupSource.GANG_SCHEDULING) : null;
+    if (ofGang == null) {
+      return null;
     }
-    if (handle.podGroups().of(wait.pod()) instanceof IndexedGroup gang && gang.missingQuorum(wait.pod()) != null) {
-      return (gang.awaitedStart(wait.pod()).isEmpty() ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_AWAITS_ITS_START).text();
-    }
-    return WaitMessage.GANG_BLOCKED.text();
+    return handle.podGroups().of(wait.pod()) instanceof IndexedGroup gang && gang.missingQuorum(wait.pod()) != null
+        ? HoldMessages.incomplete(gang, wait.pod())
+        : HoldMessages.blocked(ofGang);
   }
 
   @Override
@@ -260,7 +261,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       return PlacementRefusals.filtered(others, resolvable);
     }
     if (lacksRoom && hasUnmetAffinity(pod, snapshot)) {
-      return PlacementRefusals.UNMET_AFFINITY;
+      return PlacementRefusals.unmetAffinity(pod);
     }
     if (others.isEmpty() && queues != null && queues.usesQueues(pod) && SizeByNode.Pods.of(handle).containsJobOf(pod)) {
       return PreemptionRefusals.SIZED_BY_CLAIMS;

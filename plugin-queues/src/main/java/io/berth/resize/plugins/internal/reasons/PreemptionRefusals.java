@@ -51,8 +51,9 @@ public final class PreemptionRefusals {
   }
 
   public static Refusal startingNodes(List<String> nodes, Instant until) {
-    String clause = "it waits for " + Figures.nodes(nodes, NAMED_NODES) + " to start";
-    return WaitMessage.SPARES_VICTIMS.refusal(Obstacle.POLICY, clause, Figures.time(until)).endingAt(until).withClause(clause);
+    String wait = "waits for " + Figures.nodes(nodes, NAMED_NODES) + " to start";
+    return WaitMessage.SPARES_VICTIMS.refusal(Obstacle.POLICY, "the job " + wait, Figures.time(until)).endingAt(until)
+        .withClause("it " + wait);
   }
 
   public static Refusal awaitsAutoscaler(Instant until) {

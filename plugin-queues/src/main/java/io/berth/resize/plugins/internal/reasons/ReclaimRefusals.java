@@ -9,6 +9,7 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.WaitMessage;
+import io.berth.framework.internal.refusals.WaitText;
 import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.fairshare.internal.ShareExcess;
 import io.berth.resize.queues.QueueAmounts;
@@ -42,7 +43,7 @@ public final class ReclaimRefusals {
   private ReclaimRefusals() {}
 
   private static Refusal noVictims(String clause) {
-    return Refusal.of(RefusalKind.NO_VICTIMS, "", "The job cannot reclaim room, because " + clause + "; wait for pods to end.")
+    return Refusal.of(RefusalKind.NO_VICTIMS, "", WaitText.of("The job cannot reclaim room, because " + clause + "; wait for pods to end."))
         .withClause(clause);
   }
 
@@ -59,7 +60,7 @@ public final class ReclaimRefusals {
   public static Refusal of(ShareExcess excess, @Nullable QueueInfo queue, String wayOut) {
     QueueResource resource = excess.resource();
     if (!excess.nonPreemptible() && queue != null && !QuotaStanding.isAbove(queue, resource, excess.used().add(excess.demand()))) {
-      return new Refusal(RefusalKind.NO_VICTIMS, Refusal.SHARE, null, noVictims(excess.toString()).sentence(), excess.toString());
+      return new Refusal(RefusalKind.NO_VICTIMS, Refusal.SHARE, null, noVictims(excess.toString()).text(), excess.toString());
     }
     String used = Figures.amount(resource, excess.used());
     String more = Figures.number(resource, excess.demand());
@@ -76,8 +77,8 @@ public final class ReclaimRefusals {
       return NO_ROOM;
     }
     Obstacle first = Collections.min(obstacles, DECIDING_FIRST);
-    String sentence = textOf(first, queue, demand.isZero() ? "room" : Figures.amount(demand), wayOut);
-    return new Refusal(first.kind(), first.subject(), first.until(), sentence, NO_ROOM.clause() + inWords(obstacles));
+    WaitText text = textOf(first, queue, demand.isZero() ? "room" : Figures.amount(demand), wayOut);
+    return new Refusal(first.kind(), first.subject(), first.until(), text, NO_ROOM.clause() + inWords(obstacles));
   }
 
   /** Returns the refusal of a search that has not tried all choices. The end of a protection still says most about the wait. */
@@ -90,7 +91,7 @@ public final class ReclaimRefusals {
     return obstacles.stream().map(Obstacle::clause).distinct().sorted().collect(Collectors.joining("; ", " (", ")"));
   }
 
-  private static String textOf(Obstacle obstacle, String queue, String amount, Supplier<String> wayOut) {
+  private static WaitText textOf(Obstacle obstacle, String queue, String amount, Supplier<String> wayOut) {
     return switch (obstacle.kind()) {
       case VICTIMS_PROTECTED -> WaitMessage.BORROWERS_PROTECTED.text(queue, amount, Figures.time(requireNonNull(obstacle.until())),
           obstacle.subject().equals(Obstacle.POLICY) ? "protection after an earlier eviction" : "minimum run time");

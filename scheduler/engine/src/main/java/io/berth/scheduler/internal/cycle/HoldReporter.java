@@ -31,7 +31,7 @@ final class HoldReporter implements BlockedPods.Reporter {
   @Override
   public String describe(PodWait wait) {
     context.refusals().survey().check(wait.pod());
-    return context.refusals().reasonOf(wait).introductionOfHold().map(text -> text + " It is ").orElse("") + wait.message();
+    return context.refusals().reasonOf(wait).introductionOfHold().map(text -> text.before("is " + wait.message())).orElse(wait.message());
   }
 
   @Override

@@ -198,8 +198,7 @@ final class WaitReporter {
   }
 
   private String compose(PodInfo pod, WaitReason reason, Report report) {
-    String caveat = report.lacksFirstAnswer && isProvisional(pod) ? reason.caveatBeforeFirstAnswer() : "";
-    String message = caveat + reason.message(report.cycle.message(), report.cycle.endsWithClause());
+    String message = reason.message(report.cycle.message(), report.cycle.endsWithClause(), report.lacksFirstAnswer && isProvisional(pod));
     return FailureHandler.withRemark(message, report.whyNoNodeIsNeeded);
   }
 

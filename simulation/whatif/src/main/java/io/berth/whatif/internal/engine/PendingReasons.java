@@ -72,8 +72,8 @@ public final class PendingReasons {
       String message = world.latestMessageOf(key).orElse(conditionMessage(pod));
       String waiting = whyNotTried(pod, key);
       if (waiting != null) {
-        String lead = world.reasonOf(key).flatMap(WaitReason::introductionOfHold).map(text -> text + " It ").orElse("");
-        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), lead + waiting, List.of()));
+        String explained = world.reasonOf(key).flatMap(WaitReason::introductionOfHold).map(text -> text.before(waiting)).orElse(waiting);
+        pending.add(new PendingPod(namespace, pod.getMetadata().getName(), explained, List.of()));
       } else {
         String named = located(VolumeTies.named(message, pod, world.cluster()), namespace) 
             + (message.contains("persistentvolumeclaim") ? refusedClaims.getOrDefault(key, "") : "");

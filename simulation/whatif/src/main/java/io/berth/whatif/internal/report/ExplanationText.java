@@ -47,7 +47,7 @@ final class ExplanationText {
     for (WaitReason.Entry entry : reason.entries()) {
       Refusal refusal = entry.refusal();
       out.append("  ").append(entry.remedy()).append(" (").append(refusal.kind()).append("): ");
-      out.append(Printable.line(refusal.sentence())).append('\n');
+      out.append(Printable.line(refusal.text().toString())).append('\n');
       refusal.details().forEach(line -> out.append("    ").append(Printable.line(line)).append('\n'));
     }
   }
