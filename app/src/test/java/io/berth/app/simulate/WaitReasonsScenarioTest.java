@@ -216,7 +216,7 @@ class WaitReasonsScenarioTest {
   void aJobAboveItsShareIsToldItsFiguresAndThenWhatToDo() throws IOException {
     GpuStory story = nodes(1).queue("a", 0).queue("b", 8).at("0s", job("x", "b", 8)).at("20m", me(4)).until("22m");
 
-    assertThat(message(report(story))).startsWith("Too few GPUs are free. Queue a uses 0 GPUs, "
+    assertThat(message(report(story))).startsWith("Too few GPUs are free where the job could run. Queue a uses 0 GPUs, "
         + "and 4 more would exceed its fair share of 0, so the job cannot reclaim; wait for pods to end. Details: 0/1");
   }
 
@@ -265,6 +265,29 @@ class WaitReasonsScenarioTest {
         .simulate("--config=../examples/config/opsche.yaml", "--until", until);
 
     assertThat(ran.out()).containsSubsequence("The job fits on no node", words, "Details: 0/1 nodes are available");
+  }
+
+  @Test
+  void aSelectorIsNamedWithTheLabelThatNoNodeHasFirst() throws IOException {
+    GpuStory story =
+        new GpuStory().node(8, "a: x, b: x, c: x").queue("a", 8).at("0s", me(1).spec("nodeSelector: {a: x, b: x, c: x, d: x}"));
+
+    assertThat(message(report(story.until("1m"))))
+        .startsWith("No node matches the pod's node selector or affinity (d=x, a=x, b=x and 1 more).");
+  }
+
+  @Test
+  void aMisspeltQueueIsNamedInTheFirstSentence() throws IOException {
+    assertThat(message(report(nodes(1).queue("a", 8).at("0s", job("me", "vison", 1)).until("1m"))))
+        .startsWith("The pod cannot be admitted to a queue: queue \"vison\" does not exist. Create it or choose another queue. Details:");
+  }
+
+  @Test
+  void aParentsLimitIsNamedWithItsFigure() throws IOException {
+    GpuStory story = nodes(2).queue("science", 8, 8, "").queue("a", 8, -1, "parentQueue: science").at("0s", job("x", "a", 8));
+
+    assertThat(message(report(story.at("1m", me(1)).until("2m"))))
+        .startsWith("Parent queue science has too little left of its limit of 8 GPUs.");
   }
 
   @Test

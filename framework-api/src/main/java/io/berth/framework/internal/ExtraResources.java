@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public record ExtraResources(String containerName, Map<String, ExactQuantity> requests, Map<String, ExactQuantity> limits) {
   public static final String FIELD = "extraNodeAllocatableResources";
 
-  /** Upstream's formula with these entries, for kubelets and reports, which count them whatever the scheduler's gates are. */
+  /** Upstream's formula with these entries, for a kubelet, which counts them whatever the scheduler's gates are. */
   public static final EffectiveRequests COUNTING = EffectiveRequests.upstream(new UpstreamRequestOptions(true, true, true, true));
 
   private static final String CONTAINER_NAME = "containerName";

@@ -33,7 +33,7 @@ public enum WaitMessage {
       "No node matches the pod's node selector or affinity%s.",
       "Correct the selector, or add such a node."),
   OTHER_POOL(RefusalKind.NO_SUITABLE_NODE,
-      "The pod selects only nodes outside the node pool of its queue, such as %s.",
+      "The pod selects only nodes outside the node pool of its queue%s.",
       "Change its selector or its queue."),
   POD_TOO_LARGE(RefusalKind.NO_SUITABLE_NODE,
       "No node is large enough: the pod requests %s, and the largest node that it may use has %s.",
@@ -107,7 +107,7 @@ public enum WaitMessage {
       "Request less, or ask for a higher limit."),
   LIMIT_IS_ZERO(RefusalKind.QUEUE_LIMIT,
       "The job alone requests more than the limit of %s, which is %s.",
-      "Set spec.resources.%s.limit in that Queue, since unset means 0."),
+      "Ask to raise spec.resources.%s.limit in that Queue (unset means 0)."),
   LARGER_THAN_QUOTA(RefusalKind.QUEUE_LIMIT,
       "The job alone requests more than the guaranteed quota of %s, which is %s, and a non-preemptible job may not borrow.",
       Common.HOW_TO_BORROW),
@@ -130,7 +130,7 @@ public enum WaitMessage {
       "No pod is evicted for the job, because it would borrow room that queue %s waits for.",
       "Wait for pods to end, or ask for a higher quota."),
   OWNER_WAITS_FOR_PARENT(RefusalKind.OWNER_WAITS,
-      "Queue %s goes before the job, because its parent queue would exceed its quota.",
+      "The job waits behind queue %s, because its parent queue would exceed its quota.",
       Common.WAIT),
 
   // The pods in its way are protected.

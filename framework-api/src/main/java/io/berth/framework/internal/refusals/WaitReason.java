@@ -105,9 +105,9 @@ public record WaitReason(List<Entry> entries, @Nullable WaitText ofHold) {
   /** The words have no figures, and are the same for a full and a fragmented cluster, since each change of a message costs a write. */
   private WaitText withShortage(Refusal cause) {
     String shortage = switch (of(Remedy.PLACEMENT).map(Refusal::subject).orElse("")) {
-      case "gpu" -> "Too few GPUs are free.";
-      case "cpu" -> "Too few CPUs are free.";
-      case "memory" -> "Too little memory is free.";
+      case "gpu" -> "Too few GPUs are free where the job could run.";
+      case "cpu" -> "Too few CPUs are free where the job could run.";
+      case "memory" -> "Too little memory is free where the job could run.";
       default -> "";
     };
     return switch (cause.kind()) {

@@ -10,12 +10,15 @@ import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The texts for a pod that its queue or its gang blocks. */
 public final class HoldMessages {
   public static final String SURGE_ADVICE = "the rollout cannot go on until this surge pod has room, because it deletes no old pod first; "
       + "to roll out without further room, set maxSurge: 0 and maxUnavailable: 1 in the Deployment";
-  private static final String BEFORE_ADVICE = "; ";
+  /** Matches the first semicolon outside quotes, with the cause before it and the advice behind it. */
+  private static final Pattern CAUSE_AND_ADVICE = Pattern.compile("((?:[^\";]++|\"[^\"]*+\")*+); (.+)");
 
   private HoldMessages() {}
 
@@ -45,11 +48,10 @@ public final class HoldMessages {
     return (bound == Bound.LIMIT ? WaitMessage.AT_LIMIT : WaitMessage.AT_QUOTA).text(capitalised(queue), max);
   }
 
-  /** Only the minimum is named, since the number of members changes with each new one. */
+  /** Only the minimum is named, since the number of members changes with each new one. A tree's minimum may be met except in a subgroup. */
   static WaitText incomplete(IndexedGroup gang, PodInfo pod) {
     PodGroupInfo root = gang.root();
-    String minimum = root.minChildren() > 1 ? root.minChildren() + " groups of pods"
-        : root.minPods() > 1 ? root.minPods() + " pods" : "further pods";
+    String minimum = root.children().isEmpty() && root.minPods() > 1 ? root.minPods() + " pods" : "further pods";
     return (gang.awaitedStart(pod).isEmpty() ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_AWAITS_ITS_START).text(root, minimum);
   }
 
@@ -60,12 +62,13 @@ public final class HoldMessages {
 
   /** The reasons of queues and gangs have the form {@code cause; advice}, or only a cause. */
   private static String causeIn(String reason) {
-    return reason.split(BEFORE_ADVICE, 2)[0];
+    Matcher parts = CAUSE_AND_ADVICE.matcher(reason);
+    return parts.matches() ? parts.group(1) : reason;
   }
 
   private static String adviceIn(String reason, String otherwise) {
-    String[] parts = reason.split(BEFORE_ADVICE, 2);
-    return parts.length < 2 || parts[1].isEmpty() ? otherwise : capitalised(parts[1]);
+    Matcher parts = CAUSE_AND_ADVICE.matcher(reason);
+    return parts.matches() ? capitalised(parts.group(2)) : otherwise;
   }
 
   private static String capitalised(String words) {

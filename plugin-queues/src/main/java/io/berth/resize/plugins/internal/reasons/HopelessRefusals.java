@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.math.BigDecimal;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,14 +73,14 @@ final class HopelessRefusals {
     List<NodeInfo> selected = rejectedBy(kind -> kind != RejectionKind.NODE_SELECTION).toList();
     List<NodeInfo> usable = selected.stream().filter(needs::isInPool).toList();
     if (usable.isEmpty()) {
-      return selected.isEmpty() ? WaitMessage.SELECTOR.refusal("selector", Figures.inBrackets(selectedLabels()))
-          : WaitMessage.OTHER_POOL.refusal("pool", selected.get(0).name());
+      String labels = Figures.inBrackets(selectedLabels());
+      return selected.isEmpty() ? WaitMessage.SELECTOR.refusal("selector", labels) : WaitMessage.OTHER_POOL.refusal("pool", labels);
     }
     return missingClass().or(() -> tooLarge(usable)).or(this::lacksDevices).or(this::lacksVolumes).or(() -> lacksResource(usable))
         .orElse(WaitMessage.REQUESTS_TOO_LARGE.refusal("", Figures.inBrackets(requests()), wayOut(usable)));
   }
 
-  /** Returns the labels of the pod's node selector, and the keys of its required node affinity. */
+  /** Returns the labels of the pod's node selector, first those that no node has, and then the keys of its required node affinity. */
   private Stream<String> selectedLabels() {
     PodSpec spec = pod.pod().getSpec();
     Stream<String> ofAffinity = Stream.ofNullable(spec.getAffinity()).flatMap(affinity -> Stream.ofNullable(affinity.getNodeAffinity()))
@@ -87,17 +88,21 @@ final class HopelessRefusals {
         .flatMap(selector -> each(selector.getNodeSelectorTerms()))
         .flatMap(term -> Stream.concat(each(term.getMatchExpressions()), each(term.getMatchFields()))).map(NodeSelectorRequirement::getKey);
     Map<String, String> labels = requireNonNullElse(spec.getNodeSelector(), Map.of());
-    return Stream.concat(labels.entrySet().stream().map(label -> label.getKey() + "=" + label.getValue()).sorted(), ofAffinity);
+    Comparator<String> missingFirst =
+        Comparator.comparing(key -> all.stream().anyMatch(node -> Objects.equals(node.labels().get(key), labels.get(key))));
+    return Stream.concat(labels.keySet().stream().sorted().sorted(missingFirst).map(key -> key + "=" + labels.get(key)), ofAffinity);
   }
 
   private static <T> Stream<T> each(@Nullable List<T> list) {
     return Stream.ofNullable(list).flatMap(List::stream).filter(Objects::nonNull);
   }
 
+  /** Returns no amount unless it can name all, since the missing one might be the cause. */
   private Stream<String> requests() {
     QueueAmounts requested = amounts.of(pod);
-    return PlacementRefusals.SCARCEST_FIRST.stream().filter(resource -> requested.get(resource).signum() > 0)
-        .map(resource -> Figures.amount(resource, requested.get(resource)));
+    List<String> named = PlacementRefusals.SCARCEST_FIRST.stream().filter(resource -> requested.get(resource).signum() > 0)
+        .map(resource -> Figures.amount(resource, requested.get(resource))).toList();
+    return needs.claims().isEmpty() && named.size() == needs.requests().names().size() ? named.stream() : Stream.empty();
   }
 
   private Stream<NodeInfo> rejectedBy(Predicate<RejectionKind> kind) {

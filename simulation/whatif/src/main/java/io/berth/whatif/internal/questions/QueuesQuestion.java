@@ -133,7 +133,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
     List<PendingPod> pending = run.pending();
     var others = pending.stream().filter(pod -> !report.refusals().containsKey(pod.namespace() + "/" + pod.pod())).toList();
     Map<String, String> causes = new TreeMap<>(report.refusals());
-    causes.replaceAll((pod, clause) -> requireNonNull(run.refusals().get(pod)).summary().opening());
+    causes.replaceAll((pod, clause) -> requireNonNull(run.refusals().get(pod)).summary().toString());
     Map<String, Object> tree = report.tree();
     tree.put("pending", ReportTree.pending(others, run));
     tree.put("waiting", ReportTree.pending(pending, run));
