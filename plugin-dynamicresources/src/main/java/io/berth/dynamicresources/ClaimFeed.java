@@ -79,7 +79,11 @@ final class ClaimFeed implements ResourceEventHandler<ResourceClaim> {
   }
 
   private @Nullable ClaimInfo known(ResourceClaim claim) {
+    return claims.get(namespaceOf(claim), claim.getMetadata().getName());
+  }
+
+  static String namespaceOf(ResourceClaim claim) {
     String namespace = claim.getMetadata().getNamespace();
-    return claims.get(namespace == null ? "" : namespace, claim.getMetadata().getName());
+    return namespace == null ? "" : namespace;
   }
 }

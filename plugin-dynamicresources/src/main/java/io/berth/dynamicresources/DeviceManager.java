@@ -72,7 +72,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     changes = handle.nodeChanges();
     reservations = new Reservations(new ClaimWrites(handle), claims);
     preemption = gates.enabled(FeatureGates.DRA_PREEMPTION) ? NominationFeature.create(handle, this) : DevicePreemption.DISABLED;
-    handle.informer(ResourceKind.RESOURCE_CLAIMS).addHandler(new ClaimFeed(claims, handle.publisher()));
+    handle.informer(ResourceKind.RESOURCE_CLAIMS).addHandler(new EarlyReleases(handle, claims, new ClaimFeed(claims, handle.publisher())));
     DeviceSelectors.of(handle).provide(this::selects);
   }
 

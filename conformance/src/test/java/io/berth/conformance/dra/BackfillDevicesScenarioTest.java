@@ -47,6 +47,10 @@ class BackfillDevicesScenarioTest {
   private static void end(Stage stage, String pod, String... claims) {
     stage.changePod(pod, ended -> ended.editStatus().withPhase("Failed").endStatus());
     stage.world().advance(Duration.ofSeconds(5));
+    release(stage, claims);
+  }
+
+  private static void release(Stage stage, String... claims) {
     for (String name : claims) {
       ResourceClaim claim = stage.cluster().get(ResourceKind.RESOURCE_CLAIMS, "default", name);
       stage.cluster().updateStatus(ResourceKind.RESOURCE_CLAIMS, claim.edit().withNewStatus().endStatus().build());
@@ -74,6 +78,23 @@ class BackfillDevicesScenarioTest {
         .after(SETTLED).arrives(job("small", "s")).when("a member is lost", stage -> end(stage, "g1", "a2")).after(Duration.ofMinutes(1))
         .then(stage -> assertThat(stage.pod("small")).isPendingBecause("had their devices held for a lost member of gang default/g"))
         .arrives(job("g2", "a3").podGroupName("g")).after(SETTLED).then(stage -> assertThat(stage.pod("g2")).isScheduled()).run();
+  }
+
+  private static Scenario gangBesideSmallJob() {
+    return cluster(true, "d0", "d1").with(group("g", 2)).arrives(job("g0", "a1").podGroupName("g"), job("g1", "a2").podGroupName("g"))
+        .after(SETTLED).arrives(job("small", "s")).when("the claim of a member is released", stage -> release(stage, "a2"));
+  }
+
+  @Test
+  void itAlsoKeepsTheDeviceIfTheReleaseIsSeenBeforeTheLoss() {
+    gangBesideSmallJob().after(Duration.ofSeconds(1)).when("its end is seen", stage -> end(stage, "g1")).after(Duration.ofMinutes(1))
+        .then(stage -> assertThat(stage.pod("small")).isPendingBecause("had their devices held for a lost member of gang default/g"))
+        .arrives(job("g2", "a3").podGroupName("g")).after(SETTLED).then(stage -> assertThat(stage.pod("g2")).isScheduled()).run();
+  }
+
+  @Test
+  void aReleaseCountsAfterSomeSecondsIfTheMemberRunsOn() {
+    gangBesideSmallJob().after(SETTLED).then(stage -> assertThat(stage.pod("small")).isScheduled()).run();
   }
 
   @Test
