@@ -103,6 +103,12 @@ final class NodeTrial {
     return remove(new Attempt.Unit(pods, "", 0)) ? filter() : failure;
   }
 
+  /** Returns the same without the node's nominated pods too. */
+  Status filterWithoutNominees(List<PodInfo> pods) {
+    hasPodsElsewhere = true;
+    return remove(new Attempt.Unit(pods, "", 0)) ? runner.runFilterPlugins(state, preemptor, edit.view()) : failure;
+  }
+
   /** Whether the result was come to without an error, and so is that of another dry run of the same. */
   boolean isLasting() {
     return lasting;

@@ -9,6 +9,7 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
 import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.disruption.internal.VictimPrefixSearch;
@@ -16,7 +17,9 @@ import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +31,9 @@ import java.util.stream.Stream;
 /**
  * Has the tenant queues choose the node and the victims of a pod, once the {@link DryRun} has shown that preemption can help it. Their search
  * runs the filters through this class, so plugins see the same calls as in any other preemption.
+ *
+ * <p>An earlier winner and its victims never use a node together, so they do not count together. For example, a node has a terminating
+ * victim of two GPUs, and a winner that waits for those two. The pod must fit beside the victim, and beside the winner, but not beside both.
  */
 final class QueueChoice implements QueueVictims.DryRuns {
   private final Handle handle;
@@ -37,6 +43,8 @@ final class QueueChoice implements QueueVictims.DryRuns {
   private final DisruptionBudgets budgets;
   private final List<PodInfo> possible = new ArrayList<>();
   private final Map<String, List<PodInfo>> leavingByNode = new LinkedHashMap<>();
+  /** The pods that are leaving for the winners of other requests, and that the preemptor could not evict. */
+  private final Map<String, List<PodInfo>> yieldingByNode = new LinkedHashMap<>();
   private Status error = Status.SUCCESS;
 
   QueueChoice(Handle handle, Attempt attempt, CycleState state, NodeToStatus statuses, DisruptionBudgets budgets) {
@@ -76,7 +84,8 @@ final class QueueChoice implements QueueVictims.DryRuns {
   private void listPossibleVictims() {
     Set<String> groups = new HashSet<>();
     for (NodeInfo node : statuses.nodesForStatusCode(Code.UNSCHEDULABLE)) {
-      for (PodInfo pod : attempt.allowedVictims(node)) {
+      List<PodInfo> allowed = attempt.allowedVictims(node);
+      for (PodInfo pod : allowed) {
         if (handle.room().isLeaving(pod)) {
           leavingByNode.computeIfAbsent(node.name(), unused -> new ArrayList<>()).add(pod);
         } else {
@@ -88,6 +97,25 @@ final class QueueChoice implements QueueVictims.DryRuns {
           }
         }
       }
+      listVictimsOfWinners(node, allowed);
+    }
+  }
+
+  /** Lists only those that are due before any victim of the preemptor, which would otherwise preempt again while it waits for them. */
+  private void listVictimsOfWinners(NodeInfo node, List<PodInfo> allowed) {
+    PodInfo preemptor = attempt.preemptor;
+    if (allowed.isEmpty() || handle.nominator().nominatedPodsForNode(node.name()).stream()
+        .noneMatch(winner -> !winner.uid().equals(preemptor.uid()) && handle.room().isHeldAgainst(winner, preemptor))) {
+      return;
+    }
+    Instant now = handle.timers().now();
+    Instant firstEnd = allowed.stream().filter(pod -> !handle.room().isLeaving(pod)).map(pod -> LeavingPods.endOfGrace(pod, now))
+        .min(Comparator.naturalOrder()).orElse(Instant.MIN);
+    List<PodInfo> yielding = node.pods().stream()
+        .filter(pod -> pod.terminating() && handle.room().isVictim(pod) && handle.room().isLeaving(pod) && !allowed.contains(pod))
+        .filter(pod -> !LeavingPods.endOfGrace(pod, now).isAfter(firstEnd)).toList();
+    if (!yielding.isEmpty() && statusWithout(node.name(), withLeaving(node.name(), yielding)).isRejected()) {
+      yieldingByNode.put(node.name(), yielding);
     }
   }
 
@@ -103,7 +131,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
 
   @Override
   public List<PodInfo> leaving() {
-    return leavingByNode.values().stream().flatMap(List::stream).toList();
+    return Stream.concat(leavingByNode.values().stream(), yieldingByNode.values().stream()).flatMap(List::stream).toList();
   }
 
   @Override
@@ -126,12 +154,20 @@ final class QueueChoice implements QueueVictims.DryRuns {
   }
 
   private boolean fitsWithout(String node, List<PodInfo> gone) {
-    return statusWithout(node, gone).isSuccess();
+    List<PodInfo> yielding = yieldingByNode.getOrDefault(node, List.of());
+    boolean fitsBesideWinners = statusWithout(node, Stream.concat(gone.stream(), yielding.stream()).toList()).isSuccess();
+    return fitsBesideWinners && (yielding.isEmpty() || noted(trialOn(node).filterWithoutNominees(gone)).isSuccess());
   }
 
   private Status statusWithout(String node, List<PodInfo> gone) {
-    NodeInfo info = requireNonNull(handle.snapshot().node(node));
-    Status status = new NodeTrial(handle.runner(), attempt, budgets, state.copy(), info).filterWithout(gone);
+    return noted(trialOn(node).filterWithout(gone));
+  }
+
+  private NodeTrial trialOn(String node) {
+    return new NodeTrial(handle.runner(), attempt, budgets, state.copy(), requireNonNull(handle.snapshot().node(node)));
+  }
+
+  private Status noted(Status status) {
     error = status.isError() ? status : error;
     return status;
   }

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
  * </ol>
  *
- * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone.
+ * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And the winner
+ * of a reclaim {@linkplain #passes passes} a later preemptor of any priority once its own room is free.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the
@@ -242,7 +243,19 @@ public final class RoomPrecedence {
 
   /** Returns whether the pod's cycle may ignore a nominee, because it takes the room of its own predecessor, or has waited there first. */
   public boolean passes(PodInfo pod, PodInfo nominee, String node) {
-    return replacesBefore(nominee, pod, node) || nomineeOrder.ignores(pod, nominee, node);
+    return replacesBefore(nominee, pod, node) || nomineeOrder.ignores(pod, nominee, node) || hasReclaimedBefore(nominee, pod, node);
+  }
+
+  /** The search of a later preemptor has left a reclaim its room (rule 2). Once that is free, its winner need not wait for other victims. */
+  private boolean hasReclaimedBefore(PodInfo preemptor, PodInfo pod, String node) {
+    OpenReservation.Slot own = room.slotOf(pod);
+    OpenReservation.Slot later = own == null ? null : room.slotOf(preemptor);
+    if (own == null || later == null || !own.placement.node().equals(node) || preemptor.isSystemCritical()) {
+      return false;
+    }
+    RoomRequest reclaim = own.reservation.request();
+    return own.reservation.isExclusive() && !reclaim.cause().isPlan() && !reclaim.isResumed() && !later.reservation.isExclusive()
+        && own.reservation.number < later.reservation.number && own.reservation.awaited().isEmpty();
   }
 
   /**
