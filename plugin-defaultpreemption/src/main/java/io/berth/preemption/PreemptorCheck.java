@@ -80,6 +80,10 @@ final class PreemptorCheck {
     if (node == null) {
       return false;
     }
+    // The choice of a queue may have counted on the victims of other winners, whatever their priority.
+    if (attempt.searchOfQueue().isPresent() && node.pods().stream().anyMatch(other -> other.terminating() && leavesForAnother(other))) {
+      return true;
+    }
     for (PodInfo other : attempt.possibleVictims(node)) {
       if (other.terminating()
           && PreemptionExecutor.isVictim(other)

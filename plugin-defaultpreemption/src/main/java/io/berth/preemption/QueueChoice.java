@@ -32,8 +32,9 @@ import java.util.stream.Stream;
  * Has the tenant queues choose the node and the victims of a pod, once the {@link DryRun} has shown that preemption can help it. Their search
  * runs the filters through this class, so plugins see the same calls as in any other preemption.
  *
- * <p>An earlier winner and its victims never use a node together, so they do not count together. For example, a node has a terminating
- * victim of two GPUs, and a winner that waits for those two. The pod must fit beside the victim, and beside the winner, but not beside both.
+ * <p>An earlier winner and its victims never use a node together, so they do not count together if those victims are about to go. For
+ * example, a node has a terminating victim of two GPUs, and a winner that waits for those two. The pod must fit beside the victim, and beside
+ * the winner, but not beside both.
  */
 final class QueueChoice implements QueueVictims.DryRuns {
   private final Handle handle;
@@ -101,10 +102,10 @@ final class QueueChoice implements QueueVictims.DryRuns {
     }
   }
 
-  /** Lists only those that are due before any victim of the preemptor, which would otherwise preempt again while it waits for them. */
+  /** Lists only those that are due before any possible victim, so that the preemptor waits no longer than it would otherwise. */
   private void listVictimsOfWinners(NodeInfo node, List<PodInfo> allowed) {
     PodInfo preemptor = attempt.preemptor;
-    if (allowed.isEmpty() || handle.nominator().nominatedPodsForNode(node.name()).stream()
+    if (allowed.isEmpty() || getsDevices() || handle.nominator().nominatedPodsForNode(node.name()).stream()
         .noneMatch(winner -> !winner.uid().equals(preemptor.uid()) && handle.room().isHeldAgainst(winner, preemptor))) {
       return;
     }
@@ -117,6 +118,12 @@ final class QueueChoice implements QueueVictims.DryRuns {
     if (!yielding.isEmpty() && statusWithout(node.name(), withLeaving(node.name(), yielding)).isRejected()) {
       yieldingByNode.put(node.name(), yielding);
     }
+  }
+
+  /** A winner's devices are those of its victims, so they never count twice. */
+  private boolean getsDevices() {
+    return RejectionKinds.of(handle).devicePluginOf(attempt.preemptor).filter(plugin -> !state.skipFilterPlugins().contains(plugin.name()))
+        .isPresent();
   }
 
   /** As upstream, the victims include the terminating pods whose room the preemptor needs. */

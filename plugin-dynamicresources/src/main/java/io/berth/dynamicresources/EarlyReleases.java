@@ -67,7 +67,7 @@ final class EarlyReleases implements ResourceEventHandler<ResourceClaim> {
 
   @Override
   public void onDelete(ResourceClaim claim, boolean finalStateUnknown) {
-    receive(claim, false, () -> feed.onDelete(claim, finalStateUnknown));
+    receive(claim, ClaimCopies.allocation(claim) != null, () -> feed.onDelete(claim, finalStateUnknown));
   }
 
   private void receive(ResourceClaim claim, boolean isRelease, Runnable event) {

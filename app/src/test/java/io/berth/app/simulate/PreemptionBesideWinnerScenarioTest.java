@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,17 @@ class PreemptionBesideWinnerScenarioTest {
     assertThat(outcome.minutes("preempted", "young")).containsExactly(20);
     assertThat(outcome.minutes("preempted", "old")).isEmpty();
     assertThat(outcome.starts("owner")).containsExactly(20);
+    assertThat(outcome.starts("mine")).containsExactly(20);
+  }
+
+  @Test
+  void thePreemptorEvictsOnceAlthoughItsVictimStopsBeforeTheBorrower() throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("a", 6).queue("b", 2).queue("guests", 0).at("0s", job("borrower", "guests", 2))
+        .at("0s", job("low", "a", 1).pods(6).priority("best-effort").podsAnnotated("berth.io/simulated-stop-time: 2s"))
+        .at("20m", job("owner", "b", 2)).at("20m10s", job("mine", "a", 1));
+    GpuOutcome outcome = GpuOutcome.of(story, "25m", folder);
+
+    assertThat(outcome.minutes("preempted", "low")).containsExactly(20);
     assertThat(outcome.starts("mine")).containsExactly(20);
   }
 

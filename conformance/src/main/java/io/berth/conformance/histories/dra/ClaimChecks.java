@@ -17,11 +17,15 @@ import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,10 +33,14 @@ import org.jspecify.annotations.Nullable;
  * or reserved for pods that are gone, and each pod that the scheduler has bound has what it claimed.
  */
 final class ClaimChecks implements WorldObserver {
+  private static final Duration LONGEST_LAG = Duration.ofSeconds(10);
+
   private final DraRun run;
   private final Set<String> bound = new HashSet<>();
   /** The pods whose nodes had their extended resources when they were chosen. */
   private final Set<String> served = new HashSet<>();
+  /** When each claim was first seen to lag, by name, if its release came before the end of its pod. */
+  private final Map<String, Instant> releasedEarly = new HashMap<>();
 
   ClaimChecks(DraRun run) {
     this.run = run;
@@ -65,13 +73,40 @@ final class ClaimChecks implements WorldObserver {
     DynamicResourcesInvariants.violations(handle).forEach(violation -> world.violated("devices", violation));
     Map<String, ResourceClaim> tracked = new HashMap<>();
     DynamicResourcesInvariants.claims(handle).forEach(claim -> tracked.put(claim.getMetadata().getUid(), claim));
+    Set<String> lagging = lagsBehindEarlyRelease(world, known, tracked.values());
     for (ResourceClaim claim : known.all(ResourceKind.RESOURCE_CLAIMS)) {
       ResourceClaim has = tracked.remove(claim.getMetadata().getUid());
-      if (has == null || version(has) < version(claim)) {
+      if ((has == null || version(has) < version(claim)) && !lagging.contains(name(claim))) {
         world.violated("claims", "the scheduler was told of claim " + name(claim) + " and has " + (has == null ? "none" : "an older one"));
       }
     }
-    tracked.values().forEach(claim -> world.violated("claims", "the scheduler has claim " + name(claim) + ", which is gone"));
+    tracked.values().stream().filter(claim -> !lagging.contains(name(claim)))
+        .forEach(claim -> world.violated("claims", "the scheduler has claim " + name(claim) + ", which is gone"));
+  }
+
+  /** The watches of claims and pods have no common order, so the scheduler may wait for the end of a pod whose claim is released. */
+  private Set<String> lagsBehindEarlyRelease(World world, KnownCluster known, Collection<ResourceClaim> tracked) {
+    Set<String> allocated = known.all(ResourceKind.RESOURCE_CLAIMS).stream().filter(ClaimChecks::isAllocated)
+        .map(claim -> claim.getMetadata().getUid()).collect(Collectors.toSet());
+    List<ResourceClaim> released =
+        tracked.stream().filter(claim -> isAllocated(claim) && !allocated.contains(claim.getMetadata().getUid())).toList();
+    Instant now = world.time().now();
+    releasedEarly.keySet().retainAll(released.stream().map(ClaimChecks::name).toList());
+    released.stream().filter(claim -> hasRunningUser(claim, known)).forEach(claim -> releasedEarly.putIfAbsent(name(claim), now));
+    return releasedEarly.entrySet().stream().filter(since -> now.isBefore(since.getValue().plus(LONGEST_LAG))).map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private static boolean isAllocated(ResourceClaim claim) {
+    return claim.getStatus() != null && claim.getStatus().getAllocation() != null;
+  }
+
+  private static boolean hasRunningUser(ResourceClaim claim, KnownCluster known) {
+    return claim.getStatus().getReservedFor().stream().anyMatch(user -> {
+      Pod pod = known.pod(claim.getMetadata().getNamespace() + "/" + user.getName());
+      return pod != null && pod.getMetadata().getUid().equals(user.getUid()) && pod.getSpec().getNodeName() != null
+          && !pod.isMarkedForDeletion();
+    });
   }
 
   @Override
