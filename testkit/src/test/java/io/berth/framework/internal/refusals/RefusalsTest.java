@@ -18,13 +18,17 @@ import org.junit.jupiter.api.Test;
 /** The record of why a pod waits, and the message that it makes. */
 class RefusalsTest {
   private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
-  private static final Refusal FULL = Refusal.of(RefusalKind.CLUSTER_FULL, "", "The suitable nodes are in use.");
-  private static final Refusal ABOVE_SHARE = Refusal.of(RefusalKind.ABOVE_SHARE, "vision", "Queue vision has its share.");
-  private static final Refusal PROTECTED = Refusal.of(RefusalKind.VICTIMS_PROTECTED, "reclaimMinRuntime", "Victims are too young.");
-  private static final Refusal TURN = Refusal.of(RefusalKind.OWN_TURN, "n1", "It is next.").withClause("room is held on n1");
+  private static final Refusal FULL = refusal(RefusalKind.CLUSTER_FULL, "", "The suitable nodes are in use.");
+  private static final Refusal ABOVE_SHARE = refusal(RefusalKind.ABOVE_SHARE, "vision", "Queue vision has its share.");
+  private static final Refusal PROTECTED = refusal(RefusalKind.VICTIMS_PROTECTED, "reclaimMinRuntime", "Victims are too young.");
+  private static final Refusal TURN = refusal(RefusalKind.OWN_TURN, "n1", "It is next.").withClause("room is held on n1");
 
   private final PodInfo pod = pod("p").info();
   private final Refusals refusals = new Refusals(known -> known.nodeName().isEmpty(), PodGroups.NONE);
+
+  private static Refusal refusal(RefusalKind kind, String subject, String text) {
+    return Refusal.of(kind, subject, WaitText.of(text));
+  }
 
   private List<RefusalKind> kinds() {
     return refusals.reasonOf(pod).entries().stream().map(entry -> entry.refusal().kind()).toList();
@@ -33,10 +37,10 @@ class RefusalsTest {
   @Test
   void aMessageHasTheDecidingCauseThenTheTextOfTheCycleThenTheClausesOfTheRemedies() {
     refusals.record(pod, Remedy.PLACEMENT, FULL);
-    refusals.record(pod, Remedy.PLAN, Refusal.of(RefusalKind.NO_PLAN, "", "").withClause("no move helps"));
+    refusals.record(pod, Remedy.PLAN, refusal(RefusalKind.NO_PLAN, "", "").withClause("no move helps"));
     refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE.withClause("above its share"));
 
-    assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false))
+    assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false, false))
         .isEqualTo(
             "The job does not fit now. Queue vision has its share. Details: 0/2 nodes are available."
                 + " reclaim: above its share, plan: no move helps");
@@ -45,15 +49,15 @@ class RefusalsTest {
 
   @Test
   void aSearchThatHasFoundNothingDoesNotOpenTheMessage() {
-    refusals.record(pod, Remedy.RECLAIM, Refusal.of(RefusalKind.NO_VICTIMS, "", "No eviction helps."));
+    refusals.record(pod, Remedy.RECLAIM, refusal(RefusalKind.NO_VICTIMS, "", "No eviction helps."));
 
-    assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false)).isEqualTo("0/2 nodes are available.");
+    assertThat(refusals.reasonOf(pod).message("0/2 nodes are available.", false, false)).isEqualTo("0/2 nodes are available.");
   }
 
   @Test
   void aPodThatFitsNoNodeIsNotSaidToBeAboveItsShare() {
     refusals.record(pod, Remedy.RECLAIM, ABOVE_SHARE);
-    refusals.record(pod, Remedy.PLACEMENT, Refusal.of(RefusalKind.NO_SUITABLE_NODE, "", "No node is large enough."));
+    refusals.record(pod, Remedy.PLACEMENT, refusal(RefusalKind.NO_SUITABLE_NODE, "", "No node is large enough."));
 
     assertThat(kinds()).containsExactly(RefusalKind.NO_SUITABLE_NODE);
   }
@@ -64,11 +68,11 @@ class RefusalsTest {
 
     refusals.record(pod, Remedy.RECLAIM, PROTECTED.endingAt(NOON.minusSeconds(60)));
     assertThat(kinds()).containsExactly(RefusalKind.VICTIMS_PROTECTED, RefusalKind.OWN_TURN);
-    assertThat(refusals.reasonOf(pod).message("", false)).doesNotContain("it can start by");
+    assertThat(refusals.reasonOf(pod).message("", false, false)).doesNotContain("it can start by");
 
     refusals.record(pod, Remedy.RECLAIM, PROTECTED.endingAt(NOON.plusSeconds(60)));
     assertThat(kinds()).containsExactly(RefusalKind.OWN_TURN, RefusalKind.VICTIMS_PROTECTED);
-    assertThat(refusals.reasonOf(pod).message("", false)).endsWith("it can start by 2026-01-01T12:00:00Z");
+    assertThat(refusals.reasonOf(pod).message("", false, false)).endsWith("it can start by 2026-01-01T12:00:00Z");
   }
 
   @Test
