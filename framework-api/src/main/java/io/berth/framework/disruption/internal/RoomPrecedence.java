@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
  * </ol>
  *
- * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And the winner
- * of a reclaim {@linkplain #passes passes} a later preemptor of any priority once its own room is free.
+ * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with the
+ * {@link ExtendedRoomRules}, the winner of a reclaim {@linkplain #passes passes} a later preemptor of any priority once its own room is free.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the
@@ -250,7 +250,8 @@ public final class RoomPrecedence {
   private boolean hasReclaimedBefore(PodInfo preemptor, PodInfo pod, String node) {
     OpenReservation.Slot own = room.slotOf(pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(preemptor);
-    if (own == null || later == null || !own.placement.node().equals(node) || preemptor.isSystemCritical()) {
+    if (own == null || later == null || !own.placement.node().equals(node) || preemptor.isSystemCritical()
+        || !room.extendedRules.applyTo(pod)) {
       return false;
     }
     RoomRequest reclaim = own.reservation.request();
