@@ -32,6 +32,7 @@ import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.refusals.RefusalKind;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
+import io.berth.framework.internal.refusals.WaitText;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.usage.Usage;
@@ -197,7 +198,7 @@ final class TwinStory {
     }
     if (code.breaks(SchedulingObserver.class)) {
       inTask(() -> Refusals.of(handle).record(handle.pod("default/odd-refused"), Remedy.RECLAIM,
-          Refusal.of(RefusalKind.INVALID_QUEUE, "", "A reason that changes between two cycles.")));
+          Refusal.of(RefusalKind.INVALID_QUEUE, "", WaitText.of("A reason that changes between two cycles."))));
       pass(60);
       inTask(() -> handle.podGroups().changed("a source that does not exist", "")); // reaches pluginThrew
     }
