@@ -301,7 +301,7 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   /** Returns the group with this ID, or {@code null} if it has no members. */
-  @Nullable IndexedGroup withId(String id) {
+  public @Nullable IndexedGroup withId(String id) {
     resolveMarked();
     return groups.get(id);
   }

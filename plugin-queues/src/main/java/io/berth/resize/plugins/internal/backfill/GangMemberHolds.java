@@ -197,17 +197,22 @@ final class GangMemberHolds {
   /** A standby may have seen the loss of further members. */
   private void restore(StoredLoss stored) {
     List<PodInfo> lost = stored.pods().stream().map(pod -> PodInfo.of(pod, handle.effectiveRequests())).toList();
-    for (IndexedGroup declared : index().declaredFor(lost.get(0))) {
-      if (declared.id().equals(stored.gang()) && isServed.test(lost.get(0))) {
-        IndexedGroup gang = index().current(declared);
-        Loss seen = losses.get(gang.id());
-        Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
-        Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
-        hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone,
-            olderEqualsOf(gang, lost), restartingIn(gang, lost)));
-        Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
-      }
+    IndexedGroup gang = gangWithId(stored.gang(), lost.get(0));
+    if (gang == null || !isServed.test(lost.get(0))) {
+      return;
     }
+    Loss seen = losses.get(gang.id());
+    Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
+    Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
+    hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone, olderEqualsOf(gang, lost),
+        restartingIn(gang, lost)));
+    Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
+  }
+
+  /** A gang without pods is found by its lost member. That member may lead nowhere once its Job is deleted, as in a JobSet's restart. */
+  private @Nullable IndexedGroup gangWithId(String id, PodInfo lost) {
+    return Optional.ofNullable(index().withId(id))
+        .or(() -> index().declaredFor(lost).stream().filter(declared -> declared.id().equals(id)).findFirst()).orElse(null);
   }
 
   /** Holds the room of the members that have begun to terminate before this scheduler could see it. Call it before the first cycle. */
@@ -215,7 +220,8 @@ final class GangMemberHolds {
     queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(Loss::entry),
         this::predecessorOf);
     if (!period.isZero() && handle.podGroups() instanceof PodGroupIndex index) {
-      for (IndexedGroup gang : index.brokenGroups()) {
+      Stream<IndexedGroup> restarting = losses.values().stream().filter(loss -> loss.restarting > 0).map(loss -> index.current(loss.gang));
+      for (IndexedGroup gang : Stream.concat(index.brokenGroups().stream(), restarting).distinct().toList()) {
         List<PodInfo> leaving = gang.leaving().stream().filter(pod -> !pod.nodeName().isEmpty() && handle.room().isLeaving(pod)).toList();
         if (leaving.stream().allMatch(pod -> isAccident(gang, pod))) {
           leaving.forEach(pod -> lost(gang, pod));
