@@ -70,7 +70,7 @@ final class AdviceScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UNSCHEDULABLE, Wait for pods to end", "UNSCHEDULABLE_AND_UNRESOLVABLE, Correct that in the pod template"})
+  @CsvSource({"UNSCHEDULABLE, wait for pods to end", "UNSCHEDULABLE_AND_UNRESOLVABLE, Correct that in the pod template"})
   void aReclaimThatThePluginStopsGivesTheSameAdvice(Code code, String advice) {
     Remedy.RECLAIM.cluster(scenario -> scenario.using(new Zones(Status.of(code, "no zone"), false)), UnaryOperator.identity())
         .arrives(Remedy.RECLAIM.winners(UnaryOperator.identity())).after(ofMinutes(1))

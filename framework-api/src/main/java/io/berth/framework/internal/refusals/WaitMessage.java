@@ -84,15 +84,15 @@ public enum WaitMessage {
       "The job is rejected by %s, for the reason that follows.",
       "Correct that in the pod template, or ask an administrator."),
   FILTERED_FOR_NOW(RefusalKind.FILTERED,
-      "The job is rejected by %s, for the reason that follows.",
-      "Wait for pods to end, or ask an administrator."),
+      "The job is rejected by %s, for the reason that follows;",
+      "wait for pods to end, or ask an administrator."),
   FILTERED_WITHOUT_VICTIMS(RefusalKind.FILTERED,
       "Queue %s cannot reclaim its %s, because %s.",
       "Correct that in the pod template, or ask an administrator.",
       Common.EVICTING_IS_NO_HELP),
   FILTERED_FOR_NOW_WITHOUT_VICTIMS(RefusalKind.FILTERED,
-      "Queue %s cannot reclaim its %s, because %s.",
-      "Wait for pods to end, or ask an administrator.",
+      "Queue %s cannot reclaim its %s, because %s;",
+      "wait for pods to end, or ask an administrator.",
       Common.EVICTING_IS_NO_HELP),
 
   // Its queue is at its limit or above its share.
@@ -127,10 +127,10 @@ public enum WaitMessage {
       "Queue %s would get %s only as a loan, and %s;",
       "%s."),
   OWNER_WAITS(RefusalKind.OWNER_WAITS,
-      "No pod is evicted for the job, because it would borrow room that queue %s waits for.",
-      "Wait for pods to end, or ask for a higher quota."),
+      "No pod is evicted for the job, because it would borrow room that queue %s waits for;",
+      "wait for pods to end, or ask for a higher quota."),
   OWNER_WAITS_FOR_PARENT(RefusalKind.OWNER_WAITS,
-      "The job waits behind queue %s, because its parent queue would exceed its quota.",
+      "The job waits behind queue %s, because its parent queue would exceed its quota;",
       Common.WAIT),
 
   // The pods in its way are protected.
@@ -177,21 +177,21 @@ public enum WaitMessage {
       "Queue %s cannot reclaim its %s, because the borrowers' disruption budgets allow no eviction.",
       "Ask an administrator to relax those PodDisruptionBudgets."),
   NEVER_PREEMPTS(RefusalKind.EVICTION_REFUSED,
-      "The job evicts no pod, because its preemptionPolicy is Never.",
-      "Wait for pods to end, or use another priority class."),
+      "The job evicts no pod, because its preemptionPolicy is Never;",
+      "wait for pods to end, or use another priority class."),
   SIZED_BY_CLAIMS(RefusalKind.EVICTION_REFUSED,
-      "No pod is evicted and no room is reserved for the job, because its claims take CPUs or memory of its node.",
+      "No pod is evicted and no room is reserved for the job, because its claims take CPUs or memory of its node;",
       Common.WAIT_OR_REQUEST_LESS),
   VICTIM_RULE(RefusalKind.EVICTION_REFUSED,
-      "Queue %s cannot reclaim its %s, because %s.",
+      "Queue %s cannot reclaim its %s, because %s;",
       Common.WAIT,
       "The jobs in its way may not be evicted."),
   PREEMPTOR_RULE(RefusalKind.EVICTION_REFUSED,
       "No room is reclaimed for the job: %s.",
       "If that lasts, show this to an administrator."),
   GAVE_UP(RefusalKind.EVICTION_REFUSED,
-      "The search for victims has given up, because there are too many choices of pods to evict.",
-      "Wait for pods to end, or submit a smaller job."),
+      "The search for victims has given up, because there are too many choices of pods to evict;",
+      "wait for pods to end, or submit a smaller job."),
   PODS_PINNED(RefusalKind.PODS_UNMOVABLE,
       "The free room is fragmented, and a plan may not move %s of the pods in the way, one of which %s.",
       "Request less for each pod, or %s."),
@@ -234,16 +234,16 @@ public enum WaitMessage {
       "The free room is held for %s, whose turn it is, until %s.",
       "To run meanwhile, set an activeDeadlineSeconds in the pod template that stops this job before then."),
   HELD_FOR_TURN(RefusalKind.ROOM_HELD,
-      "The free room is held for %s, whose turn it is, and its start is not known.",
+      "The free room is held for %s, whose turn it is, and its start is not known;",
       Common.WAIT),
   HELD_FOR_PREEMPTOR(RefusalKind.ROOM_HELD,
-      "The free room is held for %s, which is nominated to the node and waits for evicted pods to end.",
+      "The free room is held for %s, which is nominated to the node and waits for evicted pods to end;",
       Common.WAIT_OR_ADD_NODES),
   HELD_FOR_REPLACEMENT(RefusalKind.ROOM_HELD,
-      "Another workload is replacing a pod. The free room is held for %s.",
+      "Another workload is replacing a pod. The free room is held for %s;",
       Common.WAIT_OR_ADD_NODES),
   HELD_FOR_NEW_NODES(RefusalKind.ROOM_HELD,
-      "The free room is held for %s, whose other nodes are starting, until %s at the latest.",
+      "The free room is held for %s, whose other nodes are starting, until %s at the latest;",
       Common.WAIT_OR_ADD_NODES),
   HELD_FOR_PLAN(RefusalKind.ROOM_HELD,
       "The free room is held for a placement plan that is moving pods to fit another job.",
@@ -252,19 +252,19 @@ public enum WaitMessage {
   // Too little is free.
   CLUSTER_FULL(RefusalKind.CLUSTER_FULL,
       "%s, but its nodes have %s free;",
-      "wait for pods to end, or request less.",
+      Common.WAIT_OR_REQUEST_LESS,
       "The nodes that the job may use are too full. The job starts when running pods free enough capacity."),
   DOMAIN_FULL(RefusalKind.CLUSTER_FULL,
       "%s, but its nodes have %s free.",
       "Wait for room or a node there, or restart the whole gang."),
   RESIZE_DEFERRED(RefusalKind.CLUSTER_FULL,
-      "The resize to %s is deferred, because the other pods on node %s leave only %s.",
+      "The resize to %s is deferred, because the other pods on node %s leave only %s;",
       Common.WAIT_OR_REQUEST_LESS),
   FRAGMENTED(RefusalKind.FRAGMENTED,
-      "%s, but the free room is fragmented: %s in all, and %s.",
-      "Wait for pods to end, or request less for each pod."),
+      "%s, but the free room is fragmented: %s in all, and %s;",
+      "wait for pods to end, or request less for each pod."),
   OTHER_RESOURCE(RefusalKind.OTHER_RESOURCE,
-      "The nodes with %s free lack the %s that the pod also requests.",
+      "The nodes with %s free lack the %s that the pod also requests;",
       Common.WAIT_OR_REQUEST_LESS),
   BEHIND_SERVERS(RefusalKind.PASSED_OVER,
       "The job needs the room of notebooks or servers on %s, so later jobs may start first.",
@@ -280,15 +280,15 @@ public enum WaitMessage {
       "The job fits on no node, and has no plan: %s.",
       "If that lasts, check its requests and rules against the details."),
   TURN_LOST(RefusalKind.PASSED_OVER,
-      "The job has lost its turn for reserved room, because %s.",
+      "The job has lost its turn for reserved room, because %s;",
       Common.WAIT_OR_ADD_NODES);
 
   /** The parts that many texts share. */
   private static final class Common {
     static final String NO_ACTION = "No action is needed.";
-    static final String WAIT = "Wait for pods to end.";
-    static final String WAIT_OR_ADD_NODES = "Wait for pods to end, or ask for more nodes.";
-    static final String WAIT_OR_REQUEST_LESS = "Wait for pods to end, or request less.";
+    static final String WAIT = "wait for pods to end.";
+    static final String WAIT_OR_ADD_NODES = "wait for pods to end, or ask for more nodes.";
+    static final String WAIT_OR_REQUEST_LESS = "wait for pods to end, or request less.";
     static final String HOW_TO_BORROW =
         "To borrow at the risk of eviction, label the workload kai.scheduler/preemptibility: preemptible, or set that in its PodGroup.";
     static final String EVICTING_IS_NO_HELP = "Evicting other queues' jobs would not help.";
