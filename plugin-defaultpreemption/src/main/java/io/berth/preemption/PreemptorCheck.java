@@ -7,11 +7,14 @@ import io.berth.framework.NodeToStatus;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.PreemptionExecutor;
+import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.internal.CustomReleases;
+import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import java.time.Instant;
 import java.util.List;
 
 /**
@@ -80,8 +83,7 @@ final class PreemptorCheck {
     if (node == null) {
       return false;
     }
-    // The choice of a queue may have counted on the victims of other winners, whatever their priority.
-    if (attempt.searchOfQueue().isPresent() && node.pods().stream().anyMatch(other -> other.terminating() && leavesForAnother(other))) {
+    if (attempt.searchOfQueue().isPresent() && awaitsVictimsOfOthers(attempt.preemptor, node)) {
       return true;
     }
     for (PodInfo other : attempt.possibleVictims(node)) {
@@ -92,6 +94,18 @@ final class PreemptorCheck {
       }
     }
     return false;
+  }
+
+  /** The {@link QueueChoice} may have counted on other winners' victims of any priority, if they are due before the pod's own. */
+  private boolean awaitsVictimsOfOthers(PodInfo pod, NodeInfo node) {
+    Reservation own = handle.room().reservationOf(pod);
+    if (own == null) {
+      return false;
+    }
+    long grace = own.request().victims().stream().mapToLong(victim -> LeavingPods.graceSecondsOf(victim.pod())).max().orElse(0);
+    Instant due = own.since().plusSeconds(grace);
+    return node.pods().stream()
+        .anyMatch(other -> leavesForAnother(other) && LeavingPods.endOfGrace(other).filter(end -> !end.isAfter(due)).isPresent());
   }
 
   /** The winner of that victim's room is counted on the node already, even if the victim belongs to another queue. */

@@ -95,10 +95,10 @@ class JobSetsScenarioTest {
 
   @Test
   void aNewSchedulerKeepsTheRoomOfPodsThatWereDeletedWhileNoneRan() {
-    inOrder(0).kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofSeconds(25))).arrives(other("next"))
+    restartsInOrder(inOrder(0).kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofSeconds(25))).arrives(other("next"))
         .when("a crash", ends("Failed", "workers0-0")).after(SETTLE).when("the scheduler is killed", Stage::crashScheduler)
         .when("the Jobs are deleted", deleteJob("leader0", "leader0-0").andThen(deleteJob("workers0", "workers0-0", "workers0-1")))
-        .when("it starts again", Stage::startScheduler).after(Duration.ofSeconds(40)).then(bound("next", 0)).run();
+        .when("it starts again", Stage::startScheduler).after(Duration.ofSeconds(40)));
   }
 
   @Test

@@ -204,8 +204,11 @@ final class GangMemberHolds {
     Loss seen = losses.get(gang.id());
     Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
     Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
-    hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone, olderEqualsOf(gang, lost),
-        restartingIn(gang, lost)));
+    Stream<PodInfo> leftSince = gang.leaving().stream()
+        .filter(pod -> !pod.nodeName().isEmpty() && lost.stream().noneMatch(known -> known.uid().equals(pod.uid())))
+        .filter(pod -> JobSetPods.isMember(pod) && JobSetPods.attemptOf(pod) == JobSetPods.attemptOf(lost.get(0)));
+    long restarting = restartingIn(gang, Stream.concat(lost.stream(), leftSince).toList());
+    hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone, olderEqualsOf(gang, lost), restarting));
     Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
   }
 
