@@ -133,6 +133,7 @@ def later_workers_get_their_turn(s):
     s.runs("second", 1)
     staged(s)
     s.waits("train-workers")
+    time.sleep(2)  # creation times have whole seconds
     s.plain_job("later", "a", 4)
     time.sleep(60)
     s.finish("first", 0)

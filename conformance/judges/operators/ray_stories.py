@@ -216,6 +216,7 @@ def reclaim_leaves_no_half_replica(s):
     s.cluster(4, a=8, b=8)
     ray_cluster(s, least=1, hosts=2, autoscaled=True)
     s.runs("ray", 5)
+    time.sleep(2)  # the simulation may start the workers later than KubeRay does
     s.plain_job("owner", "b", 4)
     s.runs("owner", 1)
     time.sleep(30)
