@@ -9,7 +9,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.devices.DeviceClassResolver;
@@ -164,7 +163,7 @@ final class NodeResourceClaims {
 
   private CompletionStage<Status> write(PodInfo pod, List<ExtraResources> entries) {
     List<Map<String, Object>> json = entries.stream().map(ExtraResources::toJson).toList();
-    return handle.writes().patchPodStatus(ObjectRef.of(ResourceKind.PODS, pod.pod()), new PodStatusPatch(List.of(), null, null, json))
+    return handle.writes().patchExtraNodeAllocatableResources(ObjectRef.of(ResourceKind.PODS, pod.pod()), json)
         .thenApplyAsync(outcome -> {
           if (outcome instanceof WriteOutcome.Done<Pod> done && ExtraResources.areIn(done.object()) != entries.isEmpty()) {
             return Status.SUCCESS;

@@ -2,6 +2,9 @@ package io.berth.framework.cluster;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,16 @@ public interface ClusterWrites {
 
   /** Changes the pod's status. */
   CompletionStage<WriteOutcome<Pod>> patchPodStatus(ObjectRef<Pod> pod, PodStatusPatch patch);
+
+  /**
+   * Replaces the pod's {@code status.extraNodeAllocatableResources}. It is called only with the gate {@code DRANodeAllocatableResources},
+   * and fails unless it is overridden.
+   *
+   * @param entries the JSON objects of that list; empty to clear it
+   */
+  default CompletionStage<WriteOutcome<Pod>> patchExtraNodeAllocatableResources(ObjectRef<Pod> pod, List<Map<String, Object>> entries) {
+    return CompletableFuture.completedFuture(new WriteOutcome.Failed<>(getClass().getName() + " cannot write this status", null));
+  }
 
   /** Evicts the pod through the eviction subresource, which asks disruption budgets. */
   CompletionStage<EvictionOutcome> evict(ObjectRef<Pod> pod, @Nullable Long gracePeriodSeconds);

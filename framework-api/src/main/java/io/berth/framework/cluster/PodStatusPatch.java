@@ -3,7 +3,6 @@ package io.berth.framework.cluster;
 import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,25 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param conditions conditions to set, by type; the others stay
  * @param nominatedNodeName the new value, empty to clear it, {@code null} to leave it
  * @param extendedResourceClaimStatus which claim provides the pod's extended resources, {@code null} to leave what is there
- * @param extraNodeAllocatableResources what the pod's claims take of its node, as JSON objects; empty to clear it, {@code null} to leave it
  */
 public record PodStatusPatch(
     List<PodCondition> conditions,
     @Nullable String nominatedNodeName,
-    @Nullable PodExtendedResourceClaimStatus extendedResourceClaimStatus,
-    @Nullable List<Map<String, Object>> extraNodeAllocatableResources) {
-  /** Copies the lists. */
+    @Nullable PodExtendedResourceClaimStatus extendedResourceClaimStatus) {
+  /** Copies the conditions. */
   public PodStatusPatch {
     conditions = List.copyOf(conditions);
-    extraNodeAllocatableResources = extraNodeAllocatableResources == null ? null : List.copyOf(extraNodeAllocatableResources);
-  }
-
-  /** A change that leaves what the pod's claims take of its node. */
-  public PodStatusPatch(
-      List<PodCondition> conditions,
-      @Nullable String nominatedNodeName,
-      @Nullable PodExtendedResourceClaimStatus extendedResourceClaimStatus) {
-    this(conditions, nominatedNodeName, extendedResourceClaimStatus, null);
   }
 
   /** Conditions and nomination alone. */

@@ -11,6 +11,8 @@ import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,11 @@ public abstract class ForwardingCluster implements Cluster {
   @Override
   public CompletionStage<WriteOutcome<Pod>> patchPodStatus(ObjectRef<Pod> pod, PodStatusPatch patch) {
     return send(() -> cluster.patchPodStatus(pod, patch));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome<Pod>> patchExtraNodeAllocatableResources(ObjectRef<Pod> pod, List<Map<String, Object>> entries) {
+    return send(() -> cluster.patchExtraNodeAllocatableResources(pod, entries));
   }
 
   @Override

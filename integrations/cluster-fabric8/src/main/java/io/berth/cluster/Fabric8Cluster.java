@@ -10,6 +10,7 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -223,6 +224,11 @@ public final class Fabric8Cluster implements ClusterSession {
   @Override
   public CompletionStage<WriteOutcome<Pod>> patchPodStatus(ObjectRef<Pod> pod, PodStatusPatch patch) {
     return writes.patchPodStatus(pod, patch);
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome<Pod>> patchExtraNodeAllocatableResources(ObjectRef<Pod> pod, List<Map<String, Object>> entries) {
+    return writes.patchStatusFields(pod, Map.of(ExtraResources.FIELD, entries));
   }
 
   @Override

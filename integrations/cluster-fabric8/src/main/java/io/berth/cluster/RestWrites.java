@@ -5,7 +5,6 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.ExtraResources;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -85,9 +84,10 @@ final class RestWrites {
     if (patch.extendedResourceClaimStatus() != null) {
       status.put("extendedResourceClaimStatus", patch.extendedResourceClaimStatus());
     }
-    if (patch.extraNodeAllocatableResources() != null) {
-      status.put(ExtraResources.FIELD, patch.extraNodeAllocatableResources());
-    }
+    return patchStatusFields(pod, status);
+  }
+
+  CompletionStage<WriteOutcome<Pod>> patchStatusFields(ObjectRef<Pod> pod, Map<String, Object> status) {
     Map<String, Object> body = new LinkedHashMap<>();
     if (!pod.uid().isEmpty()) {
       body.put("metadata", Map.of("uid", pod.uid()));

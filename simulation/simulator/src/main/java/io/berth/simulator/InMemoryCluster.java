@@ -27,6 +27,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -263,9 +264,14 @@ public final class InMemoryCluster implements Cluster {
         new PodStatusPatch(
             patch.conditions().stream().map(Beans::frozen).toList(),
             patch.nominatedNodeName(),
-            patch.extendedResourceClaimStatus() == null ? null : Beans.frozen(patch.extendedResourceClaimStatus()),
-            patch.extraNodeAllocatableResources());
+            patch.extendedResourceClaimStatus() == null ? null : Beans.frozen(patch.extendedResourceClaimStatus()));
     return write(Verb.PATCH_STATUS, pod, () -> pods.patchStatus(key(pod), pod.uid(), own));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome<Pod>> patchExtraNodeAllocatableResources(ObjectRef<Pod> pod, List<Map<String, Object>> entries) {
+    List<Map<String, Object>> own = List.copyOf(entries);
+    return write(Verb.PATCH_STATUS, pod, () -> pods.patchExtraResources(key(pod), pod.uid(), own));
   }
 
   @Override

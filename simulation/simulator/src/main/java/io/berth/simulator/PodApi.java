@@ -14,6 +14,8 @@ import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,14 @@ final class PodApi {
 
   /** Changes conditions, nomination, and what a scheduler tells of claims. */
   WriteOutcome<Pod> patchStatus(ObjectKey key, String uid, PodStatusPatch patch) {
+    return patchStatus(key, uid, status -> apply(patch, status));
+  }
+
+  WriteOutcome<Pod> patchExtraResources(ObjectKey key, String uid, List<Map<String, Object>> entries) {
+    return patchStatus(key, uid, status -> ExtraResources.setIn(status, entries));
+  }
+
+  private WriteOutcome<Pod> patchStatus(ObjectKey key, String uid, Consumer<PodStatus> patch) {
     Pod there = core.table(ResourceKind.PODS).get(key);
     if (there == null) {
       return Refusals.notFound(ResourceKind.PODS, key.name());
@@ -75,8 +85,7 @@ final class PodApi {
     return refusal != null ? refusal : new WriteOutcome.Done<>(patched(there, patch));
   }
 
-  private Pod patched(Pod there, PodStatusPatch patch) {
-    PodStatus status = Beans.shallow(there.getStatus());
+  private void apply(PodStatusPatch patch, PodStatus status) {
     List<PodCondition> conditions = status.getConditions();
     for (PodCondition condition : patch.conditions()) {
       conditions = PodRules.withCondition(conditions, condition, core.now());
@@ -89,9 +98,11 @@ final class PodApi {
     if (patch.extendedResourceClaimStatus() != null) {
       status.setExtendedResourceClaimStatus(patch.extendedResourceClaimStatus());
     }
-    if (patch.extraNodeAllocatableResources() != null) {
-      ExtraResources.setIn(status, patch.extraNodeAllocatableResources());
-    }
+  }
+
+  private Pod patched(Pod there, Consumer<PodStatus> patch) {
+    PodStatus status = Beans.shallow(there.getStatus());
+    patch.accept(status);
     if (status.equals(there.getStatus())) {
       return there;
     }
