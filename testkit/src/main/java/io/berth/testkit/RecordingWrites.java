@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -93,6 +94,11 @@ public final class RecordingWrites implements ClusterWrites {
   @Override
   public CompletionStage<WriteOutcome<Pod>> patchPodStatus(ObjectRef<Pod> pod, PodStatusPatch patch) {
     patches.add(patch);
+    return record("patch " + pod.key(), pod, () -> named(pod));
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome<Pod>> patchExtraNodeAllocatableResources(ObjectRef<Pod> pod, List<Map<String, Object>> entries) {
     return record("patch " + pod.key(), pod, () -> named(pod));
   }
 

@@ -13,8 +13,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -73,11 +71,6 @@ final class ObservedCluster extends ForwardingCluster {
                   }
                   return outcome;
                 }));
-  }
-
-  @Override
-  public CompletionStage<WriteOutcome<Pod>> patchExtraNodeAllocatableResources(ObjectRef<Pod> pod, List<Map<String, Object>> entries) {
-    return send(() -> cluster.patchExtraNodeAllocatableResources(pod, entries));
   }
 
   @Override
