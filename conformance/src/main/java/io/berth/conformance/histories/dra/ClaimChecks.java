@@ -39,7 +39,7 @@ final class ClaimChecks implements WorldObserver {
   private final Set<String> bound = new HashSet<>();
   /** The pods whose nodes had their extended resources when they were chosen. */
   private final Set<String> served = new HashSet<>();
-  /** When each claim was first seen to lag, by name, if its release came before the end of its pod. */
+  /** The start of each lag, by the name of a claim whose release came before the end of its pod. */
   private final Map<String, Instant> releasedEarly = new HashMap<>();
 
   ClaimChecks(DraRun run) {

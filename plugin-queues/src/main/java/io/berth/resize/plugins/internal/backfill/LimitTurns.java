@@ -26,7 +26,7 @@ final class LimitTurns {
   /** Oldest first. Copied on write, since beginning or ending a turn calls back. */
   private final List<LimitTurn> turns = new CopyOnWriteArrayList<>();
   private final Map<String, LimitTurn> byMemberUid = new HashMap<>();
-  /** How long the pods of ended turns have asked for nodes, by UID. */
+  /** The time for which the pods of ended turns have asked for nodes, by UID. */
   private final Map<String, Duration> timeAsked = new HashMap<>();
 
   LimitTurns(Turn.Parts parts, WaitingOrder waiting) {
