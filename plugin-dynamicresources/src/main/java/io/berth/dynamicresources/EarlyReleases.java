@@ -10,6 +10,7 @@ import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
@@ -71,6 +72,9 @@ final class EarlyReleases implements ResourceEventHandler<ResourceClaim> {
   }
 
   private void receive(ResourceClaim claim, boolean isRelease, Runnable event) {
+    if (isRelease && handle.podGroups() instanceof PodGroupIndex groups) {
+      groups.resolveMarked(); // a member that has just ended is lost while it still has its devices
+    }
     Release release = isRelease || !byClaimKey.isEmpty() ? releaseOf(claim, isRelease) : null;
     if (release == null) {
       event.run();

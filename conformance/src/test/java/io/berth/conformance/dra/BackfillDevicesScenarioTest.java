@@ -93,6 +93,16 @@ class BackfillDevicesScenarioTest {
   }
 
   @Test
+  void itAlsoKeepsTheDeviceIfLossAndReleaseArriveTogether() {
+    cluster(true, "d0", "d1").with(group("g", 2)).arrives(job("g0", "a1").podGroupName("g"), job("g1", "a2").podGroupName("g"))
+        .after(SETTLED).arrives(job("small", "s")).when("a member ends, and its claim is released at once", stage -> {
+          stage.changePod("g1", ended -> ended.editStatus().withPhase("Failed").endStatus());
+          release(stage, "a2");
+        }).after(Duration.ofMinutes(1))
+        .then(stage -> assertThat(stage.pod("small")).isPendingBecause("had their devices held for a lost member of gang default/g")).run();
+  }
+
+  @Test
   void aReleaseCountsAfterSomeSecondsIfTheMemberRunsOn() {
     gangBesideSmallJob().after(SETTLED).then(stage -> assertThat(stage.pod("small")).isScheduled()).run();
   }

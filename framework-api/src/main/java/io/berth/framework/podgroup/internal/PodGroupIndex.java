@@ -399,7 +399,8 @@ public final class PodGroupIndex implements PodGroups {
     return quorum == null ? member.group.hold : quorum;
   }
 
-  private void resolveMarked() {
+  /** Takes in the reported changes, and runs their callbacks. Each query does so first. */
+  public void resolveMarked() {
     while (!marked.isEmpty()) {
       List<Member> batch = List.copyOf(marked);
       marked.clear();
