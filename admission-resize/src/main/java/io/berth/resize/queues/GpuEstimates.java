@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class GpuEstimates {
   /** Asks that no claim has any more are kept up to this number, since the next pod of a workload has the same. */
   private static final int MOST_IDLE_ASKS = 256;
+  /** The count of a shareable device, which one request may get several times. */
+  private static final long ANY_NUMBER = Integer.MAX_VALUE;
 
   private final GpuSupply supply;
   private final Map<String, List<String>> selectorsByClass = new HashMap<>();
@@ -51,6 +53,9 @@ final class GpuEstimates {
     /** The cost of the smallest matching device on each node, and the number of nodes with each such cost. */
     final Map<String, BigDecimal> smallestByNode = new HashMap<>();
     final TreeMap<BigDecimal, Integer> nodesBySmallest = new TreeMap<>();
+    /** The number of matching devices on each node, and the number of nodes with each such count. */
+    final Map<String, Long> devicesByNode = new HashMap<>();
+    final TreeMap<Long, Integer> nodesByDevices = new TreeMap<>();
 
     /** The keys of the pools with a matching device that is no GPU. */
     final Set<String> otherPools = new HashSet<>();
@@ -67,8 +72,14 @@ final class GpuEstimates {
       return nodesByCost.size() > 1;
     }
 
+    /** For the empty name, returns a number that no node exceeds. */
+    long devicesFor(String node) {
+      long local = node.isEmpty() && !nodesByDevices.isEmpty() ? nodesByDevices.lastKey() : devicesByNode.getOrDefault(node, 0L);
+      return local + devicesByNode.getOrDefault(GpuPool.NO_NODE, 0L);
+    }
+
     List<Object> summary() {
-      return List.of(least().stripTrailingZeros(), varies(), nodesByCost.isEmpty(), otherPools.isEmpty());
+      return List.of(least().stripTrailingZeros(), varies(), devicesFor(""), otherPools.isEmpty());
     }
   }
 
@@ -141,8 +152,9 @@ final class GpuEstimates {
     return of(ask).varies() || (ask.all() && selectsGpus(ask));
   }
 
-  boolean selectsGpusOn(Ask ask, String node) {
-    return of(ask).byNode.containsKey(node) || of(ask).byNode.containsKey(GpuPool.NO_NODE);
+  /** Returns whether the ask selects GPUs on a node, and at least this many devices. The empty name stands for any node. */
+  boolean selectsEnoughOn(Ask ask, long count, String node) {
+    return of(ask).devicesFor(node) >= (of(ask).otherPools.isEmpty() ? count : 1);
   }
 
   boolean selectsGpus(Ask ask) {
@@ -214,6 +226,7 @@ final class GpuEstimates {
   private void estimateOn(String node, Ask ask, Estimate estimate) {
     BigDecimal cost = null;
     BigDecimal smallest = null;
+    long count = 0;
     for (GpuPool pool : supply.poolsOn(node)) {
       for (Map.Entry<GpuPart, Long> devices : matching(pool, ask, estimate.selectors).entrySet()) {
         BigDecimal one = devices.getKey().node().equals(node) ? devices.getKey().chargeForRequest(ask.capacity()) : null;
@@ -221,6 +234,7 @@ final class GpuEstimates {
           BigDecimal others = Objects.requireNonNullElse(cost, BigDecimal.ZERO);
           cost = ask.all() ? others.add(one.multiply(BigDecimal.valueOf(devices.getValue()))) : others.max(one);
           smallest = smallest == null ? one : smallest.min(one);
+          count += devices.getKey().shareable() ? ANY_NUMBER : devices.getValue();
         }
       }
     }
@@ -228,6 +242,9 @@ final class GpuEstimates {
     GpuCatalog.recount(estimate.nodesByCost, old, cost);
     BigDecimal oldSmallest = smallest == null ? estimate.smallestByNode.remove(node) : estimate.smallestByNode.put(node, smallest);
     GpuCatalog.recount(estimate.nodesBySmallest, oldSmallest, smallest);
+    Long counted = count == 0 ? null : Math.min(count, ANY_NUMBER);
+    Long oldCount = counted == null ? estimate.devicesByNode.remove(node) : estimate.devicesByNode.put(node, counted);
+    GpuCatalog.recount(estimate.nodesByDevices, oldCount, counted);
   }
 
   /** Without its selectors, a class whose name suggests GPUs may select any of them. */

@@ -55,8 +55,14 @@ record RequestCosts(List<Option> options, @Nullable BigDecimal ceiling, GpuEstim
         .reduce(BigDecimal.ZERO, BigDecimal::max);
   }
 
-  /** Returns the alternatives whose GPUs the cluster has. If there are none, returns those whose class suggests GPUs. */
+  /**
+   * Returns the alternatives for which some node has enough GPUs. Failing that, returns those whose kind of GPUs the cluster has, or else
+   * those whose class suggests GPUs.
+   */
   private Stream<Option> forGpus() {
+    if (offeredOn("").findAny().isPresent()) {
+      return offeredOn("");
+    }
     boolean isAnyOffered = isAnyOffered();
     return options.stream().filter(option -> isAnyOffered ? estimates.selectsGpus(option.ask()) : estimates.lacksGpus(option.ask()));
   }
@@ -66,7 +72,7 @@ record RequestCosts(List<Option> options, @Nullable BigDecimal ceiling, GpuEstim
   }
 
   private Stream<Option> offeredOn(String node) {
-    return options.stream().filter(option -> estimates.selectsGpusOn(option.ask(), node));
+    return options.stream().filter(option -> estimates.selectsEnoughOn(option.ask(), option.count(), node));
   }
 
   private BigDecimal cost(Option option, String node) {

@@ -73,6 +73,21 @@ class DeviceChargesTest {
   }
 
   @Test
+  void anAlternativeCostsNothingOnANodeThatHasTooFewDevicesForIt() {
+    ResourceClaim either = claim("c", "gpu", 1).edit().editSpec().editDevices().editFirstRequest().withExactly(null)
+        .addNewFirstAvailable().withName("three").withDeviceClassName("gpu").withCount(3L).endFirstAvailable()
+        .addNewFirstAvailable().withName("one").withDeviceClassName("gpu").withCount(1L).endFirstAvailable()
+        .endRequest().endDevices().endSpec().build();
+    put(slice("small", "gpu-0", "gpu-1"), either);
+    assertThat(accounting.demandDependsOnNode(pending("p", "c"))).isFalse();
+
+    put(slice("large", "gpu-0", "gpu-1", "gpu-2"));
+    assertThat(costOn("small", "c")).isEqualByComparingTo("1");
+    assertThat(costOn("large", "c")).isEqualByComparingTo("3");
+    assertThat(accounting.demandDependsOnNode(pending("p", "c"))).isTrue();
+  }
+
+  @Test
   void theCostFollowsTheSlicesThatArriveAndLeaveAfterTheClaim() {
     put(claimOfMemory("c", "20Gi"));
     assertThat(costOn("", "c")).as("by the name of the class").isEqualByComparingTo("1");
