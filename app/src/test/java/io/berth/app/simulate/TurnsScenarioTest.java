@@ -110,6 +110,28 @@ class TurnsScenarioTest {
     }
   }
 
+  @Test
+  void theNextTurnCountsTheGpusOfAPodThatIsBeingBound() throws IOException {
+    GpuStory story = GpuStory.withExtendedResource().node(8, "").node(8, "").queue("a", 32)
+        .at("0s", job("long", "a", 4).on("n0"), job("short", "a", 4).on("n0").runs("25m"), job("other", "a", 6).on("n1"))
+        .at("1m", job("first", "a", 4).on("n0")).at("2m", job("big", "a", 8));
+
+    assertThat(GpuOutcome.of(story, "26m", folder).report().get("timeline").valueStream().map(entry -> entry.path("text").asString("")))
+        .filteredOn(text -> text.contains("held for pod default/big")).isNotEmpty().allMatch(text -> text.contains(" on n1"));
+  }
+
+  @Test
+  void aGangWithinItsQuotaTakesTheRoomOfABorrowerWithItsSmallerAlternative() throws IOException {
+    GpuStory story = GpuStory.withClaims().node(8, "").queue("a", 4).queue("b", 0)
+        .alternatives("either", "deviceClassName: gpu, count: 8", "deviceClassName: gpu, count: 2")
+        .at("0s", job("long", "b", 4)).at("1m", job("big", "b", 8)).at("15m", job("me", "a", 0).claim("either").gang(2));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "16m", folder);
+
+    assertThat(outcome.minutes("roomHeld", "big")).isNotEmpty();
+    assertThat(outcome.starts("me")).containsExactly(15, 15);
+  }
+
   @Tag("slow")
   @Test
   void anAlternativeForAModelThatNoNodeHasDoesNotHideTheGpusThatAJobLacks() throws IOException {

@@ -7,6 +7,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The GPUs of each node, and those that its pods use. All searches share this table. A row is counted again only after its node, or a claim
@@ -91,8 +93,13 @@ public final class NodeGpus {
       return counted;
     }
     double ofDevicePlugins = queues.accounting().amountsOf(node.allocatable()).get(QueueResource.GPU).doubleValue();
-    double usedWithoutClaim = used.stream().filter(use -> node.pod(use.holder()) != null).mapToDouble(GpuUse::amount).sum();
+    double usedWithoutClaim = used.stream().filter(use -> isBound(node.pod(use.holder()))).mapToDouble(GpuUse::amount).sum();
     return Math.max(counted, ofDrivers + Math.max(ofDevicePlugins, usedWithoutClaim));
+  }
+
+  /** A pod that is only assumed may still get the claim by which a driver provides its resource. */
+  private static boolean isBound(@Nullable PodInfo pod) {
+    return pod != null && pod.nodeName().equals(pod.pod().getSpec().getNodeName());
   }
 
   private int gpusOfDrivers(String node) {

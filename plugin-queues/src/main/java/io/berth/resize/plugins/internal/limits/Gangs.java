@@ -18,6 +18,7 @@ import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.Membership;
+import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
@@ -163,9 +164,22 @@ public final class Gangs {
 
   /** Returns the demand of the pod and the rest of its gang's core, without the members that are placed or have won their room. */
   private QueueAmounts unchargedPartOf(PodInfo pod, @Nullable PodGroupState group) {
-    Stream<PodInfo> siblings = Stream.ofNullable(group).flatMap(gang -> gang.neededWith(pod).stream());
-    return queues.demandOf(Stream.concat(Stream.of(pod), siblings.filter(other -> !other.uid().equals(pod.uid())))
-        .filter(member -> Stream.ofNullable(queues.counted(member)).noneMatch(queues.planned()::isReserved)).toList());
+    List<PodInfo> siblings =
+        Stream.ofNullable(group).flatMap(gang -> gang.neededWith(pod).stream()).filter(other -> !other.uid().equals(pod.uid())).toList();
+    return queues.demandOf(Stream.concat(Stream.of(pod), siblings.stream())
+        .filter(member -> Stream.ofNullable(queues.counted(member)).noneMatch(queues.planned()::isReserved)).toList())
+        .minus(surplusInTrial(siblings));
+  }
+
+  /**
+   * Returns how much more than their least demand these pending members are charged where a search has put them. They have no devices
+   * yet, so that is their largest alternative. The job's standing goes by its least demand, for its last member as for its first.
+   */
+  private QueueAmounts surplusInTrial(List<PodInfo> pending) {
+    QueueAccounting accounting = queues.accounting();
+    return pending.stream().flatMap(member -> Stream.ofNullable(queues.counted(member))).filter(QueuePod::placed)
+        .map(member -> accounting.demand(member, member.node()).minus(accounting.demand(member, "")))
+        .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
 
   /** Returns why the pod, or else its gang, has no room in its queues; or {@code null}. */
