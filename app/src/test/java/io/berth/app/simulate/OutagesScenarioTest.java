@@ -95,6 +95,34 @@ class OutagesScenarioTest {
   }
 
   @Test
+  void aLowerPriorityOnThatNodeIsCheaperAlthoughItLosesMore() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(2).at("0s", job("other", "students", 8).priority("best-effort").on("n1")).at("5m", guest());
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));
+
+    assertThat(outcome.minutes("preempted", "other")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15m, 21m, young, 21", "15m, 25m, old, 22", "0s, 21m, old, 20"})
+  void aJobAtItsLimitWaitsOnlyForCheaperVictims(String start, String back, String victim, int minute) throws IOException {
+    GpuStory story = Outage.TAINT.nodes(2).queue("vision", 16, 16, "").at("0s", job("old", "vision", 8).on("n0"))
+        .at(start, job("young", "vision", 8).on("n1")).at("20m5s", job("mine", "vision", 8).priority("urgent"));
+
+    assertThat(play(Outage.TAINT.of("n1", "20m", back, story)).minutes("preempted", victim)).containsExactly(minute);
+  }
+
+  @Test
+  void theTimeInWhichVictimsStopDoesNotUseUpTheTwoMinutes() throws IOException {
+    GpuStory story = besideIdleNodes(Outage.CORDON, 1).at("18m30s", job("young", "students", 8).spec("terminationGracePeriodSeconds: 90"))
+        .at("20m", job("mine", "research", 8));
+    GpuOutcome outcome = play(Outage.CORDON.of("n1", "21m50s", "22m30s", story));
+
+    assertThat(outcome.minutes("preempted", "young")).containsExactly(20);
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
+  }
+
+  @Test
   void manySmallJobsThatTogetherLoseMoreAreNoCheaperVictims() throws IOException {
     GpuStory story = Outage.TAINT.nodes(2).at("0s", job("other", "students", 1).pods(8).on("n1")).at("5m", guest());
     GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));

@@ -310,6 +310,7 @@ public final class RoomTracker implements RoomService {
 
   private void start(Handle handle, OpenReservation reservation, Runnable beforeEvictions) {
     open.add(reservation);
+    reservation.placements().forEach(placement -> WaitAllowance.of(handle).endsWait(placement.pod(), handle.timers().now()));
     if (reservation.request().isResumed()) {
       reservation.slots().forEach(reservation::nodeChanged);
     }

@@ -76,4 +76,9 @@ public final class WaitAllowance {
       sizeAfterSweep = byUid.size();
     }
   }
+
+  /** Ends the wait of a pod that has won room sooner than expected. The time in which its victims stop is no such wait. */
+  void endsWait(PodInfo pod, Instant now) {
+    byUid.computeIfPresent(pod.uid(), (uid, wait) -> new Wait(wait.spentBy(now), now, now));
+  }
 }

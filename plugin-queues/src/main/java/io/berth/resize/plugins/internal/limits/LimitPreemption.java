@@ -220,7 +220,9 @@ public final class LimitPreemption implements QueueListener {
    * victims give it a smaller one. If no bound holds it from that one, its cycle preempts.
    */
   private boolean search(WaitingJob job, PodInfo pod, StepBudget steps, Predicate<Choice> accept) {
-    Predicate<Choice> isTaken = found -> remedies.objectionToVictims(job, pod, found, steps) == null && accept.test(found);
+    Predicate<Choice> isTaken =
+        found -> !remedies.awaitsNodeAtLimit(pod, found) && remedies.objectionToVictims(job, pod, found, steps) == null
+            && accept.test(found);
     Optional<Choice> withinCeilings = remedies.searchInQueue(job, pod, steps);
     if (withinCeilings.isPresent()) {
       return isHeld(job, pod, steps) && isTaken.test(withinCeilings.get());

@@ -147,7 +147,23 @@ public final class NodeWaits {
         .map(until -> isAnyAway ? PreemptionRefusals.awayNodes(nodes, until) : PreemptionRefusals.startingNodes(nodes, until)).orElse(null);
   }
 
-  /** No search can count on a node that is away. So this only estimates which pods the job could evict, and what their jobs would lose. */
+  /** As {@link #insteadOf}, for a job at a limit. It must evict in any case, so it waits only for a node that has cheaper victims. */
+  @Nullable Refusal insteadOfAtLimit(Choice choice, PodInfo pod) {
+    if (!queues.outages().areAnyAwaited() || !mayWaitForKnownNodes(pod) || !isWorthAWait(choice, pod, WaitAllowance.IN_ALL)) {
+      return null;
+    }
+    String queue = queues.job(pod).membership().queue();
+    Predicate<PodInfo> isCheaper = cheaperVictimsThan(choice, pod).and(other -> queues.job(other).membership().queue().equals(queue));
+    Snapshot snapshot = handle.planning().currentSnapshot();
+    List<String> nodes = expectedNodesFor(choice, handle.podGroups().of(pod), new ExpectedRooms(queues).without(isCheaper), false).stream()
+        .filter(node -> Stream.ofNullable(snapshot.node(node)).anyMatch(info -> info.pods().stream().anyMatch(isCheaper))).toList();
+    return endOfWait(pod, nodes, queues.outages()::endOf).map(until -> PreemptionRefusals.awayNodes(nodes, until)).orElse(null);
+  }
+
+  /**
+   * No search can count on a node that is away. So this only estimates which pods a search would prefer: those of a lower priority, and
+   * those whose jobs lose less.
+   */
   private Predicate<PodInfo> cheaperVictimsThan(Choice choice, PodInfo pod) {
     var running = new RunningJobs(queues, handle);
     Snapshot snapshot = handle.planning().currentSnapshot();
@@ -157,7 +173,8 @@ public final class NodeWaits {
             .filter(other -> mayBeVictimOf(pod, other) && queues.priority(other) <= choice.price().highestPriority())
             .map(other -> Map.entry(jobOf(other), lossByJob.computeIfAbsent(jobOf(other), job -> lossOfJob(other, running)))));
     Map<String, Set<Object>> jobsByNode = new HashMap<>();
-    return other -> jobsByNode.computeIfAbsent(other.nodeName(), cheaperJobsOn).contains(jobOf(other));
+    return other -> (mayBeVictimOf(pod, other) && queues.priority(other) < choice.price().highestPriority())
+        || jobsByNode.computeIfAbsent(other.nodeName(), cheaperJobsOn).contains(jobOf(other));
   }
 
   private Object jobOf(PodInfo pod) {

@@ -439,6 +439,16 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return wait != null || reclaimers == null ? wait : reclaimers.objectionTo(found.placed(), found.placed(), found.victims(), steps);
   }
 
+  /** Has a job at a limit wait for a node with cheaper victims, and returns whether it does. */
+  boolean awaitsNodeAtLimit(PodInfo member, Choice found) {
+    Refusal wait = nodeWaits.insteadOfAtLimit(found, member);
+    if (wait != null) {
+      nodeWaits.charge(membersOfJob(member), wait);
+      refuseForNow(member, wait);
+    }
+    return wait != null;
+  }
+
   /** Holds the room and evicts the victims, if the job would then start. */
   boolean open(Choice found, TrialView view, String message) {
     RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
