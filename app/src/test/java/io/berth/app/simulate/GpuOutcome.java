@@ -30,8 +30,12 @@ record GpuOutcome(JsonNode report) {
 
   /** Returns the minute of each event of a kind, such as {@code bound} or {@code preempted}. */
   List<Integer> minutes(String what, String workload) {
+    return seconds(what, workload).stream().map(second -> second / 60).toList();
+  }
+
+  List<Integer> seconds(String what, String workload) {
     return entries("timeline", workload).filter(entry -> entry.get("what").asString().equals(what))
-        .map(entry -> (int) (entry.get("seconds").asDouble() / 60)).toList();
+        .map(entry -> (int) entry.get("seconds").asDouble()).toList();
   }
 
   List<Integer> starts(String workload) {

@@ -78,6 +78,14 @@ class GpuServicesScenarioTest {
     assertThat(outcome.starts("book")).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theReplicasOfANewServiceReclaimInOneRound(boolean claims) throws IOException {
+    GpuStory story = oneNode(claims, 8, -1).at("0s", deployment("guest", "students", 4).pods(2)).at("20m", llm(Style.RECREATE));
+
+    assertThat(play(story).seconds("roomRequested", "llm")).containsExactly(1200, 1200);
+  }
+
   @Test
   void theTeamsTrainingDoesNotReclaimWithTheQuotaOfAReplica() throws IOException {
     GpuOutcome outcome = play(oneNode(false, 8, -1).node(8, "").at("0s", llm(Style.RECREATE)).at("1m", job("long", "students", 8))

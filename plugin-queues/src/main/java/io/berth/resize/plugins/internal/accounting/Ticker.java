@@ -14,7 +14,15 @@ public final class Ticker {
   private long earliestNanos;
   private long requests;
   private boolean due;
+  private Delay delay = Delay.NONE;
   private final Alarm alarm;
+
+  /** The one delay that each run may have. */
+  private enum Delay {
+    NONE,
+    RUNNING,
+    USED
+  }
 
   public Ticker(Handle handle, Runnable task) {
     this.handle = handle;
@@ -49,6 +57,23 @@ public final class Ticker {
     earliestNanos = handle.timers().nanoTime() + PERIOD.toNanos();
   }
 
+  /** Delays a run that could begin at once, for a second or until {@link #endDelay}. Returns whether the next run is so delayed. */
+  public boolean delay() {
+    if (delay == Delay.NONE && pause().isZero()) {
+      delay = Delay.RUNNING;
+      startPeriod();
+    }
+    return delay == Delay.RUNNING;
+  }
+
+  public void endDelay() {
+    if (delay == Delay.RUNNING) {
+      delay = Delay.USED;
+      earliestNanos = handle.timers().nanoTime();
+      runAfterPause();
+    }
+  }
+
   private Duration pause() {
     return Duration.ofNanos(Math.max(0, earliestNanos - handle.timers().nanoTime()));
   }
@@ -58,7 +83,7 @@ public final class Ticker {
   }
 
   private void run() {
-    if (handle.planning().isClosed()) {
+    if (!due || handle.planning().isClosed()) {
       return;
     }
     if (!handle.planning().isSynced()) {
@@ -66,6 +91,7 @@ public final class Ticker {
     }
     if (pause().isZero()) {
       due = false;
+      delay = Delay.NONE;
       startPeriod();
       long start = handle.timers().nanoTime();
       task.run();

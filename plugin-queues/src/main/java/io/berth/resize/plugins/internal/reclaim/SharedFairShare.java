@@ -86,6 +86,7 @@ public final class SharedFairShare implements QueueListener {
   final ClusterTotal total;
   final StrayPods strays;
   private final NodeLosses nodeLosses;
+  private final NewPods newPods;
   private final Usage<PodState> states;
   private final @Nullable HopelessPods hopeless;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
@@ -127,6 +128,10 @@ public final class SharedFairShare implements QueueListener {
     }
     shares = new Shares(queues, args, handle.timers().now(), StoredState.of(handle)::changed);
     ticker = new Ticker(handle, this::tick);
+    newPods = new NewPods(handle, ticker, () -> {
+      findHopelessPods();
+      divide(handle.timers().now());
+    });
     hopeless = args.savesWork() ? new HopelessPods(handle, queues, ticker::request) : null;
     metrics = new FairShareMetrics(handle.metrics());
     reclaims = new Reclaims(this, queues, metrics);
@@ -198,6 +203,7 @@ public final class SharedFairShare implements QueueListener {
   public void podChanged(String pod) {
     strays.podChanged(pod);
     newReclaimers.podChanged(pod);
+    newPods.podChanged(pod);
     judgeAgain(pod);
   }
 
@@ -241,6 +247,9 @@ public final class SharedFairShare implements QueueListener {
     }
     if (before == null) {
       replaced.created(pod);
+      if (pod.nodeName().isEmpty() && queues.usesQueues(pod) && handle.planning().isRunning()) {
+        newPods.created(pod);
+      }
     } else if (after == null || after.key().terminating) {
       if (!before.key().terminating) {
         left(pod);
@@ -384,6 +393,7 @@ public final class SharedFairShare implements QueueListener {
 
   private void tick() {
     Instant now = handle.timers().now();
+    newPods.roundBegins();
     reclaims.forgetEndedVictims();
     // A pod that overruns its grace period counts as staying.
     queues.planned().leaving().forEach(pod -> ticker.requestAt(RoomTracker.of(handle).hangsAt(pod)));
