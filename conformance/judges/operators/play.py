@@ -3,6 +3,7 @@ import copy
 import json
 import re
 import time
+from http import HTTPStatus
 
 import live.play
 from api_client import collection
@@ -53,6 +54,9 @@ class Play(live.play.Play):
         item = self.object(version, kind, name, spec, queue, annotations=annotations or {})
         item["metadata"]["labels"].update(labels or {})
         self.workloads[name] = kind
+        if "runtimeRef" in spec:  # the Trainer's webhook refuses the job until its own watch has seen the runtime
+            trial = collection(version, kind, self.name) + "?dryRun=All"
+            self.until(lambda: self.plane.call("POST", trial, item, tolerate=(HTTPStatus.FORBIDDEN,)), f"the admission of {name}")
         self.apply(item)
 
     def submit_example(self, file, queue, templates):
