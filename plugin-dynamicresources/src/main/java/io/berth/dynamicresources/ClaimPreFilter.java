@@ -9,6 +9,7 @@ import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
 import io.berth.dynamicresources.claims.PendingAllocation;
 import io.berth.dynamicresources.internal.ClaimRelease;
+import io.berth.dynamicresources.internal.DeviceOrder;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.dynamicresources.internal.PodDemand;
@@ -164,7 +165,9 @@ final class ClaimPreFilter {
   private DeviceSearch searchFor(PodInfo pod) {
     PodGroupState group = groups.of(pod);
     String job = group == null ? pod.uid() : pod.namespace() + "/" + group.root().name();
-    return new DeviceSearch(manager.allocator(), manager.pools(), slowSearches, job, link.orderFor(pod));
+    DeviceOrder order = link.orderFor(pod);
+    return new DeviceSearch(manager.allocator(), manager.pools(), slowSearches, job,
+        jobHolds.view().assumes(Assumption.BUSY_DEVICES_FIRST) ? DeviceOrder.busyFirst(manager.allocated(), order) : order);
   }
 
   /**

@@ -111,6 +111,20 @@ class TurnsScenarioTest {
   }
 
   @Test
+  void aTurnLeavesTheFreeGpusThatItWillNotNeed() throws IOException {
+    for (GpuStory form : List.of(new GpuStory(), GpuStory.withClaims(), GpuStory.withExtendedResource())) {
+      GpuStory story =
+          form.node(8, "").queue("a", 32).template("gpu-6", "deviceClassName: gpu, count: 6").at("0s", job("short", "a", 2).runs("5m"))
+              .at("1m", job("long", "a", 6)).at("6m", job("big", "a", 4)).at("20m", job("later", "a", 2));
+
+      GpuOutcome outcome = GpuOutcome.of(story, "21m", folder);
+
+      assertThat(outcome.minutes("roomHeld", "big")).hasSize(1);
+      assertThat(outcome.starts("later")).containsExactly(20);
+    }
+  }
+
+  @Test
   void theNextTurnCountsTheGpusOfAPodThatIsBeingBound() throws IOException {
     GpuStory story = GpuStory.withExtendedResource().node(8, "").node(8, "").queue("a", 32)
         .at("0s", job("long", "a", 4).on("n0"), job("short", "a", 4).on("n0").runs("25m"), job("other", "a", 6).on("n1"))

@@ -53,6 +53,8 @@ public record TrialView(Set<Assumption> assumptions, List<PodInfo> gone, List<Po
     EMPTY_CLUSTER,
     /** Held room is closed even to the pods that may use it as a last resort. */
     LAST_RESORT_CLOSED,
+    /** The devices are chosen for a hold. Those that the trial's departed pods still have come first, so that fewer stand idle. */
+    BUSY_DEVICES_FIRST,
     /** Searches may run in the trial. Their own trials continue it, and inherit its assumptions. */
     HOSTS_SEARCHES,
     /** The trial only checks a shortcut, so a hold that rejects a pod does not retry it later. */

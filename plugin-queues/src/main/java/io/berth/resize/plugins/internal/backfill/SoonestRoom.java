@@ -293,7 +293,8 @@ final class SoonestRoom {
 
   /** Returns the room with its devices if these members fit their nodes without these pods, or {@code null}. */
   @Nullable Room confirm(List<PodInfo> placed, List<PodInfo> vacating) {
-    return queues.nodeView().without(departed).without(vacating).<Optional<Room>>trial(handle, trial -> {
+    TrialView view = queues.nodeView().assuming(Assumption.BUSY_DEVICES_FIRST).without(departed).without(vacating);
+    return view.<Optional<Room>>trial(handle, trial -> {
       boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       return fits
           ? Optional.of(new Room(placed, List.copyOf(vacating), HeldRoom.of(handle).devicesOf(placed)))
