@@ -137,13 +137,17 @@ public final class Gangs {
     var key = new PodOnNode(pod.uid(), pod.nodeName());
     Standing known = standings.get(key);
     if (known == null || known.core != core) {
-      known = new Standing(core, queues.standings().of(pod, unchargedPartOf(pod, group)));
+      known = new Standing(core, computeStanding(pod, group));
       standings.put(key, known);
     } else if (shortcuts.isOn()) {
-      shortcuts.expectSame("the standing of pod " + pod.key(), known.standing,
-          () -> queues.standings().of(pod, unchargedPartOf(pod, group)));
+      shortcuts.expectSame("the standing of pod " + pod.key(), known.standing, () -> computeStanding(pod, group));
     }
     return known.standing;
+  }
+
+  private QuotaStanding computeStanding(PodInfo pod, @Nullable PodGroupState group) {
+    QueueAmounts surplus = surplusInTrial(siblingsOf(pod, group));
+    return queues.standings().afterEvictions(pod, unchargedPartOf(pod, group), queueOnPath -> surplus);
   }
 
   /** Returns the standing of each job, by its pod's UID, once the earlier ones of its queue that fit into the quota have started. */
@@ -164,20 +168,21 @@ public final class Gangs {
 
   /** Returns the demand of the pod and the rest of its gang's core, without the members that are placed or have won their room. */
   private QueueAmounts unchargedPartOf(PodInfo pod, @Nullable PodGroupState group) {
-    List<PodInfo> siblings =
-        Stream.ofNullable(group).flatMap(gang -> gang.neededWith(pod).stream()).filter(other -> !other.uid().equals(pod.uid())).toList();
-    return queues.demandOf(Stream.concat(Stream.of(pod), siblings.stream())
-        .filter(member -> Stream.ofNullable(queues.counted(member)).noneMatch(queues.planned()::isReserved)).toList())
-        .minus(surplusInTrial(siblings));
+    return queues.demandOf(Stream.concat(Stream.of(pod), siblingsOf(pod, group))
+        .filter(member -> Stream.ofNullable(queues.counted(member)).noneMatch(queues.planned()::isReserved)).toList());
+  }
+
+  private static Stream<PodInfo> siblingsOf(PodInfo pod, @Nullable PodGroupState group) {
+    return Stream.ofNullable(group).flatMap(gang -> gang.neededWith(pod).stream()).filter(other -> !other.uid().equals(pod.uid()));
   }
 
   /**
    * Returns how much more than their least demand these pending members are charged where a search has put them. They have no devices
    * yet, so that is their largest alternative. The job's standing goes by its least demand, for its last member as for its first.
    */
-  private QueueAmounts surplusInTrial(List<PodInfo> pending) {
+  private QueueAmounts surplusInTrial(Stream<PodInfo> pending) {
     QueueAccounting accounting = queues.accounting();
-    return pending.stream().flatMap(member -> Stream.ofNullable(queues.counted(member))).filter(QueuePod::placed)
+    return pending.flatMap(member -> Stream.ofNullable(queues.counted(member))).filter(QueuePod::placed)
         .map(member -> accounting.demand(member, member.node()).minus(accounting.demand(member, "")))
         .reduce(QueueAmounts.ZERO, QueueAmounts::plus);
   }
