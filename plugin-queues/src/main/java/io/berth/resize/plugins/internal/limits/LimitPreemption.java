@@ -15,6 +15,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.TrialView;
 import io.berth.framework.internal.RemedyOrder;
+import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -27,6 +28,7 @@ import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.accounting.Ticker;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
+import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.RefusingPlugins;
 import io.berth.resize.plugins.internal.search.StepBudget;
@@ -37,6 +39,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -65,8 +69,8 @@ public final class LimitPreemption implements QueueListener {
   private final Set<String> waiting = new LinkedHashSet<>();
   /** By queue, a priority that none of its waiting pods exceeds. */
   private final Map<String, Integer> highest = new HashMap<>();
-  /** The shapes of the jobs whose search has failed since the last change. */
-  private final Set<Object> refused = new HashSet<>();
+  /** The shapes of the jobs whose search has failed since the last change, each with its wait for cheaper victims if it has one. */
+  private final Map<Object, Optional<Refusal>> refused = new HashMap<>();
   /** The answers of {@link #oneNodeForEachDemand} in the running task, which replicas share. */
   private final Map<Object, Collection<String>> nodesOfTask = new HashMap<>();
   /** True if a task has spent its budget. The next one goes on with the jobs that are not refused yet. */
@@ -162,6 +166,11 @@ public final class LimitPreemption implements QueueListener {
     changed();
   }
 
+  @Override
+  public void gpusChanged(String node) {
+    changed();
+  }
+
   private void serve(Set<String> keys) {
     if (!handle.planning().isRunning()) {
       changed();
@@ -196,10 +205,12 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     String queue = queues.job(pod).membership().queue();
-    Object shape = queues.pending().shapeOf(pod);
+    Object shape = List.of(queues.pending().shapeOf(pod), remedies.nodeWaits().mayWait(pod));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-    if (refused.contains(shape)) {
+    Optional<Refusal> ofEqualJob = refused.get(shape);
+    if (ofEqualJob != null) {
       ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));
+      ofEqualJob.ifPresent(wait -> remedies.waitAtLimit(pod, wait));
       return;
     }
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
@@ -210,8 +221,11 @@ public final class LimitPreemption implements QueueListener {
     }
     remedies.searchBegins(pod);
     String message = "Preempted by " + job.name() + " at a limit of queue " + queue;
-    if (!search(job, pod, steps, found -> open(found, pod, message, steps))) {
-      refused.add(shape);
+    List<Refusal> objections = new ArrayList<>();
+    if (!search(job, pod, steps, found -> open(found, pod, message, steps), objections::add)) {
+      Optional<Refusal> wait = objections.stream().filter(PreemptionRefusals::awaitsCheaperVictims).findFirst();
+      refused.put(shape, wait);
+      wait.ifPresent(each -> remedies.waitAtLimit(pod, each));
     }
   }
 
@@ -219,10 +233,12 @@ public final class LimitPreemption implements QueueListener {
    * Returns whether the job has victims that {@code accept} takes. It preempts to afford the larger alternatives of its claims only if no
    * victims give it a smaller one. If no bound holds it from that one, its cycle preempts.
    */
-  private boolean search(WaitingJob job, PodInfo pod, StepBudget steps, Predicate<Choice> accept) {
-    Predicate<Choice> isTaken =
-        found -> !remedies.awaitsNodeAtLimit(pod, found) && remedies.objectionToVictims(job, pod, found, steps) == null
-            && accept.test(found);
+  private boolean search(WaitingJob job, PodInfo pod, StepBudget steps, Predicate<Choice> accept, Consumer<Refusal> objections) {
+    Predicate<Choice> isTaken = found -> {
+      Optional<Refusal> objection = Optional.ofNullable(remedies.objectionAtLimit(job, pod, found, steps));
+      objection.ifPresent(objections);
+      return objection.isEmpty() && accept.test(found);
+    };
     Optional<Choice> withinCeilings = remedies.searchInQueue(job, pod, steps);
     if (withinCeilings.isPresent()) {
       return isHeld(job, pod, steps) && isTaken.test(withinCeilings.get());
@@ -271,7 +287,8 @@ public final class LimitPreemption implements QueueListener {
   /** After a change, a refusal stands until the next pass. */
   private void checkStillRefused(WaitingJob job, PodInfo pod, StepBudget steps) {
     if (!hasMissedChange && search(job, pod, steps,
-        found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess())) {
+        found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess(),
+        objection -> {})) {
       ShortcutCheck.of(handle).fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }

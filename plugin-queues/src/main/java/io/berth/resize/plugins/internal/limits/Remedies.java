@@ -439,14 +439,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     return wait != null || reclaimers == null ? wait : reclaimers.objectionTo(found.placed(), found.placed(), found.victims(), steps);
   }
 
-  /** Has a job at a limit wait for a node with cheaper victims, and returns whether it does. */
-  boolean awaitsNodeAtLimit(PodInfo member, Choice found) {
-    Refusal wait = nodeWaits.insteadOfAtLimit(found, member);
-    if (wait != null) {
+  /** As {@link #objectionToVictims}. A job at a limit may also wait for a node that has cheaper victims. */
+  @Nullable Refusal objectionAtLimit(WaitingJob job, PodInfo member, Choice found, StepBudget steps) {
+    Refusal objection = objectionToVictims(job, member, found, steps);
+    return objection != null ? objection : nodeWaits.insteadOfAtLimit(found, member);
+  }
+
+  /** Charges a job at a limit for its wait for cheaper victims, and retries it afterwards. */
+  void waitAtLimit(PodInfo member, Refusal wait) {
+    if (handle.timers().now().isBefore(requireNonNull(wait.until()))) {
       nodeWaits.charge(membersOfJob(member), wait);
       refuseForNow(member, wait);
     }
-    return wait != null;
   }
 
   /** Holds the room and evicts the victims, if the job would then start. */
