@@ -170,7 +170,7 @@ final class GpuEstimates {
     return of(ask).guess.signum() > 0;
   }
 
-  /** Follows a change of slices, and returns whether the least cost of an ask has changed, or whether that cost depends on the node. */
+  /** Follows a change of slices, and returns whether the demand of a waiting pod may have changed. */
   boolean slicesChanged(Collection<GpuSupply.PoolChange> changes) {
     changes.forEach(change -> matches.remove(change.before()));
     changes.forEach(change -> otherDevices.remove(change.key()));

@@ -521,7 +521,7 @@ public final class QueueAccounting {
     }
   }
 
-  /** Charges all pods anew that may get devices. Only a new kind of device, or the edit of a class, makes that necessary. */
+  /** Charges all pods anew that may get devices. Only a new kind of device, a new largest node or an edited class calls for it. */
   private void rechargeDeviceUsers() {
     recharge(charges.values().stream().map(Charge::pod).filter(pod -> pod.hasClaims() || !pod.extendedResources().isEmpty())
         .map(QueuePod::key).toList());

@@ -74,6 +74,12 @@ public final class Ticker {
     }
   }
 
+  /** Requests a run that {@link #delay} does not affect. */
+  public void requestWithoutDelay() {
+    delay = Delay.USED;
+    request();
+  }
+
   private Duration pause() {
     return Duration.ofNanos(Math.max(0, earliestNanos - handle.timers().nanoTime()));
   }

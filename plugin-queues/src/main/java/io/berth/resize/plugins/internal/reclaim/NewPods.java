@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *   <li>Leave time for one cycle each. Only a pod that has found no node asks for a reclaim.
  * </ol>
  *
- * <p>For example, a Deployment creates three replicas. A round that began at once would know only the first, or none if they have claims.
+ * <p>For example, three replicas arrive together. A round that began at once would know only the first, or none if they have claims.
  * The others would wait a second for the next round, and other jobs could pass them.
  */
 final class NewPods {
@@ -52,10 +52,13 @@ final class NewPods {
     }
   }
 
-  void roundBegins() {
+  /** Must be called when a round begins. Returns whether the shares were divided during its delay. */
+  boolean endWait() {
+    boolean divided = hasDivided;
     keysAwaitingClaims.clear();
     cyclesToCome = 0;
     hasDivided = false;
+    return divided;
   }
 
   /** The scheduler's thread takes turns between tasks and cycles. */

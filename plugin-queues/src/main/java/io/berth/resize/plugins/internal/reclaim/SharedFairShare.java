@@ -393,12 +393,17 @@ public final class SharedFairShare implements QueueListener {
 
   private void tick() {
     Instant now = handle.timers().now();
-    newPods.roundBegins();
     reclaims.forgetEndedVictims();
     // A pod that overruns its grace period counts as staying.
     queues.planned().leaving().forEach(pod -> ticker.requestAt(RoomTracker.of(handle).hangsAt(pod)));
     findHopelessPods();
-    divide(now);
+    boolean hasJustDivided = newPods.endWait();
+    if (!hasJustDivided) {
+      divide(now);
+    } else if (shares.areOutdated(totalsByPool(), hopelessRequests(), now)) {
+      ticker.requestWithoutDelay(); // a round needs fresh shares, and the next division is due in a second
+      return;
+    }
     reclaims.releaseOverShare();
     Followers.of(handle).orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
     if (pathsChanged) {
@@ -429,10 +434,14 @@ public final class SharedFairShare implements QueueListener {
     return totals;
   }
 
+  private Map<String, QueueAmounts> hopelessRequests() {
+    return hopeless == null ? Map.of() : hopeless.requestsByQueue();
+  }
+
   void divide(Instant now) {
     divided = true;
     Map<String, ShareAmounts> pastUsage = shares.pastUsage();
-    if (shares.update(totalsByPool(), hopeless == null ? Map.of() : hopeless.requestsByQueue(), now)) {
+    if (shares.update(totalsByPool(), hopelessRequests(), now)) {
       if (!pastUsage.equals(shares.pastUsage())) {
         replaced.demandChanged(); // time-based weights are meant to make queues take turns
       }

@@ -53,6 +53,7 @@ public final class Shares {
   private Map<String, QueueShare> byName = Map.of();
   private Map<String, ShareAmounts> pastUsage = Map.of();
   private boolean queuesEdited;
+  private boolean hasNewInputs;
 
   Shares(SchedulerQueues queues, FairShareArgs args, Instant start, Runnable onNewAllocation) {
     this.args = args;
@@ -75,23 +76,33 @@ public final class Shares {
    * @param ignored the part of each queue's requests that earns it no share
    */
   boolean update(Map<String, QueueAmounts> totals, Map<String, QueueAmounts> ignored, Instant now) {
-    boolean changed = queuesEdited;
     if (queuesEdited) {
       queuesEdited = false;
+      hasNewInputs = true;
       assignPools(now);
+    }
+    if (!areOutdated(totals, ignored, now)) {
+      return false;
+    }
+    hasNewInputs = false;
+    pools.forEach((name, pool) -> pool.divide(nodePools.quotasIn(name)));
+    publish();
+    return true;
+  }
+
+  /** Returns whether an {@link #update} would divide. */
+  boolean areOutdated(Map<String, QueueAmounts> totals, Map<String, QueueAmounts> ignored, Instant now) {
+    if (queuesEdited) {
+      return true;
     }
     Function<String, QueueUsage> earning =
         queue -> withoutRequests(planned.of(queue).plus(vacancies.requestedIn(queue)).plus(jobRoom.requestedByLostPodsIn(queue)),
             ignored.get(queue));
     for (Map.Entry<String, PoolShares> pool : pools.entrySet()) {
       String name = pool.getKey();
-      changed |= pool.getValue().record(tree, available(name, totals), queue -> nodePools.partIn(name, queue, earning), now);
+      hasNewInputs |= pool.getValue().record(tree, available(name, totals), queue -> nodePools.partIn(name, queue, earning), now);
     }
-    if (changed) {
-      pools.forEach((name, pool) -> pool.divide(nodePools.quotasIn(name)));
-      publish();
-    }
-    return changed;
+    return hasNewInputs;
   }
 
   /** Returns the past usage of all pools, oldest first. */
