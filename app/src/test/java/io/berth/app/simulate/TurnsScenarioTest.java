@@ -114,7 +114,8 @@ class TurnsScenarioTest {
   void aTurnLeavesTheFreeGpusThatItWillNotNeed() throws IOException {
     for (GpuStory form : List.of(new GpuStory(), GpuStory.withClaims(), GpuStory.withExtendedResource())) {
       GpuStory story =
-          form.node(8, "").queue("a", 32).template("gpu-6", "deviceClassName: gpu, count: 6").at("0s", job("short", "a", 2).runs("5m"))
+          form.node(8, "").queue("a", 32).template("gpu-2", "deviceClassName: gpu, count: 2")
+              .template("gpu-6", "deviceClassName: gpu, count: 6").at("0s", job("short", "a", 2).runs("5m"))
               .at("1m", job("long", "a", 6)).at("6m", job("big", "a", 4)).at("20m", job("later", "a", 2));
 
       GpuOutcome outcome = GpuOutcome.of(story, "21m", folder);
