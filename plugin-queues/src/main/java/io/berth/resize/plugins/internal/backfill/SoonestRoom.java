@@ -242,7 +242,7 @@ final class SoonestRoom {
     near.stream().collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()))
         .forEach((node, pods) -> needed
             .addAll(VictimPrefixSearch.spareEach(beyondBounds(pods), pods,
-                fewer -> confirm(requireNonNull(members.get(node)), fewer) != null)));
+                fewer -> confirmIn(queues.nodeView(), requireNonNull(members.get(node)), fewer) != null)));
     return needed;
   }
 
@@ -293,8 +293,11 @@ final class SoonestRoom {
 
   /** Returns the room with its devices if these members fit their nodes without these pods, or {@code null}. */
   @Nullable Room confirm(List<PodInfo> placed, List<PodInfo> vacating) {
-    TrialView view = queues.nodeView().assuming(Assumption.BUSY_DEVICES_FIRST).without(departed).without(vacating);
-    return view.<Optional<Room>>trial(handle, trial -> {
+    return confirmIn(queues.nodeView().assuming(Assumption.BUSY_DEVICES_FIRST), placed, vacating);
+  }
+
+  private @Nullable Room confirmIn(TrialView view, List<PodInfo> placed, List<PodInfo> vacating) {
+    return view.without(departed).without(vacating).<Optional<Room>>trial(handle, trial -> {
       boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       return fits
           ? Optional.of(new Room(placed, List.copyOf(vacating), HeldRoom.of(handle).devicesOf(placed)))

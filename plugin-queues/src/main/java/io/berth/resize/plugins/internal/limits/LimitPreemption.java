@@ -205,12 +205,12 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     String queue = queues.job(pod).membership().queue();
-    Object shape = List.of(queues.pending().shapeOf(pod), remedies.nodeWaits().mayWait(pod));
+    Object shape =
+        List.of(queues.pending().shapeOf(pod), remedies.nodeWaits().mayWait(pod), CheaperVictims.of(pod, queues, handle).isPresent());
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     Optional<Refusal> ofEqualJob = refused.get(shape);
-    if (ofEqualJob != null) {
+    if (ofEqualJob != null && ofEqualJob.isEmpty()) {
       ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));
-      ofEqualJob.ifPresent(wait -> remedies.waitAtLimit(pod, wait));
       return;
     }
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
@@ -220,6 +220,10 @@ public final class LimitPreemption implements QueueListener {
       return;
     }
     remedies.searchBegins(pod);
+    if (ofEqualJob != null && remedies.nodeWaits().hasTimeFor(pod, ofEqualJob.orElseThrow())) {
+      remedies.waitAtLimit(pod, ofEqualJob.orElseThrow());
+      return;
+    }
     String message = "Preempted by " + job.name() + " at a limit of queue " + queue;
     List<Refusal> objections = new ArrayList<>();
     if (!search(job, pod, steps, found -> open(found, pod, message, steps), objections::add)) {

@@ -279,6 +279,13 @@ public final class NodeWaits {
     return new EvictionHarm(gpus * (double) wait.toSeconds(), 0, EvictionHarm.NONE.effect());
   }
 
+  /** Returns whether the wait of an equal job is still running, and the pod has enough time left to join it. */
+  boolean hasTimeFor(PodInfo pod, Refusal wait) {
+    Instant now = handle.timers().now();
+    Instant end = requireNonNull(wait.until());
+    return now.isBefore(end) && !end.isAfter(allowance.deadlineOf(pod, now));
+  }
+
   /** Must be called for each refusal that makes a job wait for nodes or for {@link CheaperVictims}. */
   public void charge(List<PodInfo> members, Refusal wait) {
     Instant now = handle.timers().now();

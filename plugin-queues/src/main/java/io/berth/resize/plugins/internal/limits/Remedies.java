@@ -447,10 +447,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Charges a job at a limit for its wait for cheaper victims, and retries it afterwards. */
   void waitAtLimit(PodInfo member, Refusal wait) {
-    if (handle.timers().now().isBefore(requireNonNull(wait.until()))) {
-      nodeWaits.charge(membersOfJob(member), wait);
-      refuseForNow(member, wait);
-    }
+    nodeWaits.charge(membersOfJob(member), wait);
+    refuseForNow(member, wait);
   }
 
   /** Holds the room and evicts the victims, if the job would then start. */

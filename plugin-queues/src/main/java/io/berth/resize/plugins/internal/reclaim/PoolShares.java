@@ -22,6 +22,8 @@ final class PoolShares {
   private Map<String, ShareAmounts> requests = Map.of();
   private Map<String, ShareAmounts> pastUsage = Map.of();
   private ShareAmounts total = ShareAmounts.ZERO;
+  /** The total for the next division. */
+  private ShareAmounts recordedTotal = ShareAmounts.ZERO;
 
   PoolShares(FairShareArgs args, Instant start, Runnable onNewAllocation) {
     k = args.kValue();
@@ -35,8 +37,8 @@ final class PoolShares {
       history.record(now, byQueue(tree, queue -> ShareAmounts.of(usage.apply(queue).allocated())), newTotal);
     }
     Map<String, ShareAmounts> newUsage = history == null ? Map.of() : history.fractions();
-    boolean changed = !newTotal.equals(total) || !newRequests.equals(requests) || !newUsage.equals(pastUsage);
-    total = newTotal;
+    boolean changed = !newTotal.equals(recordedTotal) || !newRequests.equals(requests) || !newUsage.equals(pastUsage);
+    recordedTotal = newTotal;
     requests = newRequests;
     pastUsage = newUsage;
     return changed;
@@ -47,6 +49,7 @@ final class PoolShares {
   }
 
   void divide(QueueTree tree) {
+    total = recordedTotal;
     byName = Division.of(queue -> requests.getOrDefault(queue, ShareAmounts.ZERO))
         .withPastUsage(queue -> pastUsage.getOrDefault(queue, ShareAmounts.ZERO), k).divide(tree, total);
   }

@@ -400,7 +400,7 @@ public final class SharedFairShare implements QueueListener {
     boolean hasJustDivided = newPods.endWait();
     if (!hasJustDivided) {
       divide(now);
-    } else if (shares.areOutdated(totalsByPool(), hopelessRequests(), now)) {
+    } else if (shares.recordInputs(totalsByPool(), hopelessRequests(), now)) {
       ticker.requestWithoutDelay(); // a round needs fresh shares, and the next division is due in a second
       return;
     }

@@ -81,7 +81,7 @@ public final class Shares {
       hasNewInputs = true;
       assignPools(now);
     }
-    if (!areOutdated(totals, ignored, now)) {
+    if (!recordInputs(totals, ignored, now)) {
       return false;
     }
     hasNewInputs = false;
@@ -90,8 +90,8 @@ public final class Shares {
     return true;
   }
 
-  /** Returns whether an {@link #update} would divide. */
-  boolean areOutdated(Map<String, QueueAmounts> totals, Map<String, QueueAmounts> ignored, Instant now) {
+  /** Records the inputs without dividing, and returns whether an {@link #update} would divide. */
+  boolean recordInputs(Map<String, QueueAmounts> totals, Map<String, QueueAmounts> ignored, Instant now) {
     if (queuesEdited) {
       return true;
     }
