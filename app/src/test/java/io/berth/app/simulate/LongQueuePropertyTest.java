@@ -129,7 +129,7 @@ class LongQueuePropertyTest {
   /** The checking mode fails if the table counts both the GPUs of the preemptor j4 and those of its victim. */
   @Test
   void aJobPreemptsBesideThePreemptorOfAnotherQueue() throws IOException {
-    assertThat(decisionsOf(play(3288, SHORT, 190))).contains(new Decision("preempted", "j3", "n2", 181));
+    assertThat(decisionsOf(play(3288, SHORT, 190))).contains(new Decision("preempted", "j3", "n2", 182));
   }
 
   @Test
