@@ -74,6 +74,7 @@ def second_waits_whole(s):
 
 @story("ray-*-multi-host-start", "kai", "volcano")
 def one_of_three_replicas_fits(s):
+    s.overtime = 2  # the simulation may start the workers later than KubeRay does
     s.cluster(4, a=16)
     ray_cluster(s, least=1, replicas=3, hosts=4, autoscaled=True)
     s.runs("ray", 5)
