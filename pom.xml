@@ -166,7 +166,8 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.2.0</version>
+          <!-- With exportAntProperties, 3.2.0 warns of every Maven property: https://github.com/apache/maven-antrun-plugin/issues/348 -->
+          <version>3.1.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
