@@ -11,6 +11,7 @@ import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,6 +151,23 @@ class TerminationWaitScenarioTest {
         .when("another pod is deleted", stage -> stage.delete("b")).arrives(preemptor("second"), preemptor("third")).after(MOMENT)
         .then(stage -> assertThat(stage.pod("second")).isNominatedTo("n2"))
         .then(stage -> assertThat(stage.pod("third")).isNominatedTo("n3").evictsExactly("low"))
+        .run();
+  }
+
+  /** The pod {@code db-0} comes back. It leaves n1 to the large pod, and shares n2 with the small one. */
+  @Test
+  void aPreemptorWaitsBesideAPodThatComesBackOnAnotherNode() {
+    Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3"), node("n3").cpu("4")).strict()
+        .gate(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS, true)
+        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
+        .with(new StatefulSetBuilder().withNewMetadata().withNamespace("default").withName("db").endMetadata()
+            .withNewSpec().withReplicas(1).endSpec().build())
+        .running(old("db-0", "2", 30).priority(9).ownerReference("apps/v1", "StatefulSet", "db").on("n1"),
+            old("a", "2", 30).priority(9).on("n1"), old("b", "3", 30).priority(9).on("n2"), old("low", "4", 30).on("n3"))
+        .when("the old pods are deleted", stage -> List.of("db-0", "a", "b").forEach(stage::delete))
+        .arrives(preemptor("large"), pod("small").cpu("1").priority(9)).after(Duration.ofMillis(100))
+        .then(stage -> assertThat(stage.pod("large")).isNominatedTo("n1"))
+        .then(stage -> assertThat(stage.pod("small")).isNominatedTo("n2").evictsNobody())
         .run();
   }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +136,10 @@ final class SharedForecast {
   private boolean fitsWithoutNeighbours(PodInfo placed, List<PodInfo> gone) {
     List<PodInfo> near = gone.stream().filter(pod -> pod.nodeName().equals(placed.nodeName())).toList();
     List<PodInfo> ahead = before(placed).filter(other -> other.nodeName().equals(placed.nodeName()) && needsItsSeat(other)).toList();
-    TrialView view = RoomForecast.VIEW.without(near).withStarted(ahead);
+    Set<String> seated = Stream.concat(Stream.of(placed), ahead.stream()).map(PodInfo::uid).collect(Collectors.toSet());
+    List<PodInfo> comingFromOtherNodes =
+        gone.stream().filter(pod -> seated.contains(pod.uid()) && !pod.nodeName().equals(placed.nodeName())).toList();
+    TrialView view = RoomForecast.VIEW.without(near).without(comingFromOtherNodes).withStarted(ahead);
     return !near.isEmpty() && view.trial(handle, trial -> trial.fits(placed.withNodeName(""), placed.nodeName())).isSuccess();
   }
 
