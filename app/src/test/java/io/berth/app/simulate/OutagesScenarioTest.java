@@ -122,6 +122,15 @@ class OutagesScenarioTest {
   }
 
   @Test
+  void aJobAtALimitDoesNotJoinTheLongerWaitOfAnEqualJob() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(3).queue("vision", 24, 24, "").at("0s", job("old", "vision", 8).pods(2).preferring("n0", "n2"))
+        .at("15m", job("young", "vision", 8).on("n1")).step("21m30s", "cordon: n1")
+        .at("20m5s", job("first", "vision", 8).priority("urgent")).at("21m40s", job("second", "vision", 8).priority("urgent"));
+
+    assertThat(play(Outage.TAINT.of("n1", "20m", "27m", story)).minutes("preempted", "old")).containsExactly(22, 23);
+  }
+
+  @Test
   void theTimeInWhichVictimsStopDoesNotUseUpTheTwoMinutes() throws IOException {
     GpuStory story = besideIdleNodes(Outage.CORDON, 1).at("18m30s", job("young", "students", 8).spec("terminationGracePeriodSeconds: 90"))
         .at("20m", job("mine", "research", 8));

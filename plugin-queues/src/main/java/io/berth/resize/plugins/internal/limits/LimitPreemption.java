@@ -221,6 +221,7 @@ public final class LimitPreemption implements QueueListener {
     }
     remedies.searchBegins(pod);
     if (ofEqualJob != null && remedies.nodeWaits().hasTimeFor(pod, ofEqualJob.orElseThrow())) {
+      ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));
       remedies.waitAtLimit(pod, ofEqualJob.orElseThrow());
       return;
     }
