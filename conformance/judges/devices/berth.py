@@ -176,4 +176,4 @@ class Berth(Launcher):
         if world.gangs == 'volcano':
             (folder / 'config.json').write_text(json.dumps(VOLCANO))
             args += ['--config', f'{folder}/config.json']
-        return self.run(args, folder)
+        return self.run_without_errors(args, folder)
