@@ -17,6 +17,7 @@ import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.Fixtures;
+import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.TopologySpreadConstraintBuilder;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class ShortcutCoverageTest {
 
     playWithReplicaHold();
     reclaimBesideATerminatingPod();
+    waitTogetherAtALimit();
     assertThat(unreached).noneMatch(place -> place.contains("StartCheck"));
     for (int seed = 1; seed <= LAST_SEED && !unreached.isEmpty(); seed++) {
       if (SharingTheme.isEnabled(seed) && BackfillTheme.isEnabled(seed)) {
@@ -99,13 +101,39 @@ final class ShortcutCoverageTest {
     time.advance(Duration.ofSeconds(5));
   }
 
+  /** No history has two equal jobs at a limit whose cheaper victim is on a node that is away. */
+  private void waitTogetherAtALimit() {
+    VirtualTime time = VirtualTime.create();
+    InMemoryCluster cluster = clusterWithQueues(time);
+    Scheduler scheduler = checkedScheduler(cluster, time, Map.of("preemptAtLimit", true), Map.of("reclaimPolicy", "leastLostWork"));
+    ShortcutCheck.observe(scheduler.room(), this::ran);
+    cluster.createAll(List.of(KaiQueue.of("team", "").withLimit("cpu", 4000), Fixtures.node("stays").cpu("2").obj(),
+        podOfTeam("old").phase("Running").on("stays").obj()));
+    scheduler.start();
+    time.advance(Duration.ofHours(8));
+    cluster.createAll(List.of(Fixtures.node("away").cpu("2").obj(), podOfTeam("young").phase("Running").on("away").obj()));
+    time.advance(Duration.ofMinutes(5));
+    cluster.update(Fixtures.node("away").cpu("2").unschedulable(true).obj());
+    cluster.createAll(List.of(podOfTeam("first").priority(50).obj(), podOfTeam("second").priority(50).obj()));
+    time.advance(Duration.ofSeconds(5));
+  }
+
+  private static PodFixture podOfTeam(String name) {
+    return Fixtures.pod(name).label("kai.scheduler/queue", "team").cpu("2");
+  }
+
   private static InMemoryCluster clusterWithQueues(VirtualTime time) {
     return InMemoryCluster.builder(time, time.executor()).kind(KaiQueue.KIND).kind(KaiPodGroup.KIND).build();
   }
 
   private static Scheduler checkedScheduler(InMemoryCluster cluster, VirtualTime time) {
+    return checkedScheduler(cluster, time, Map.of(), Map.of());
+  }
+
+  private static Scheduler checkedScheduler(
+      InMemoryCluster cluster, VirtualTime time, Map<String, Object> capacityArgs, Map<String, Object> fairShareArgs) {
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME)
-        .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of())).enable(FairShare.NAME, FairShare.factory(Map.of()))
+        .enable(QueueCapacity.NAME, QueueCapacity.factory(capacityArgs)).enable(FairShare.NAME, FairShare.factory(fairShareArgs))
         .enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
     Scheduler scheduler = Scheduler.builder().cluster(cluster).profile(profile).strict().singleThreaded(time, time.executor()).build();
     ShortcutCheck.set(scheduler.room(), true);
