@@ -86,6 +86,11 @@ class DryRunTest {
       }
 
       @Override
+      public String queueOf(PodInfo pod) {
+        return "team";
+      }
+
+      @Override
       public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns runs,
           DisruptionBudgets budgets) {
         return Optional.of(new QueueVictims.Found(List.of(pod.withNodeName("n1")), possible, List.of()))

@@ -36,8 +36,7 @@ record KeptDevices(List<JobRoom> holds, String ownNode, List<JobRoom> onOwnNode,
     if (holds.isEmpty() && ofWinners.isEmpty()) {
       return NONE;
     }
-    String ownNode = all.ownNode(pod);
-    return new KeptDevices(holds, ownNode, precedence.jobsOn(ownNode, pod), ofWinners, all);
+    return new KeptDevices(holds, all.ownNode(pod), precedence.jobsWithDevicesOnOwnNode(pod), ofWinners, all);
   }
 
   AllocatedState addTo(AllocatedState allocated, HeldDeviceSum ofJobs) {

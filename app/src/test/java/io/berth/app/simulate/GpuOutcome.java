@@ -10,8 +10,9 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The report of a {@link GpuStory}, read by the names of its workloads. */
 record GpuOutcome(JsonNode report) {
-  static GpuOutcome of(GpuStory story, String until, Path folder) throws IOException {
-    return new GpuOutcome(JsonMapper.shared().readTree(story.simulate(folder, "--until", until, "--timeline", "-o", "json")));
+  static GpuOutcome of(GpuStory story, String until, Path folder, String... more) throws IOException {
+    String[] options = Stream.concat(Stream.of("--until", until, "--timeline", "-o", "json"), Stream.of(more)).toArray(String[]::new);
+    return new GpuOutcome(JsonMapper.shared().readTree(story.simulate(folder, options)));
   }
 
   /** Plays the story with a scheduler that is killed at this time, and starts again two seconds later. */

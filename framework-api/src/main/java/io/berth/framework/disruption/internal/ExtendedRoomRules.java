@@ -17,7 +17,7 @@ import java.util.Set;
  *   <li>A preemptor {@linkplain #avoidsHangingPods does not wait for a hanging pod}, and {@linkplain #followsUpstream has the brake}.
  *   <li>The resources that a victim has {@linkplain UnreleasedPods yet to release} are coming free for all once no winner awaits them.
  *   <li>A request without victims waits for a node that is {@linkplain AwayNodes away}, and none waits for one that is being removed.
- *   <li>The winner of a reclaim does not wait for the victims of a later preemptor.
+ *   <li>A winner does not wait for the victims of a later preemptor that had to leave it its room.
  *   <li>The devices of a gang's member are free only once the scheduler has seen its end.
  * </ol>
  */

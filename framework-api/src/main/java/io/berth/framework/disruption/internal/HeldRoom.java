@@ -8,6 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -15,9 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -47,6 +50,9 @@ public final class HeldRoom {
   private final Set<OpenReservation.Slot> exclusive = new LinkedHashSet<>();
   /** The slots of preemptors whose victims have higher priorities than they. */
   private final Set<OpenReservation.Slot> raised = new HashSet<>();
+  /** The slots of preemptors that are closed to other queues, lowest priority first. */
+  private final NavigableSet<OpenReservation.Slot> closedToOtherQueues = new TreeSet<>(
+      Comparator.<OpenReservation.Slot>comparingInt(slot -> slot.pod().priority()).thenComparing(slot -> slot.pod().uid()));
   /** The slots that hold topology domains: the exclusive ones, and those of preemptors with the {@link ExtendedRoomRules}. */
   private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
@@ -198,6 +204,9 @@ public final class HeldRoom {
       } else if (slot.reservation.heldUpTo > slot.pod().priority()) {
         raised.add(slot);
       }
+      if (slot.reservation.isClosedToOtherQueues() && !slot.isResize()) {
+        closedToOtherQueues.add(slot);
+      }
       if (exclusive.contains(slot) || (!slot.isResize() && room.extendedRules.applyTo(slot.pod()))) {
         holdingDomains.add(slot);
       }
@@ -223,6 +232,7 @@ public final class HeldRoom {
       exclusive.remove(slot);
       holdingDomains.remove(slot);
       raised.remove(slot);
+      closedToOtherQueues.remove(slot);
     }
     onChange.accept(hold, false);
   }
@@ -272,7 +282,7 @@ public final class HeldRoom {
 
   /** Returns the slots that may hold room against a higher priority than their winner's. */
   Stream<OpenReservation.Slot> firmHolds() {
-    return Stream.concat(exclusive.stream(), raised.stream());
+    return Stream.of(exclusive, raised, closedToOtherQueues).flatMap(Set::stream);
   }
 
   Set<OpenReservation.Slot> holdingDomains() {
@@ -319,8 +329,9 @@ public final class HeldRoom {
     return false;
   }
 
-  /** Returns whether any request holds more than its nominations do. */
-  public boolean exceedsNominations() {
-    return !exclusive.isEmpty() || !raised.isEmpty() || !withRules.isEmpty();
+  /** Returns whether any request may hold more against the pod than its nominations do. */
+  public boolean exceedsNominations(PodInfo pod) {
+    return !exclusive.isEmpty() || !raised.isEmpty() || !withRules.isEmpty()
+        || (!closedToOtherQueues.isEmpty() && closedToOtherQueues.first().pod().priority() < pod.priority());
   }
 }

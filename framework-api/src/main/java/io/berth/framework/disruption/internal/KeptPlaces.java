@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -75,9 +76,10 @@ final class KeptPlaces {
     var view = new JobHold(gang == null ? "pod " + members.get(0).key() : "gang " + gang.root().name(),
         places.stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), present, null);
     int openAbove = lost.isExclusive() ? Integer.MAX_VALUE : Math.max(lost.heldUpTo, places.get(0).priority());
+    Predicate<PodInfo> outranks = pod -> pod.priority() > openAbove && !lost.isClosedToQueueOf(pod);
     hold =
         new JobRoom(lost.request().plugin(), view, present, room.held().devicesOf(places), new JobRoom.InQueues(present, Resources.EMPTY),
-            pod -> isFor(pod) || pod.priority() > openAbove ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
+            pod -> isFor(pod) || outranks.test(pod) ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     hold.isKeptAfterLoss = true;
   }
 

@@ -50,6 +50,8 @@ final class OpenReservation implements Reservation {
   final FutileEvictionCheck futility;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
+  /** The queue that loses pods for a preemptor of its own, or the empty string. */
+  private String preemptingQueue;
   /** The position in the order of opening. */
   final long number;
   private @Nullable State end;
@@ -130,6 +132,7 @@ final class OpenReservation implements Reservation {
   OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, ManagedBy managedBy, long number) {
     this.managedBy = managedBy;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
+    this.preemptingQueue = preemptingQueueOf(request, QueueVictims.of(handle));
     this.room = room;
     this.request = request;
     this.listener = listener;
@@ -147,9 +150,27 @@ final class OpenReservation implements Reservation {
     run = new EvictionRun(this, handle, new Groups(handle, handle.runner().preemptionExtensions()).units(running));
   }
 
+  /** A placeholder has no queue, and a pod that was terminating already is no loss. */
+  private static String preemptingQueueOf(RoomRequest request, QueueVictims queues) {
+    String queue = request.cause().isPreemption() ? queues.queueOf(request.placements().get(0).pod()) : "";
+    boolean losesPods = request.victims().stream().map(RoomRequest.Victim::pod)
+        .anyMatch(victim -> (request.isResumed() || !victim.terminating()) && queues.queueOf(victim).equals(queue));
+    return losesPods ? queue : "";
+  }
+
   /** Returns whether the room is held against all priorities, as for a reclaim or plan. */
   boolean isExclusive() {
     return !request.cause().isPreemption();
+  }
+
+  /** Returns whether a queue loses pods for this room, which closes it to the pods of other queues. */
+  boolean isClosedToOtherQueues() {
+    return !preemptingQueue.isEmpty();
+  }
+
+  boolean isClosedToQueueOf(PodInfo pod) {
+    String queue = isClosedToOtherQueues() ? QueueVictims.of(handle).queueOf(pod) : "";
+    return !queue.isEmpty() && !queue.equals(preemptingQueue);
   }
 
   @Override
@@ -487,6 +508,10 @@ final class OpenReservation implements Reservation {
         .ifPresent(failure -> evictionFailed(failure.getKey().pod(), failure.getValue()));
     pods.forEach(pod -> leaving.remove(pod.uid()));
     leavingByNode = null;
+    if (isClosedToOtherQueues() && ownVictims.stream().noneMatch(leaving::containsKey)) {
+      preemptingQueue = "";
+      retryExcluded();
+    }
     failures.forEach((victim, failure) -> notify(each -> each.spared(this, victim, !failure.isEmpty())));
   }
 

@@ -18,6 +18,9 @@ public final class QueueVictims {
   public interface Search {
     boolean serves(PodInfo preemptor);
 
+    /** Returns the queue of a pod that this search {@link #serves}. */
+    String queueOf(PodInfo pod);
+
     /** Searches inside the cycle of a pod or a resize, where no trial may run. */
     Optional<Found> forPod(PodInfo pod, List<PodInfo> possible, DryRuns dryRuns, DisruptionBudgets budgets);
 
@@ -60,6 +63,11 @@ public final class QueueVictims {
   /** Call it while plugins are created. */
   public void provide(Search ofQueues) {
     search = ofQueues;
+  }
+
+  /** Returns the pod's queue, or the empty string. */
+  String queueOf(PodInfo pod) {
+    return searchFor(pod).map(queues -> queues.queueOf(pod)).orElse("");
   }
 
   /** Returns the search if the preemptor has a queue. */

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>A preemptor ignores later requests on its node. The winner of a reclaim or plan leaves the room of earlier preemptors alone, and
  *       that of all preemptors on other nodes than its own.
  *   <li>A reclaim or plan holds its room against every other pod.
- *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back.
+ *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back. If they are of
+ *       its queue, it also holds the room against all pods of other queues, none of which could have preempted them.
  * </ol>
  *
  * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with the
- * {@link ExtendedRoomRules}, the winner of a reclaim {@linkplain #passes passes} a later preemptor of any priority once its own room is free.
+ * {@link ExtendedRoomRules}, a winner whose own room is free {@linkplain #passes passes} a later preemptor that had to leave it that room.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the
@@ -76,7 +77,12 @@ public final class RoomPrecedence {
     if (own != null && own.reservation.isExclusive() && (goesFirst(slot, own) || !isOnSameNode)) {
       return true;
     }
-    return slot.reservation.isExclusive() || (held.isRaised(slot) && pod.priority() <= slot.reservation.heldUpTo);
+    return slot.reservation.isExclusive() || (held.isRaised(slot) && pod.priority() <= slot.reservation.heldUpTo)
+        || outranksFromOtherQueue(slot, pod);
+  }
+
+  private static boolean outranksFromOtherQueue(OpenReservation.Slot preemptor, PodInfo pod) {
+    return pod.priority() > preemptor.pod().priority() && preemptor.reservation.isClosedToQueueOf(pod);
   }
 
   /** Returns whether the first slot is that of a preemptor which asked before the other's request. */
@@ -218,6 +224,19 @@ public final class RoomPrecedence {
   }
 
   /**
+   * Returns the jobs' holds whose devices the pod must leave alone on its {@linkplain HeldRoom#ownNode own node}. Unlike other room, a
+   * replica's devices are also kept from a single preemptor until those of its victims are released.
+   */
+  public List<JobRoom> jobsWithDevicesOnOwnNode(PodInfo pod) {
+    String node = held.ownNode(pod);
+    OpenReservation.Slot slot = room.slotOf(pod);
+    if (slot == null || !slot.isOfSinglePreemptor() || slot.reservation.awaited().isEmpty()) {
+      return jobsOn(node, pod);
+    }
+    return held.allOn(node, JobRoom.class).stream().filter(job -> job.isForReplicas() && isAgainst(job, pod)).toList();
+  }
+
+  /**
    * Returns whether a hold applies to a winner even on its {@linkplain HeldRoom#ownNode own node}. That of a replica does while the
    * winner's devices are chosen, as it did in the search, and until the victims' room is free. Otherwise the winner could take the
    * replica's devices, and leave its victims' to a third pod.
@@ -243,19 +262,23 @@ public final class RoomPrecedence {
 
   /** Returns whether the pod's cycle may ignore a nominee, because it takes the room of its own predecessor, or has waited there first. */
   public boolean passes(PodInfo pod, PodInfo nominee, String node) {
-    return replacesBefore(nominee, pod, node) || nomineeOrder.ignores(pod, nominee, node) || hasReclaimedBefore(nominee, pod, node);
+    return replacesBefore(nominee, pod, node) || nomineeOrder.ignores(pod, nominee, node) || hasWonBefore(nominee, pod, node);
   }
 
-  /** The search of a later preemptor has left a reclaim its room (rule 2). Once that is free, its winner need not wait for other victims. */
-  private boolean hasReclaimedBefore(PodInfo preemptor, PodInfo pod, String node) {
+  /**
+   * The search of a later preemptor has left alone the room of a reclaim (rule 2), and that of another queue's preemptor (rule 5). Once
+   * that room is free, its winner need not wait for other victims.
+   */
+  private boolean hasWonBefore(PodInfo preemptor, PodInfo pod, String node) {
     OpenReservation.Slot own = room.slotOf(pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(preemptor);
     if (own == null || later == null || !own.placement.node().equals(node) || preemptor.isSystemCritical()
         || !room.extendedRules.applyTo(pod)) {
       return false;
     }
-    RoomRequest reclaim = own.reservation.request();
-    return own.reservation.isExclusive() && !reclaim.cause().isPlan() && !reclaim.isResumed() && !later.reservation.isExclusive()
+    RoomRequest request = own.reservation.request();
+    boolean wasLeftAlone = own.reservation.isExclusive() ? !request.cause().isPlan() : outranksFromOtherQueue(own, preemptor);
+    return wasLeftAlone && !request.isResumed() && !later.reservation.isExclusive()
         && own.reservation.number < later.reservation.number && own.reservation.awaited().isEmpty();
   }
 

@@ -87,6 +87,11 @@ public final class QueuePreemption implements QueueVictims.Search {
   }
 
   @Override
+  public String queueOf(PodInfo pod) {
+    return queues.job(pod).membership().queue();
+  }
+
+  @Override
   public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
     Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);

@@ -234,14 +234,14 @@ final class FilterRunner {
   @Nullable Object signature(CycleState state, PodInfo pod) {
     Active.Selection<FilterPlugin> selection = select(state);
     var signatures = new CycleSignatures(selection, state, pod);
-    Object plugins = signatures.firstUnsigned() < selection.plugins().length ? null : leadingSignature(signatures, state);
+    Object plugins = signatures.firstUnsigned() < selection.plugins().length ? null : leadingSignature(signatures, state, pod);
     List<Object> holds = jobHolds.signature(pod);
     return plugins == null || holds.isEmpty() ? plugins : List.of(plugins, holds);
   }
 
   /** Returns the same for the plugins before the first without a signature; {@code null} if others have a part in their answers. */
-  @Nullable Object leadingSignature(CycleSignatures signatures, CycleState state) {
-    return room.isActive() || !extensions.belongTo(signatures::isLeading, state) ? null : signatures.ofLeading();
+  @Nullable Object leadingSignature(CycleSignatures signatures, CycleState state, PodInfo pod) {
+    return room.isActive(pod) || !extensions.belongTo(signatures::isLeading, state) ? null : signatures.ofLeading();
   }
 
   /** Tells the metrics how often each plugin was called since the last time. */

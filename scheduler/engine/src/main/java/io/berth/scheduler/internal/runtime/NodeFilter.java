@@ -177,7 +177,7 @@ public final class NodeFilter {
   private boolean lookUpRejections() {
     if (!rejectionsLookedUp) {
       rejectionsLookedUp = true;
-      Object signature = runner.leadingSignature(signatures, state);
+      Object signature = runner.leadingSignature(signatures, state, pod);
       rejectionKey = signature == null ? null : new RejectionKey(pod.priority(), signature);
       rejections = rejectionKey != null && cache.hasTable(runner, rejectionKey) ? cache.table(runner, rejectionKey) : null;
     }

@@ -65,18 +65,18 @@ public final class RoomFilter {
   }
 
   /** Returns whether Filter's answers may depend on more than nominations, so that they must not be cached. */
-  boolean isActive() {
-    return changedInTrial != null || held.exceedsNominations();
+  boolean isActive(PodInfo pod) {
+    return changedInTrial != null || held.exceedsNominations(pod);
   }
 
   /** Returns whether any request may hold more against the pod than its nominations do. */
   boolean isAnyHeld(PodInfo pod) {
-    return held.exceedsNominations() || precedence.mayCloseDomainsTo(pod);
+    return held.exceedsNominations(pod) || precedence.mayCloseDomainsTo(pod);
   }
 
   /** Returns the holds on the node, except those of the pods that the pod's priority makes it count anyway. */
   List<RoomHold> beyond(List<PodInfo> counted, PodInfo pod, NodeInfo node) {
-    List<RoomHold> holds = isActive() ? precedence.requestsOn(node.name(), pod, isSearching()) : List.of();
+    List<RoomHold> holds = isActive(pod) ? precedence.requestsOn(node.name(), pod, isSearching()) : List.of();
     if (holds.isEmpty() || (counted.isEmpty() && changedInTrial == null)) {
       return holds;
     }
