@@ -299,8 +299,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
         requireNonNull(world).violated("winner", earlier + " is followed by a " + later + ", without a fault or change");
       }
       for (PodInfo other : later.room.winners()) {
-        boolean outranks = !HoldChecks.excludes(earlier.room, winner, other) || (later.room.holdsAgainstAll()
-            && !earlier.room.holdsAgainstAll());
+        boolean outranks = !requireNonNull(holds).excludes(earlier.room, winner, other)
+            || (later.room.holdsAgainstAll() && !earlier.room.holdsAgainstAll());
         if (outranks && !other.uid().equals(winner.uid()) && other.nodeName().equals(winner.nodeName())) {
           earlier.excuse(Excuse.OUTRANKED);
         }

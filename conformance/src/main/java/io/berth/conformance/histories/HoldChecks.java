@@ -46,8 +46,9 @@ final class HoldChecks {
   }
 
   /** Returns whether the room of the winner is held against the pod. */
-  static boolean excludes(Room room, PodInfo winner, PodInfo pod) {
-    return room.holdsAgainstAll() ? !PodStates.isSystemCritical(pod.pod()) : pod.priority() <= heldUpTo(room, winner);
+  boolean excludes(Room room, PodInfo winner, PodInfo pod) {
+    boolean isClosed = room.holdsAgainstAll() || themes.stream().anyMatch(theme -> theme.closes(room, pod.pod()));
+    return (isClosed && !PodStates.isSystemCritical(pod.pod())) || (!room.holdsAgainstAll() && pod.priority() <= heldUpTo(room, winner));
   }
 
   /** A profile without QueueCapacity observes no bound, although its pods are charged to the queue that they name. */

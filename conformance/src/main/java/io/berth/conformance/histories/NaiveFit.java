@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import io.berth.conformance.histories.Promise.Excuse;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
@@ -74,7 +75,8 @@ final class NaiveFit {
         objection = seen.careForPods(pod) ? more.affinity(pod, node) : null;
       }
       objection = objection != null ? objection : objectionOfThemes(asks, pod, node, beside);
-      if (objection != null && (asks.surely || !leavesNomineesTheirRoom(asks, more, beside, pod, node))) {
+      if (objection != null && (asks.surely
+          || !(leavesNomineesTheirRoom(asks, more, beside, pod, node) || startsBeforeLaterPreemptors(asks, more, beside, pod, node)))) {
         return objection + " (beside nominated pods)";
       }
     }
@@ -112,6 +114,26 @@ final class NaiveFit {
     var ofRoom = new NaiveFit(themes.stream().filter(theme -> !(theme instanceof PreemptionRun)).toList());
     return !own.isEmpty() && hasWaiter && without(withNominees, leaving).objection(pod, node) == null
         && ofRoom.objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, counted) == null;
+  }
+
+  /**
+   * The winner of a reclaim, or of a preemption in another queue, may start before later preemptors on its node. All of them must still fit
+   * once the leaving pods have gone.
+   */
+  private boolean startsBeforeLaterPreemptors(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
+    List<Room> fromOwn = themes.stream().filter(EvictionChecks.class::isInstance).map(EvictionChecks.class::cast)
+        .flatMap(evictions -> evictions.held().stream()).map(promise -> promise.room).dropWhile(room -> !room.isFor(pod.uid())).toList();
+    if (fromOwn.isEmpty()) {
+      return false;
+    }
+    Room own = fromOwn.get(0);
+    boolean passesAny = nominees.stream().anyMatch(
+        nominee -> fromOwn.stream().skip(1).anyMatch(later -> !later.holdsAgainstAll() && later.isFor(nominee.uid()))
+            && (own.cause() == EvictionCause.RECLAIM || themes.stream().anyMatch(theme -> theme.closes(own, nominee.pod()))));
+    Set<String> leaving = new HashSet<>(asks.gone);
+    leaving.addAll(leavingAmong(withNominees.podsOn(node.name())));
+    return passesAny && without(withNominees, leaving).objection(pod, node) == null
+        && onlyOfNodes().objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, nominees) == null;
   }
 
   private List<String> leavingAmong(List<NaivePod> placed) {

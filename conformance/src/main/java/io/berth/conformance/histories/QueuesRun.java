@@ -52,6 +52,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   private final Map<String, Instant> boundAt = new HashMap<>();
   private final Set<String> lostNodes = new HashSet<>();
   private final Set<String> winners = new HashSet<>();
+  private final Map<Room, String> payingQueues = new HashMap<>();
   private @Nullable ReclaimChecks reclaims;
   private List<ThemeRun> others = List.of();
   private boolean fairShare;
@@ -225,7 +226,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
     int priority = PodStates.priority(question.pod());
     return question.surely() && EvictionChecks.among(others).held().stream().anyMatch(promise -> promise.room.winners().stream()
         .anyMatch(winner -> winner.nodeName().equals(question.node().getMetadata().getName()) && priority > winner.priority()
-            && priority <= HoldChecks.heldUpTo(promise.room, winner)));
+            && (priority <= HoldChecks.heldUpTo(promise.room, winner) || closes(promise.room, question.pod()))));
   }
 
   /** No preemptor is sure of a victim whose fate depends on its group, its age or an earlier reclaim. */
@@ -250,8 +251,26 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   /** The pod's queues are judged by the least that they can be charged, and the job's by the most. */
   @Override
   public boolean separates(Pod one, Pod other) {
-    var queues = new NaiveQueues(Seen.by(requireNonNull(requireNonNull(world).known())), List.of(), requireNonNull(reader));
-    return !queues.queueOf(one).equals(queues.queueOf(other));
+    return !knownQueueOf(one).equals(knownQueueOf(other));
+  }
+
+  @Override
+  public boolean closes(Room room, Pod pod) {
+    String payer = payingQueues.get(room);
+    return payer != null && isChecked(pod) && !List.of("", payer).contains(knownQueueOf(pod));
+  }
+
+  private void notePayingQueue(Room room) {
+    Pod winner = room.winners().get(0).pod();
+    String queue = room.cause() == EvictionCause.PREEMPTION && isChecked(winner) ? knownQueueOf(winner) : "";
+    if (!queue.isEmpty() && room.victims().stream().filter(victim -> room.request().isResumed() || !victim.terminating())
+        .anyMatch(victim -> knownQueueOf(victim.pod()).equals(queue))) {
+      payingQueues.put(room, queue);
+    }
+  }
+
+  private String knownQueueOf(Pod pod) {
+    return new NaiveQueues(Seen.by(requireNonNull(requireNonNull(world).known())), List.of(), requireNonNull(reader)).queueOf(pod);
   }
 
   @Override
@@ -293,6 +312,7 @@ final class QueuesRun implements ThemeRun, WorldObserver {
       room.winners().forEach(winner -> winners.add(winner.uid()));
       checkQuotasOfVictims(here, room);
     }
+    notePayingQueue(room);
     PodInfo first = room.winners().get(0);
     countIf(nodePools && room.cause() == EvictionCause.RECLAIM, "reclaims with node pools");
     countIf(room.request().plugin().equals(QueueCapacity.NAME), "preemptions at a limit");

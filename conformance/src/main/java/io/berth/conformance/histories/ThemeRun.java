@@ -73,6 +73,11 @@ public interface ThemeRun {
     return false;
   }
 
+  /** Returns whether a preemptor's room is closed to the pod, because another queue has paid for it. */
+  default boolean closes(Room room, Pod pod) {
+    return false;
+  }
+
   /** Returns whether the pod may have the age of an evicted pod that it replaces. */
   default boolean mayInheritAge(Pod pod) {
     return false;
