@@ -11,6 +11,7 @@ import io.berth.framework.disruption.DisruptionBudgets;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.QueueVictims;
+import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.SpreadWinners;
 import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.internal.RejectionKind;
@@ -102,19 +103,24 @@ final class QueueChoice implements QueueVictims.DryRuns {
     }
   }
 
-  /** Lists only those that are due before any possible victim, so that the preemptor waits no longer than it would otherwise. */
+  /** Lists only those for which the preemptor would not wait: it passes their winners, or they are due before any possible victim. */
   private void listVictimsOfWinners(NodeInfo node, List<PodInfo> allowed) {
     PodInfo preemptor = attempt.preemptor;
-    if (allowed.isEmpty() || getsDevices() || handle.nominator().nominatedPodsForNode(node.name()).stream()
-        .noneMatch(winner -> !winner.uid().equals(preemptor.uid()) && handle.room().isHeldAgainst(winner, preemptor))) {
+    if (allowed.isEmpty() || getsDevices()) {
       return;
     }
+    List<PodInfo> winners = handle.nominator().nominatedPodsForNode(node.name()).stream()
+        .filter(winner -> !winner.uid().equals(preemptor.uid()) && handle.room().isHeldAgainst(winner, preemptor)).toList();
+    if (winners.isEmpty()) {
+      return;
+    }
+    boolean passesWinners = winners.stream().allMatch(winner -> RoomPrecedence.of(handle).isHeldOnlyByQueue(winner, preemptor));
     Instant now = handle.timers().now();
     Instant firstEnd = allowed.stream().filter(pod -> !handle.room().isLeaving(pod)).map(pod -> LeavingPods.endOfGrace(pod, now))
         .min(Comparator.naturalOrder()).orElse(Instant.MIN);
     List<PodInfo> yielding = node.pods().stream()
         .filter(pod -> pod.terminating() && handle.room().isVictim(pod) && handle.room().isLeaving(pod) && !allowed.contains(pod))
-        .filter(pod -> !LeavingPods.endOfGrace(pod, now).isAfter(firstEnd)).toList();
+        .filter(pod -> passesWinners || !LeavingPods.endOfGrace(pod, now).isAfter(firstEnd)).toList();
     if (!yielding.isEmpty() && statusWithout(node.name(), withLeaving(node.name(), yielding)).isRejected()) {
       yieldingByNode.put(node.name(), yielding);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets the room for which the job {@code urgent} preempts {@code minor} at second 1200. The victim takes 30 seconds to stop. */
+/** Who gets the room for which the job {@code urgent} preempts {@code minor} at second 1200. A pod usually stops in 30 seconds. */
 @ExtendWith(CheckedShortcuts.class)
 class PreemptorsRoomScenarioTest {
   private static final String NEW_VERSION = "subdomain: v2";
@@ -62,17 +62,17 @@ class PreemptorsRoomScenarioTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void twoQueuesThatPreemptOnOneNodeEachGetTheRoomOfTheirVictim(boolean claims) throws IOException {
-    Work batch = job("batch", "serving", 4).pods(2).spec("terminationGracePeriodSeconds: 120");
+  @CsvSource({"false, 30, 120", "true, 30, 120", "false, 120, 30", "true, 120, 30"})
+  void twoQueuesThatPreemptOnOneNodeEachGetTheRoomOfTheirVictim(boolean claims, int firstGrace, int secondGrace) throws IOException {
+    Work minor = job("minor", "research", 4).priority("best-effort").spec("terminationGracePeriodSeconds: " + firstGrace);
+    Work batch = job("batch", "serving", 4).pods(2).spec("terminationGracePeriodSeconds: " + secondGrace);
     GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).node(12, "").queue("serving", 8).queue("research", 4)
-        .at("0s", job("minor", "research", 4).priority("best-effort"), batch)
-        .at("20m", job("urgent", "research", 4)).at("20m5s", job("chief", "serving", 4).priority("urgent"));
+        .at("0s", minor, batch).at("20m", job("urgent", "research", 4)).at("20m5s", job("chief", "serving", 4).priority("urgent"));
 
     GpuOutcome outcome = GpuOutcome.of(story, "24m", folder);
 
-    assertThat(outcome.seconds("bound", "urgent")).containsExactly(1230);
-    assertThat(outcome.seconds("bound", "chief")).containsExactly(1325);
+    assertThat(outcome.seconds("bound", "urgent")).containsExactly(1200 + firstGrace);
+    assertThat(outcome.seconds("bound", "chief")).containsExactly(1205 + secondGrace);
     assertThat(outcome.seconds("preempted", "batch")).containsExactly(1205);
   }
 

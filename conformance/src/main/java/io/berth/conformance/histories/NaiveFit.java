@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +77,7 @@ final class NaiveFit {
       }
       objection = objection != null ? objection : objectionOfThemes(asks, pod, node, beside);
       if (objection != null && (asks.surely
-          || !(leavesNomineesTheirRoom(asks, more, beside, pod, node) || startsBeforeLaterPreemptors(asks, more, beside, pod, node)))) {
+          || !(leavesNomineesTheirRoom(asks, more, beside, pod, node) || startsBeforeLaterPreemptors(asks, seen, beside, pod, node)))) {
         return objection + " (beside nominated pods)";
       }
     }
@@ -117,22 +118,26 @@ final class NaiveFit {
   }
 
   /**
-   * The winner of a reclaim, or of a preemption in another queue, may start before later preemptors on its node. All of them must still fit
-   * once the leaving pods have gone.
+   * The winner of a reclaim, or of a preemption in another queue, may start before later preemptors on its node. It must fit beside the
+   * other nominees now, and beside all of them once the leaving pods have gone.
    */
-  private boolean startsBeforeLaterPreemptors(Asked asks, NaiveWorld withNominees, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
+  private boolean startsBeforeLaterPreemptors(Asked asks, NaiveWorld seen, List<PodInfo> nominees, NaivePod pod, NaiveNode node) {
     List<Room> fromOwn = themes.stream().filter(EvictionChecks.class::isInstance).map(EvictionChecks.class::cast)
-        .flatMap(evictions -> evictions.held().stream()).map(promise -> promise.room).dropWhile(room -> !room.isFor(pod.uid())).toList();
+        .flatMap(evictions -> evictions.held().stream()).map(promise -> promise.room)
+        .dropWhile(room -> room.winners().stream().noneMatch(it -> it.uid().equals(pod.uid()) && it.nodeName().equals(node.name())))
+        .toList();
     if (fromOwn.isEmpty()) {
       return false;
     }
     Room own = fromOwn.get(0);
-    boolean passesAny = nominees.stream().anyMatch(
-        nominee -> fromOwn.stream().skip(1).anyMatch(later -> !later.holdsAgainstAll() && later.isFor(nominee.uid()))
-            && (own.cause() == EvictionCause.RECLAIM || themes.stream().anyMatch(theme -> theme.closes(own, nominee.pod()))));
+    Predicate<PodInfo> isPassed = nominee -> !PodStates.isSystemCritical(nominee.pod())
+        && fromOwn.stream().skip(1).anyMatch(later -> !later.holdsAgainstAll() && later.isFor(nominee.uid()))
+        && (own.cause() == EvictionCause.RECLAIM || themes.stream().anyMatch(theme -> theme.closes(own, nominee.pod())));
+    Function<Stream<PodInfo>, NaiveWorld> with = pods -> seen.with(node.name(), pods.map(other -> read(other.pod()).asNominee()).toList());
     Set<String> leaving = new HashSet<>(asks.gone);
-    leaving.addAll(leavingAmong(withNominees.podsOn(node.name())));
-    return passesAny && without(withNominees, leaving).objection(pod, node) == null
+    leaving.addAll(leavingAmong(seen.podsOn(node.name())));
+    return nominees.stream().anyMatch(isPassed) && with.apply(nominees.stream().filter(isPassed.negate())).objection(pod, node) == null
+        && without(with.apply(nominees.stream()), leaving).objection(pod, node) == null
         && onlyOfNodes().objectionOfThemes(new Asked(asks.world, asks.seen, leaving, false), pod, node, nominees) == null;
   }
 

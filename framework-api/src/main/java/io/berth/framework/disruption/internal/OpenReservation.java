@@ -15,6 +15,7 @@ import io.berth.framework.model.ResizeEvaluation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,8 +51,10 @@ final class OpenReservation implements Reservation {
   final FutileEvictionCheck futility;
   /** The highest priority against which a preemptor's room is held. */
   final int heldUpTo;
-  /** The queue that loses pods for a preemptor of its own, or the empty string. */
-  private String preemptingQueue;
+  /** The queue of a preemptor, or the empty string. */
+  private final String preemptingQueue;
+  /** The UIDs of the running pods which that queue loses. Spared pods are removed. */
+  private final Set<String> lossesOfQueue = new HashSet<>();
   /** The position in the order of opening. */
   final long number;
   private @Nullable State end;
@@ -132,7 +135,11 @@ final class OpenReservation implements Reservation {
   OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, ManagedBy managedBy, long number) {
     this.managedBy = managedBy;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
-    this.preemptingQueue = preemptingQueueOf(request, QueueVictims.of(handle));
+    QueueVictims queues = QueueVictims.of(handle);
+    this.preemptingQueue = request.cause().isPreemption() ? queues.queueOf(request.placements().get(0).pod()) : "";
+    request.victims().stream().map(RoomRequest.Victim::pod).filter(pod -> request.isResumed() || !pod.terminating())
+        .filter(pod -> !preemptingQueue.isEmpty() && queues.queueOf(pod).equals(preemptingQueue))
+        .forEach(pod -> lossesOfQueue.add(pod.uid()));
     this.room = room;
     this.request = request;
     this.listener = listener;
@@ -150,14 +157,6 @@ final class OpenReservation implements Reservation {
     run = new EvictionRun(this, handle, new Groups(handle, handle.runner().preemptionExtensions()).units(running));
   }
 
-  /** A placeholder has no queue, and a pod that was terminating already is no loss. */
-  private static String preemptingQueueOf(RoomRequest request, QueueVictims queues) {
-    String queue = request.cause().isPreemption() ? queues.queueOf(request.placements().get(0).pod()) : "";
-    boolean losesPods = request.victims().stream().map(RoomRequest.Victim::pod)
-        .anyMatch(victim -> (request.isResumed() || !victim.terminating()) && queues.queueOf(victim).equals(queue));
-    return losesPods ? queue : "";
-  }
-
   /** Returns whether the room is held against all priorities, as for a reclaim or plan. */
   boolean isExclusive() {
     return !request.cause().isPreemption();
@@ -165,7 +164,7 @@ final class OpenReservation implements Reservation {
 
   /** Returns whether a queue loses pods for this room, which closes it to the pods of other queues. */
   boolean isClosedToOtherQueues() {
-    return !preemptingQueue.isEmpty();
+    return !lossesOfQueue.isEmpty();
   }
 
   boolean isClosedToQueueOf(PodInfo pod) {
@@ -508,8 +507,7 @@ final class OpenReservation implements Reservation {
         .ifPresent(failure -> evictionFailed(failure.getKey().pod(), failure.getValue()));
     pods.forEach(pod -> leaving.remove(pod.uid()));
     leavingByNode = null;
-    if (isClosedToOtherQueues() && ownVictims.stream().noneMatch(leaving::containsKey)) {
-      preemptingQueue = "";
+    if (lossesOfQueue.removeIf(uid -> !leaving.containsKey(uid)) && !isClosedToOtherQueues()) {
       retryExcluded();
     }
     failures.forEach((victim, failure) -> notify(each -> each.spared(this, victim, !failure.isEmpty())));

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the
- * room of a replica goes before a winner without victims, which would otherwise take it if the replica stopped first.
+ * room of a replica goes before a winner without victims, which would otherwise take it if the replica stopped first. Its devices also go
+ * before a winner that still awaits those of its victims.
  *
  * <p>For example, preemptor P evicts A from a node, and then a reclaim for R evicts B there. The reclaim's search has counted P (rule 2).
  * When A is gone, P takes its room although B is still there (rule 3): if it waited for B, it would preempt again. A new pod of any
@@ -78,7 +79,20 @@ public final class RoomPrecedence {
       return true;
     }
     return slot.reservation.isExclusive() || (held.isRaised(slot) && pod.priority() <= slot.reservation.heldUpTo)
-        || outranksFromOtherQueue(slot, pod);
+        || (outranksFromOtherQueue(slot, pod) && !(own != null && isOnSameNode && isFree(own)));
+  }
+
+  private boolean isFree(OpenReservation.Slot slot) {
+    return !room.isBeingNominated(slot) && slot.reservation.awaited().isEmpty();
+  }
+
+  /**
+   * Returns whether only its queue keeps the pod from a preemptor's room. If the pod wins other room on that node, each of the two starts
+   * as soon as its own room is free.
+   */
+  public boolean isHeldOnlyByQueue(PodInfo preemptor, PodInfo pod) {
+    OpenReservation.Slot slot = room.slotOf(preemptor);
+    return slot != null && pod.priority() > slot.reservation.heldUpTo && outranksFromOtherQueue(slot, pod);
   }
 
   private static boolean outranksFromOtherQueue(OpenReservation.Slot preemptor, PodInfo pod) {
@@ -277,8 +291,9 @@ public final class RoomPrecedence {
       return false;
     }
     RoomRequest request = own.reservation.request();
-    boolean wasLeftAlone = own.reservation.isExclusive() ? !request.cause().isPlan() : outranksFromOtherQueue(own, preemptor);
-    return wasLeftAlone && !request.isResumed() && !later.reservation.isExclusive()
+    boolean mayPass = own.reservation.isExclusive() ? !request.cause().isPlan()
+        : outranksFromOtherQueue(own, preemptor) && !isFree(later);
+    return mayPass && !request.isResumed() && !later.reservation.isExclusive()
         && own.reservation.number < later.reservation.number && own.reservation.awaited().isEmpty();
   }
 
