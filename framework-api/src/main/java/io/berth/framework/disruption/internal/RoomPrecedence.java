@@ -281,7 +281,7 @@ public final class RoomPrecedence {
 
   /**
    * The search of a later preemptor has left alone the room of a reclaim (rule 2), and that of another queue's preemptor (rule 5). Once
-   * that room is free, its winner need not wait for other victims.
+   * that room is free, its winner need not wait for other victims. If those have gone too, the preemptor counts as usual.
    */
   private boolean hasWonBefore(PodInfo preemptor, PodInfo pod, String node) {
     OpenReservation.Slot own = room.slotOf(pod);
@@ -291,10 +291,9 @@ public final class RoomPrecedence {
       return false;
     }
     RoomRequest request = own.reservation.request();
-    boolean mayPass = own.reservation.isExclusive() ? !request.cause().isPlan()
-        : outranksFromOtherQueue(own, preemptor) && !isFree(later);
-    return mayPass && !request.isResumed() && !later.reservation.isExclusive()
-        && own.reservation.number < later.reservation.number && own.reservation.awaited().isEmpty();
+    boolean wasLeftAlone = own.reservation.isExclusive() ? !request.cause().isPlan() : outranksFromOtherQueue(own, preemptor);
+    return wasLeftAlone && !request.isResumed() && !later.reservation.isExclusive() && own.reservation.number < later.reservation.number
+        && own.reservation.awaited().isEmpty() && !isFree(later);
   }
 
   /**
