@@ -77,7 +77,8 @@ final class GangEvictionChecks implements WorldObserver {
 
   private void checkWinners(World world, Room room, NaiveGang gang) {
     Set<String> winners = room.winners().stream().map(PodInfo::uid).collect(Collectors.toSet());
-    if (!gang.isCompleteFor(winners, member -> member.isPlaced() ? !room.evicts(member.uid()) : winners.contains(member.uid()))) {
+    Predicate<NaiveGang.Member> runs = member -> member.isPlaced() ? !room.evicts(member.uid()) : winners.contains(member.uid());
+    if (!gang.isCompleteFor(winners, runs) && !(gang.looksScaledDown() && gang.members().stream().allMatch(runs))) {
       world.violated("part of a gang", room + ", but that does not complete " + gang);
     }
     if (!room.victims().isEmpty() && gang.members().stream().filter(member -> winners.contains(member.uid())).count() > 1) {

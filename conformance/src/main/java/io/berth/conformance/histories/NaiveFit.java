@@ -216,6 +216,23 @@ final class NaiveFit {
     return objection(new Asked(world, Seen.by(known), gone, false), without(see(known), gone), read(pod), read(node));
   }
 
+  /**
+   * Returns whether a preemptor beside queues fits the node both before and after its winners have replaced the leaving pods. The two never
+   * use the node together.
+   */
+  boolean fitsBeforeAndAfterWinners(World world, KnownCluster known, Pod pod, String nodeName, Set<String> gone) {
+    Node node = known.node(nodeName);
+    if (node == null || themes.stream().noneMatch(QueuesRun.class::isInstance)) {
+      return false;
+    }
+    NaiveWorld before = without(see(known), gone);
+    Set<String> leaving = new HashSet<>(gone);
+    leaving.addAll(leavingAmong(before.podsOn(nodeName)));
+    return before.objection(asking(Seen.by(known), read(pod), node), read(node)) == null
+        && onlyOfNodes().objectionWithout(world, known, pod, nodeName, leaving) == null
+        && objectionOfThemes(new Asked(world, Seen.by(known), gone, false), read(pod), read(node), List.of()) == null;
+  }
+
   /** Returns whether the node exists, and would reject the pod even without any running or nominated pod. */
   boolean rejectsWhenEmpty(World world, KnownCluster known, Pod pod, String nodeName) {
     Node node = known.node(nodeName);

@@ -178,7 +178,7 @@ final class PreemptionRun implements ThemeRun, WorldObserver {
     }
     Set<String> gone = candidate.victims().stream().map(PodInfo::uid).collect(Collectors.toSet());
     String objection = fit.objectionWithout(here, known, preemptor.pod(), candidate.node(), gone);
-    if (objection != null
+    if (objection != null && !fit.fitsBeforeAndAfterWinners(here, known, preemptor.pod(), candidate.node(), gone)
         && !(objection.startsWith("spread over") && fitsAfterWinnersElsewhere(here, known, preemptor, candidate.node(), gone))) {
       here.violated("preemption", what + ", and does not fit there without them: " + objection);
     }
