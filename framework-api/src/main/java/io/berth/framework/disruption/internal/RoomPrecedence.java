@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with the
  * {@link ExtendedRoomRules}, a winner whose own room is free {@linkplain #passes passes} a later preemptor that had to leave it that room.
+ * Likewise, a higher priority of another queue ignores rule 5 on its node once its own victims have gone.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
  * for victims sees it like any cycle, but a pod that has won room on a node keeps it, also if such a hold moves there later. Only the
@@ -82,8 +83,10 @@ public final class RoomPrecedence {
         || (outranksFromOtherQueue(slot, pod) && !(own != null && isOnSameNode && isFree(own)));
   }
 
+  /** A request does not await a victim that hangs, but its room is not free. */
   private boolean isFree(OpenReservation.Slot slot) {
-    return !room.isBeingNominated(slot) && slot.reservation.awaited().isEmpty();
+    return !room.isBeingNominated(slot) && slot.reservation.awaited().isEmpty()
+        && slot.reservation.leavingFrom(slot).stream().noneMatch(room::isPlaced);
   }
 
   /**

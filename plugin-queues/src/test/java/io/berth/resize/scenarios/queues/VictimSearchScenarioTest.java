@@ -171,6 +171,41 @@ final class VictimSearchScenarioTest {
     assertThat(nodes.victimsOfStart()).isEqualTo(Map.of("low", (long) members));
   }
 
+  @ParameterizedTest(name = "a victim of the queue {0}")
+  @ValueSource(strings = {"borrower", "other"})
+  void aWinnerKeepsItsRoomIfTheVictimOfALaterGangHangs(String queueOfVictim) {
+    nodes.addNodes(1);
+    nodes.add(queue(OWN, "", 4), queue("other", "", 4), queue("borrower", "", 0), nodes.running("slow", queueOfVictim, 0, 4, 1).obj(),
+        nodes.running("stuck", OWN, 0, 4, 1).terminationGracePeriodSeconds(1).obj(),
+        SharedCluster.in("other", "first", 4).label("job", "first").priority(10).obj());
+    assertThat(nodes.victims()).containsOnlyKeys("slow");
+    nodes.submit(2, 2);
+    assertThat(nodes.victims()).containsOnlyKeys("slow", "stuck");
+
+    nodes.time.advance(Duration.ofSeconds(22));
+    nodes.podsOf("slow").forEach(nodes.cluster::remove);
+    nodes.time.advance(Duration.ofSeconds(2));
+
+    assertThat(nodes.podsOf("first")).extracting(pod -> pod.getSpec().getNodeName()).containsExactly("n0");
+  }
+
+  @Test
+  void aWinnerKeepsItsRoomIfTheVictimOfALaterPodHangs() {
+    nodes.addNodes(1);
+    nodes.add(queue(OWN, "", 6), queue("other", "", 2), nodes.running("slow", "other", 0, 2, 1).obj(),
+        SharedCluster.in("other", "first", 2).label("job", "first").priority(10).obj());
+    range(0, 3).forEach(i -> nodes.add(nodes.running("stuck", OWN, 0, 2, 1).terminationGracePeriodSeconds(1).obj()));
+    assertThat(nodes.victims()).containsOnlyKeys("slow");
+    nodes.submit(1, 2);
+    assertThat(nodes.victims()).containsOnlyKeys("slow", "stuck");
+
+    nodes.time.advance(Duration.ofSeconds(22));
+    nodes.podsOf("slow").forEach(nodes.cluster::remove);
+    nodes.time.advance(Duration.ofSeconds(2));
+
+    assertThat(nodes.podsOf("first")).extracting(pod -> pod.getSpec().getNodeName()).containsExactly("n0");
+  }
+
   private static Pod preemptor(String name, int priority) {
     return SharedCluster.in(OWN, name, 8).priority(priority).obj();
   }
