@@ -91,6 +91,11 @@ class DryRunTest {
       }
 
       @Override
+      public boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
+        return false;
+      }
+
+      @Override
       public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns runs,
           DisruptionBudgets budgets) {
         return Optional.of(new QueueVictims.Found(List.of(pod.withNodeName("n1")), possible, List.of()))

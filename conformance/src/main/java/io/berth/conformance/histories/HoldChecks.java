@@ -47,7 +47,8 @@ final class HoldChecks {
 
   /** Returns whether the room of the winner is held against the pod. */
   boolean excludes(Room room, PodInfo winner, PodInfo pod) {
-    boolean isClosed = room.holdsAgainstAll() || themes.stream().anyMatch(theme -> theme.closes(room, pod.pod()));
+    boolean isClosed = room.holdsAgainstAll() || themes.stream()
+        .anyMatch(theme -> theme.closes(room, pod.pod()) && !theme.mayBeOwnerAgainst(pod, room.winners()));
     return (isClosed && !PodStates.isSystemCritical(pod.pod())) || (!room.holdsAgainstAll() && pod.priority() <= heldUpTo(room, winner));
   }
 

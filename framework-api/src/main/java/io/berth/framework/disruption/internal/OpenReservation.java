@@ -167,9 +167,11 @@ final class OpenReservation implements Reservation {
     return !lossesOfQueue.isEmpty();
   }
 
+  /** A borrower's room is not closed to an owner, which would only reclaim it later. */
   boolean isClosedToQueueOf(PodInfo pod) {
-    String queue = isClosedToOtherQueues() ? QueueVictims.of(handle).queueOf(pod) : "";
-    return !queue.isEmpty() && !queue.equals(preemptingQueue);
+    QueueVictims queues = QueueVictims.of(handle);
+    String queue = isClosedToOtherQueues() ? queues.queueOf(pod) : "";
+    return !queue.isEmpty() && !queue.equals(preemptingQueue) && !queues.isOwnerAgainst(pod, request.placements().get(0).pod());
   }
 
   @Override

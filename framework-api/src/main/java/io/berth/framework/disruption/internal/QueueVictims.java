@@ -21,6 +21,9 @@ public final class QueueVictims {
     /** Returns the queue of a pod that this search {@link #serves}. */
     String queueOf(PodInfo pod);
 
+    /** Returns whether the pod needs room within its quota, and a preemptor of another queue will borrow. */
+    boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor);
+
     /** Searches inside the cycle of a pod or a resize, where no trial may run. */
     Optional<Found> forPod(PodInfo pod, List<PodInfo> possible, DryRuns dryRuns, DisruptionBudgets budgets);
 
@@ -68,6 +71,10 @@ public final class QueueVictims {
   /** Returns the pod's queue, or the empty string. */
   String queueOf(PodInfo pod) {
     return searchFor(pod).map(queues -> queues.queueOf(pod)).orElse("");
+  }
+
+  boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
+    return searchFor(preemptor).filter(queues -> queues.isOwnerAgainst(pod, preemptor)).isPresent();
   }
 
   /** Returns the search if the preemptor has a queue. */

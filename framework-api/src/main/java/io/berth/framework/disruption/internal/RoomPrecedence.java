@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *       that of all preemptors on other nodes than its own.
  *   <li>A reclaim or plan holds its room against every other pod.
  *   <li>A preemptor holds its room up to the priority of its victims, so that their replacements do not take it back. If they are of
- *       its queue, it also holds the room against all pods of other queues, none of which could have preempted them.
+ *       its queue, it also holds the room against other queues, which could not have preempted them. A borrower does not against an owner.
  * </ol>
  *
  * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with the

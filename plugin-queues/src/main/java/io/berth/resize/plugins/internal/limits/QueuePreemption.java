@@ -91,6 +91,13 @@ public final class QueuePreemption implements QueueVictims.Search {
     return queues.job(pod).membership().queue();
   }
 
+  /** A replica that awaits its predecessor has its room already. */
+  @Override
+  public boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
+    Gangs gangs = Limits.of(handle).gangs();
+    return !queues.vacancies().awaitsPredecessor(pod) && gangs.standingOf(pod).isOwnerAgainst(gangs.standingOf(preemptor));
+  }
+
   @Override
   public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
