@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who gets the room for which the job {@code urgent} preempts {@code minor} at second 1200. A pod usually stops in 30 seconds. */
+/** The room for which the job {@code urgent} preempts {@code minor} at second 1200. A pod usually stops in 30 seconds. */
 @ExtendWith(CheckedShortcuts.class)
 class PreemptorsRoomScenarioTest {
   private static final String NEW_VERSION = "subdomain: v2";
