@@ -87,6 +87,18 @@ class PreemptorsRoomScenarioTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"0, chief", "4, urgent"})
+  void aHigherPriorityWithinItsQuotaTakesTheRoomOnlyFromABorrower(int quotaOfPreemptor, String first) throws IOException {
+    GpuStory story = new GpuStory().node(4, "").queue("serving", 4).queue("research", quotaOfPreemptor)
+        .at("0s", job("minor", "research", 4).priority("best-effort")).at("20m", job("urgent", "research", 4))
+        .at("20m10s", job("chief", "serving", 4).priority("urgent"));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "21m", folder);
+
+    assertThat(outcome.seconds("bound", first)).containsExactly(1230);
+  }
+
+  @ParameterizedTest
   @CsvSource({"1140, 1", "1140, 4", "1210, 1", "1210, 4"})
   void aPreemptorLeavesTheDevicesOfAReplicaAloneUntilThoseOfItsVictimAreReleased(int rollout, int members) throws IOException {
     Work urgent = job("urgent", "research", 4 / members).pods(members);

@@ -296,7 +296,7 @@ public final class RoomPrecedence {
     RoomRequest request = own.reservation.request();
     boolean wasLeftAlone = own.reservation.isExclusive() ? !request.cause().isPlan() : outranksFromOtherQueue(own, preemptor);
     return wasLeftAlone && !request.isResumed() && !later.reservation.isExclusive() && own.reservation.number < later.reservation.number
-        && own.reservation.awaited().isEmpty() && !isFree(later);
+        && isFree(own) && !isFree(later);
   }
 
   /**

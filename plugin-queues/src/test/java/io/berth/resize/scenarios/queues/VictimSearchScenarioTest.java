@@ -182,9 +182,7 @@ final class VictimSearchScenarioTest {
     nodes.submit(2, 2);
     assertThat(nodes.victims()).containsOnlyKeys("slow", "stuck");
 
-    nodes.time.advance(Duration.ofSeconds(22));
-    nodes.podsOf("slow").forEach(nodes.cluster::remove);
-    nodes.time.advance(Duration.ofSeconds(2));
+    stopLate("slow");
 
     assertThat(nodes.podsOf("first")).extracting(pod -> pod.getSpec().getNodeName()).containsExactly("n0");
   }
@@ -199,11 +197,33 @@ final class VictimSearchScenarioTest {
     nodes.submit(1, 2);
     assertThat(nodes.victims()).containsOnlyKeys("slow", "stuck");
 
-    nodes.time.advance(Duration.ofSeconds(22));
-    nodes.podsOf("slow").forEach(nodes.cluster::remove);
-    nodes.time.advance(Duration.ofSeconds(2));
+    stopLate("slow");
 
     assertThat(nodes.podsOf("first")).extracting(pod -> pod.getSpec().getNodeName()).containsExactly("n0");
+  }
+
+  @Test
+  void aWinnerWhoseVictimHangsLeavesTheRoomOfALaterPodAlone() {
+    nodes.addNodes(1);
+    nodes.add(queue(OWN, "", 6), queue("other", "", 4), nodes.running("stuck", "other", 0, 2, 1).terminationGracePeriodSeconds(1).obj(),
+        SharedCluster.in("other", "first", 2).label("job", "first").priority(10).obj());
+    range(0, 3).forEach(i -> nodes.add(nodes.running("slow", OWN, 0, 2, 1).obj()));
+    assertThat(nodes.victims()).containsOnlyKeys("stuck");
+    nodes.submit(1, 4);
+    assertThat(nodes.victims()).isEqualTo(Map.of("slow", 2L, "stuck", 1L));
+
+    nodes.cluster.remove(nodes.podsOf("slow").stream().filter(Pod::isMarkedForDeletion).findFirst().orElseThrow());
+    nodes.time.advance(Duration.ofSeconds(24));
+
+    assertThat(nodes.podsOf("first")).extracting(pod -> pod.getSpec().getNodeName()).containsOnlyNulls();
+    assertThat(nodes.podsOf("slow")).filteredOn(pod -> !pod.isMarkedForDeletion()).hasSize(1);
+  }
+
+  /** By then, a victim with a grace period of a second hangs. */
+  private void stopLate(String job) {
+    nodes.time.advance(Duration.ofSeconds(22));
+    nodes.podsOf(job).forEach(nodes.cluster::remove);
+    nodes.time.advance(Duration.ofSeconds(2));
   }
 
   private static Pod preemptor(String name, int priority) {
