@@ -8,6 +8,7 @@ import io.berth.app.internal.Output;
 import io.berth.app.timeline.TimeText;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.engine.Pace;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * The options that {@code berth simulate} and {@code berth record} share, as a picocli mixin. For Berth's own commands.
@@ -144,8 +146,18 @@ public final class SimulationOptions {
         .toList();
   }
 
+  /** The parser takes it for a further file. */
+  private void refuseUnknownOptionAfterApply() {
+    for (String name : apply) {
+      if (name.startsWith("--") && !Files.exists(Path.of(name))) {
+        throw new UnmatchedArgumentException(spec.commandLine(), List.of(name));
+      }
+    }
+  }
+
   /** Refuses options that contradict each other. */
   void check(boolean readsCluster) {
+    refuseUnknownOptionAfterApply();
     OptionChecks.refuseEmpty(spec);
     trace.check(spec);
     OptionChecks.refuseUnless(replay != null, "--replay", spec, List.of("--replay-mode"));

@@ -126,6 +126,8 @@ class UnusualInputScenarioTest {
   void aMistypedOptionGetsSuggestions() {
     assertThat(Ran.berth("simulate", "x.yaml", "--drian", "a1").err()).containsPattern("Possible solutions: .*--drain\\b");
     assertThat(Ran.berth("simulate", "x.yaml", "--lose-zones", "a").err()).containsPattern("Possible solutions: .*--lose-zone\\b");
+    assertThat(Ran.berth("simulate", "x.yaml", "--apply", "y.yaml", "--drian", "a1").err()).startsWith("Unknown option: '--drian'\n")
+        .containsPattern("Possible solutions: .*--drain\\b");
   }
 
   @Test

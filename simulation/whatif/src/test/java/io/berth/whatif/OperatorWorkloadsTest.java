@@ -102,6 +102,48 @@ class OperatorWorkloadsTest {
   }
 
   @Test
+  void anAppliedRayClusterWithReplicasOfSeveralHostsIsPlaced() {
+    String ray = object("ray.io/v1", "RayCluster", "tune", minimum(5), rayCluster("berth", "numOfHosts: 2, replicas: 2"));
+
+    SimulationResult result = cluster(4, "gpu-cluster").applyText(ray).run();
+
+    assertThat(result.pending()).isEmpty();
+    assertThat(result.placements()).hasSize(5);
+  }
+
+  @Test
+  void aRayClusterBelowItsMinimumIsToldThatFigure() {
+    String ray = object("ray.io/v1", "RayCluster", "tune", minimum(5), rayCluster("berth", "replicas: 2"));
+
+    assertThat(cluster(4, "gpu-cluster", ray).run().pending()).hasSize(3)
+        .allSatisfy(pod -> assertThat(pod.message()).startsWith("RayCluster default/tune needs 5 pods that start together"));
+  }
+
+  private static String jobSetOfTheGuide() throws IOException {
+    return Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
+  }
+
+  @Test
+  void aJobSetWhoseJobExceedsARackIsToldThatWaitingDoesNotHelp() throws IOException {
+    String threePods = jobSetOfTheGuide().replace("completions: 2", "completions: 3").replace("parallelism: 2", "parallelism: 3");
+
+    assertThat(cluster(6, "gpu-cluster", threePods).run().pending()).hasSize(6).allSatisfy(pod -> assertThat(pod.message())
+        .startsWith("The gang needs 3 pods with 4 GPUs each in one rack, but no such domain holds more than 2 even when empty."));
+  }
+
+  @Test
+  void aJobSetIsToldThatTooFewRacksHaveRoom() throws IOException {
+    String busy = """
+        {apiVersion: v1, kind: Pod, metadata: {name: on-%s},
+          spec: {nodeName: %1$s, containers: [{name: main, image: app, resources: {limits: {nvidia.com/gpu: '4'}}}]}}""";
+
+    SimulationResult result = cluster(6, "gpu-cluster", busy.formatted("r0-0"), busy.formatted("r1-0"), jobSetOfTheGuide()).run();
+
+    assertThat(result.pending()).hasSize(4).allSatisfy(pod -> assertThat(pod.message())
+        .contains("The gang needs 4 pods with 4 GPUs each, but too few domains have room for a subgroup, which must lie in one rack;"));
+  }
+
+  @Test
   void aRuntimeWithoutReplicatedJobsIsAGuess() {
     String version = "trainer.kubeflow.org/v1alpha1";
     String runtime = object(version, "TrainingRuntime", "torch", "", "mlPolicy: {numNodes: 2}, template: {spec: {}}");
@@ -279,7 +321,7 @@ class OperatorWorkloadsTest {
   @Tag("slow")
   @Test
   void aDrainDoesNotRestartAJobSetThatIgnoresDisruptions() throws IOException {
-    String guide = Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
+    String guide = jobSetOfTheGuide();
     WhatIf cluster =
         cluster(6, "gpu-cluster", guide.replace("action: FailJob", "action: Ignore").replace("maxRestarts: 3", "maxRestarts: 0"));
     String node = cluster.run().placements().get(0).node();
@@ -290,7 +332,7 @@ class OperatorWorkloadsTest {
   @Tag("slow")
   @Test
   void theJobSetOfTheGuideMovesToAnotherRackAfterADrain() throws IOException {
-    String guide = Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
+    String guide = jobSetOfTheGuide();
     WhatIf cluster = cluster(6, "gpu-cluster", guide.replace("maxRestarts: 3", "maxRestarts: 0"));
     String node = cluster.run().placements().get(0).node();
 

@@ -31,6 +31,10 @@ final class Arrivals {
     this.resolveAgain = resolveAgain;
   }
 
+  boolean holdsAny() {
+    return !bySubgroup.isEmpty();
+  }
+
   /** Returns whether a pod that has not been in its gang yet must wait for others with this key. It is then resolved again later. */
   boolean holds(Member member, String subgroup) {
     boolean isOld = PodAges.creationOf(member.pod.pod()).filter(timers.now().minus(OLDEST)::isAfter).isPresent();

@@ -262,6 +262,16 @@ public final class IndexedGroup implements PodGroupState {
     return member == null ? List.of() : paths.getOrDefault(member.leaf, List.of());
   }
 
+  /** Returns the labels in which the nodes of the member's leaf must be equal, the widest first. */
+  public List<String> requiredKeysOf(PodInfo pod) {
+    return pathOf(pod).stream().flatMap(node -> node.requiredKeys().stream()).distinct().toList();
+  }
+
+  /** Returns whether a subgroup has a required topology of its own. */
+  public boolean hasConfinedSubgroup() {
+    return root.tree().skip(1).anyMatch(node -> !node.requiredKeys().isEmpty());
+  }
+
   private void addPaths(List<PodGroupInfo> path) {
     PodGroupInfo last = path.get(path.size() - 1);
     paths.put(last.toString(), path);

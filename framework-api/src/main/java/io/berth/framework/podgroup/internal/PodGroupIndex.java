@@ -125,6 +125,11 @@ public final class PodGroupIndex implements PodGroups {
     return !sourcesByProfile.isEmpty();
   }
 
+  /** Returns whether any pod waits for a moment for further pods of its subgroup. */
+  public boolean awaitsArrivals() {
+    return arrivals.holdsAny();
+  }
+
   /** Completes the index with the parts that are created after the plugins. */
   public void connect(PodActivator activator, Searcher groupSearch) {
     wakeUps.activateBy(activator);

@@ -220,22 +220,43 @@ public final class EmptyCluster {
     }
   }
 
-  /** Each {@link MemberKind} is counted by itself, and then the volumes of each member are checked. */
-  private Verdict ofGang(PodGroupState gang) {
+  /** Each {@link MemberKind} is counted by itself. Then the volumes of each member are checked, and the topology of each subgroup. */
+  private Verdict ofGang(IndexedGroup gang) {
     List<PodInfo> core = gang.missingCore();
     if (gang.pending().size() > core.size() && gang.pending().stream().map(this::needsOf).distinct().count() > 1) {
       return ofGangWithChoice(gang);
     }
     Verdict counted = worstOf(MemberKind.of(core, this::needsOf), kind -> ofKind(kind, gang));
     List<PodInfo> withVolumes = core.stream().filter(pod -> !needsOf(pod).volumes().isEmpty()).toList();
-    return !(counted instanceof Verdict.Hopeless) && worstOf(withVolumes, this::ofPod) instanceof Verdict.Hopeless ofMember ? ofMember
-        : counted;
+    if (counted instanceof Verdict.Hopeless) {
+      return counted;
+    }
+    if (worstOf(withVolumes, this::ofPod) instanceof Verdict.Hopeless ofMember) {
+      return ofMember;
+    }
+    return ofSubgroups(gang, core) instanceof Verdict.Hopeless ofSubgroup ? ofSubgroup : counted;
+  }
+
+  /** Counts the missing minimum of each subgroup that must lie in one domain, such as a Job of a JobSet in one rack. */
+  private Verdict ofSubgroups(IndexedGroup gang, List<PodInfo> core) {
+    if (!gang.hasConfinedSubgroup() || choosesSubgroups(gang)) {
+      return Verdict.IN_DOUBT;
+    }
+    return worstOf(List.copyOf(gang.byLeaf(core).entrySet()), leaf -> {
+      int missing = Math.max(0, leaf.getKey().minPods() - gang.placedIn(leaf.getKey()));
+      List<String> topology = gang.requiredKeysOf(leaf.getValue().get(0));
+      return worstOf(MemberKind.of(leaf.getValue().stream().limit(missing).toList(), this::needsOf), kind -> answer(kind, topology));
+    });
+  }
+
+  private static boolean choosesSubgroups(PodGroupState gang) {
+    return gang.root().tree().anyMatch(node -> node.minChildren() < node.children().size());
   }
 
   /** Unless its members differ only in their volumes, a gang that can choose among them is hopeless only if no core fits pod by pod. */
   private Verdict ofGangWithChoice(PodGroupState gang) {
     List<MemberKind> kinds = MemberKind.of(gang.pending(), this::needsOf);
-    if (gang.root().tree().anyMatch(node -> node.minChildren() < node.children().size())) {
+    if (choosesSubgroups(gang)) {
       return Verdict.IN_DOUBT;
     }
     if (kinds.size() == 1) {

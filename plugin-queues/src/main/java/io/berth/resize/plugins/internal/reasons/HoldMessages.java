@@ -10,6 +10,7 @@ import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -51,7 +52,9 @@ public final class HoldMessages {
   /** Only the minimum is named, since the number of members changes with each new one. A tree's minimum may be met except in a subgroup. */
   static WaitText incomplete(IndexedGroup gang, PodInfo pod) {
     PodGroupInfo root = gang.root();
-    String minimum = root.children().isEmpty() && root.minPods() > 1 ? root.minPods() + " pods" : "further pods";
+    List<PodGroupInfo> leaves = root.tree().filter(node -> node.children().isEmpty()).limit(2).toList();
+    int pods = Math.max(root.minPods(), leaves.get(0).minPods());
+    String minimum = leaves.size() == 1 && pods > 1 ? pods + " pods" : "further pods";
     return (gang.awaitedStart(pod).isEmpty() ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_AWAITS_ITS_START).text(root, minimum);
   }
 

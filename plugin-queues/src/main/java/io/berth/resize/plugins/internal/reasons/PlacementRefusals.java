@@ -53,6 +53,11 @@ final class PlacementRefusals {
     return WaitMessage.OTHER_RESOURCE.refusal(lacking.key(), Figures.amount(job.each()), Figures.amount(lacking, job.each().get(lacking)));
   }
 
+  /** Enough is free for the gang as a whole, but not where its subgroups may lie. */
+  static Refusal subgroupsFragmented(FreeRoom.Job job, List<String> topology) {
+    return WaitMessage.SUBGROUPS_FRAGMENTED.refusal(job.scarce().key(), needs(job), topology.get(topology.size() - 1));
+  }
+
   static String needs(FreeRoom.Job job) {
     String keys = String.join(" and ", job.topology());
     String anyDomain = keys.isEmpty() ? "" : " in one " + keys;

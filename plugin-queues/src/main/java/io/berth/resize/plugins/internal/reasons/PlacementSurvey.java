@@ -66,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Would the job fit the {@link EmptyCluster}?
  *   <li>Have only plugins rejected it that do not count room?
  *   <li>If too little is free: is that so in all, or only on single nodes, or only for another resource?
- *   <li>If enough is free: is it held for another job?
+ *   <li>If enough is free: is it held for another job, or must the pod's subgroup lie in one domain?
  * </ol>
  *
  * <p>Of a gang with unequal members, the largest ones are counted.
@@ -278,9 +278,17 @@ public final class PlacementSurvey implements Refusals.Survey {
       return PlacementRefusals.filtered(others, resolvable);
     }
     if (queues == null || !rejectedBy.contains(QueueCapacity.NAME)) {
-      return Refusal.NOT_NEEDED;
+      return lacksRoom ? ofSubgroups(pod, finding.room) : Refusal.NOT_NEEDED;
     }
     return queues.alternatives().withAll(List.of(pod), () -> chargedTooMuch(pod, finding.room));
+  }
+
+  private Refusal ofSubgroups(PodInfo pod, FreeRoom room) {
+    if (!(handle.podGroups().of(pod) instanceof IndexedGroup gang) || !gang.isInCore(pod) || room.job().each().isZero()) {
+      return Refusal.NOT_NEEDED;
+    }
+    List<String> topology = gang.requiredKeysOf(pod);
+    return topology.equals(gang.root().requiredKeys()) ? Refusal.NOT_NEEDED : PlacementRefusals.subgroupsFragmented(room.job(), topology);
   }
 
   /** Explains the wait of a pod that its queue admits at its smallest charge, but not at its charge on a node with room. */

@@ -12,8 +12,10 @@ import io.berth.framework.internal.Plurals;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.PodGroups;
 import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The gangs of a simulation: the source for custom workloads, and the facts that answers need. */
 public final class SimulatedGangs implements SimulationFeature {
@@ -44,6 +47,7 @@ public final class SimulatedGangs implements SimulationFeature {
   private final Set<String> unprotected = new LinkedHashSet<>();
   /** The scheduler's warnings of ignored settings. */
   private final Set<String> ignored = new LinkedHashSet<>();
+  private @Nullable PodGroups index;
 
   SimulatedGangs(Assembly assembly) {
     this.assembly = assembly;
@@ -60,6 +64,7 @@ public final class SimulatedGangs implements SimulationFeature {
     formats.forEach(format -> profile.plugins().stream().filter(enabled -> enabled.name().equals(format.plugin()))
         .forEach(enabled -> builder.replace(enabled.name(), handle -> {
           Plugin plugin = enabled.factory().create(handle);
+          index = handle.podGroups();
           if ((plugin instanceof KaiPodGroups kai && kai.waitsForPodGrouper())
               || (plugin instanceof VolcanoPodGroups volcano && volcano.writesPhase())) {
             awaiting.add(format);
@@ -67,6 +72,11 @@ public final class SimulatedGangs implements SimulationFeature {
           return plugin;
         })));
     return formats.isEmpty() ? profile : builder.enable(WorkloadGangs.NAME, handle -> new WorkloadGangs(handle, setup)).build();
+  }
+
+  @Override
+  public boolean isBusy() {
+    return index instanceof PodGroupIndex groups && groups.awaitsArrivals();
   }
 
   @Override
