@@ -37,6 +37,8 @@ public final class PlanningTrials implements Trials {
   private final Handle handle;
   private final SchedulerQueues queues;
   private final WaitingJob job;
+  /** The member with the highest priority, against which the least room is held. */
+  private final PodInfo highest;
   private final List<PodInfo> leaving;
   private final Map<String, List<PodInfo>> leavingByNode;
   private final TrialView view;
@@ -53,6 +55,7 @@ public final class PlanningTrials implements Trials {
     this.handle = inventory.handle;
     this.queues = inventory.queues;
     this.job = job;
+    this.highest = job.pods().stream().reduce(job.head(), (best, next) -> next.priority() > best.priority() ? next : best);
     this.leaving = leaving;
     this.leavingByNode = leaving.stream().collect(Collectors.groupingBy(PodInfo::nodeName));
     this.view = view.chargedTo(steps);
@@ -89,10 +92,10 @@ public final class PlanningTrials implements Trials {
 
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
-    boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, job.head());
+    boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, highest);
     List<PodInfo> goneInHost = TrialView.current(handle).gone(); // a search may run inside another trial
     boolean hasEnded = Stream.concat(view.endedWinners().stream(), goneInHost.stream()).anyMatch(ended -> ended.uid().equals(winner.uid()));
-    return !job.head().isSystemCritical() && !yields && !hasEnded;
+    return !highest.isSystemCritical() && !yields && !hasEnded;
   }
 
   /** A resize allocates no devices, so its node is never undecided. */
