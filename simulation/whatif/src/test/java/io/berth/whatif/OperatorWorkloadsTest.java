@@ -32,7 +32,7 @@ class OperatorWorkloadsTest {
     String fleet = IntStream.range(0, nodes).mapToObj(i -> """
         ---
         {apiVersion: v1, kind: Node, metadata: {name: r%d-%d, labels: {rack: r%1$d}},
-          status: {allocatable: {cpu: '64', memory: 512Gi, pods: '110', nvidia.com/gpu: '4'}}}
+          status: {allocatable: {cpu: '64', memory: 512Gi, pods: '110', ephemeral-storage: 1Gi, nvidia.com/gpu: '4'}}}
         """.formatted(i / 2, i % 2)).collect(Collectors.joining());
     String queues = List.of("a", "b").stream().map(name -> """
         ---
@@ -144,6 +144,19 @@ class OperatorWorkloadsTest {
   }
 
   @Test
+  void aJobSetThatLacksOtherRoomIsNotToldOfRacks() throws IOException {
+    String withDisk = jobSetOfTheGuide().replace("cpu: \"16\"", "ephemeral-storage: 1Gi");
+    String busy = """
+        {apiVersion: v1, kind: Pod, metadata: {name: on-%s},
+          spec: {nodeName: %1$s, containers: [{name: main, image: app, resources: {requests: {ephemeral-storage: 1Gi}}}]}}""";
+
+    SimulationResult result = cluster(4, "gpu-cluster", busy.formatted("r0-0"), withDisk).run();
+
+    assertThat(result.pending()).hasSize(4)
+        .allSatisfy(pod -> assertThat(pod.message()).contains("Insufficient ephemeral-storage").doesNotContain("too few domains"));
+  }
+
+  @Test
   void aRuntimeWithoutReplicatedJobsIsAGuess() {
     String version = "trainer.kubeflow.org/v1alpha1";
     String runtime = object(version, "TrainingRuntime", "torch", "", "mlPolicy: {numNodes: 2}, template: {spec: {}}");
@@ -174,7 +187,8 @@ class OperatorWorkloadsTest {
 
     SimulationResult result = cluster(4, scheduler.equals("berth") ? "gpu-cluster" : "operators", train).run();
 
-    assertThat(result.pending()).hasSize(waits ? 4 : 0).allSatisfy(pod -> assertThat(pod.message()).contains(cause, "after its start"));
+    assertThat(result.pending()).hasSize(waits ? 4 : 0).allSatisfy(pod -> assertThat(pod.message()).contains(cause, "after its start")
+        .doesNotContain("needs 2 pods that start together"));
   }
 
   @Tag("slow")

@@ -8,6 +8,7 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The room for the equal pods of one job, by arithmetic on GPUs, CPU and memory. A <em>slot</em> is room for one such pod. For example, two
@@ -59,12 +60,18 @@ record FreeRoom(Job job, List<Node> nodes) {
 
   /** Returns the highest sum of slots in any domain of the job's topology, or their sum if it has none. */
   int inBestDomain(ToIntFunction<Node> slots) {
-    if (job.topology.isEmpty()) {
-      return nodes.stream().mapToInt(slots).sum();
-    }
-    return nodes.stream().filter(node -> node.info.labels().keySet().containsAll(job.topology))
-        .collect(Collectors.groupingBy(node -> job.topology.stream().map(node.info.labels()::get).toList(), Collectors.summingInt(slots)))
-        .values().stream().reduce(0, Math::max);
+    return job.topology.isEmpty() ? nodes.stream().mapToInt(slots).sum() : inEachDomain(job.topology, slots).reduce(0, Math::max);
+  }
+
+  /** Returns for how many subgroups of this size there is room, if each must lie in one domain. */
+  int subgroups(List<String> topology, int size) {
+    return inEachDomain(topology, node -> slots(node.free)).mapToInt(slots -> slots / size).sum();
+  }
+
+  private Stream<Integer> inEachDomain(List<String> topology, ToIntFunction<Node> slots) {
+    return nodes.stream().filter(node -> node.info.labels().keySet().containsAll(topology))
+        .collect(Collectors.groupingBy(node -> topology.stream().map(node.info.labels()::get).toList(), Collectors.summingInt(slots)))
+        .values().stream();
   }
 
   /** Returns the free amount of the job's scarcest resource. */

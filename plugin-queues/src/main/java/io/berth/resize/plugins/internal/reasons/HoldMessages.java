@@ -54,7 +54,8 @@ public final class HoldMessages {
     PodGroupInfo root = gang.root();
     List<PodGroupInfo> leaves = root.tree().filter(node -> node.children().isEmpty()).limit(2).toList();
     int pods = Math.max(root.minPods(), leaves.get(0).minPods());
-    String minimum = leaves.size() == 1 && pods > 1 ? pods + " pods" : "further pods";
+    boolean hasOnePart = leaves.size() == 1 && root.tree().allMatch(node -> node.minChildren() <= node.children().size());
+    String minimum = hasOnePart && pods > 1 ? pods + " pods" : "further pods";
     return (gang.awaitedStart(pod).isEmpty() ? WaitMessage.GANG_INCOMPLETE : WaitMessage.GANG_AWAITS_ITS_START).text(root, minimum);
   }
 

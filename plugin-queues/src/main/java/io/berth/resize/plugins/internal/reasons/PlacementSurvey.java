@@ -43,6 +43,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -65,8 +66,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Would the job fit the {@link EmptyCluster}?
  *   <li>Have only plugins rejected it that do not count room?
- *   <li>If too little is free: is that so in all, or only on single nodes, or only for another resource?
- *   <li>If enough is free: is it held for another job, or must the pod's subgroup lie in one domain?
+ *   <li>If too little is free: is that so in all, or only on single nodes or in the domains of subgroups, or only for another resource?
+ *   <li>If enough is free: is it held for another job?
  * </ol>
  *
  * <p>Of a gang with unequal members, the largest ones are counted.
@@ -278,17 +279,9 @@ public final class PlacementSurvey implements Refusals.Survey {
       return PlacementRefusals.filtered(others, resolvable);
     }
     if (queues == null || !rejectedBy.contains(QueueCapacity.NAME)) {
-      return lacksRoom ? ofSubgroups(pod, finding.room) : Refusal.NOT_NEEDED;
-    }
-    return queues.alternatives().withAll(List.of(pod), () -> chargedTooMuch(pod, finding.room));
-  }
-
-  private Refusal ofSubgroups(PodInfo pod, FreeRoom room) {
-    if (!(handle.podGroups().of(pod) instanceof IndexedGroup gang) || !gang.isInCore(pod) || room.job().each().isZero()) {
       return Refusal.NOT_NEEDED;
     }
-    List<String> topology = gang.requiredKeysOf(pod);
-    return topology.equals(gang.root().requiredKeys()) ? Refusal.NOT_NEEDED : PlacementRefusals.subgroupsFragmented(room.job(), topology);
+    return queues.alternatives().withAll(List.of(pod), () -> chargedTooMuch(pod, finding.room));
   }
 
   /** Explains the wait of a pod that its queue admits at its smallest charge, but not at its charge on a node with room. */
@@ -350,7 +343,27 @@ public final class PlacementSurvey implements Refusals.Survey {
     dropOutdated(snapshot);
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
     List<PodInfo> core = gang == null ? List.of() : gang.missingCore();
-    return core.isEmpty() ? find(List.of(pod), gang, snapshot) : gangs.computeIfAbsent(core, unused -> find(core, gang, snapshot));
+    return core.isEmpty() ? find(List.of(pod), gang, snapshot)
+        : gangs.computeIfAbsent(core, unused -> withSubgroups(find(core, gang, snapshot), gang));
+  }
+
+  /** Counts the subgroups of the largest members, if each must lie in one domain. Only the first kind of them is counted. */
+  private Finding withSubgroups(Finding whole, @Nullable PodGroupState state) {
+    FreeRoom.Job job = whole.room.job();
+    if (whole.shortage != null || job.each().isZero() || !(state instanceof IndexedGroup gang) || !gang.hasConfinedSubgroup()) {
+      return whole;
+    }
+    List<PodInfo> confined = gang.missingCore().stream()
+        .filter(pod -> emptyCluster.needsOf(pod).equals(job.needs()) && !gang.requiredKeysOf(pod).equals(job.topology())).toList();
+    if (confined.isEmpty() || confined.size() > job.pods()) { // members that share a claim count as one
+      return whole;
+    }
+    List<String> topology = gang.requiredKeysOf(confined.get(0));
+    Collection<List<PodInfo>> leaves = gang.byLeaf(confined).values();
+    int size = leaves.iterator().next().size();
+    long needed = leaves.stream().filter(leaf -> leaf.size() >= size && gang.requiredKeysOf(leaf.get(0)).equals(topology)).count();
+    return whole.room.subgroups(topology, size) < needed ? new Finding(whole.room, PlacementRefusals.subgroupsFragmented(job, topology))
+        : whole;
   }
 
   private Finding find(List<PodInfo> pods, @Nullable PodGroupState gang, Snapshot snapshot) {
