@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,11 @@ class WorkloadRulesTest {
   private static String ray(String workers) {
     return object("ray.io/v1", "RayCluster", "headGroupSpec: {template: TEMPLATE}"
         + (workers.isEmpty() ? "" : ", workerGroupSpecs: [{groupName: g, template: TEMPLATE, " + workers + "}]"));
+  }
+
+  private static String jobSet(String replicas, String annotations) {
+    return object("jobset.x-k8s.io/v1alpha2", "JobSet", "replicatedJobs: [{name: w, replicas: " + replicas
+        + ", template: {metadata: {annotations: {" + annotations + "}}, spec: {template: TEMPLATE}}}]");
   }
 
   private static void assertRequested(Ran ran, String resource, String amount) {
@@ -90,8 +96,24 @@ class WorkloadRulesTest {
         + object("serving.knative.dev/v1", "Service", """
             template: {metadata: {annotations: {autoscaling.knative.dev/min-scale: '4'}},
               spec: {containerConcurrency: 5, containers: [{image: i}]}}"""));
+    assertThat(ran.err()).doesNotContain("unknown field");
     assertRequested(ran, "pods", "6");
     assertRequested(ran, "cpu", "2.1");
+  }
+
+  @Test
+  void unknownFieldOfAPodTemplateIsAGuessUnlessTheObjectHasAUid() throws IOException {
+    String right = jobSet("2", "kai.scheduler/topology: racks");
+    String wrong = right.replace("TEMPLATE", TEMPLATE.replace("limits", "limit"));
+    String live = wrong.replace("{name: x}", "{name: x, uid: u}");
+    String warning = "JobSet default/x: group w-0: template.spec.containers[0].resources.limit: unknown field; it is ignored";
+    for (Ran ran : List.of(simulate(wrong), simulate("", "--apply", file(wrong)), simulate(right, "--apply", file(wrong)))) {
+      assertThat(ran.out()).as(ran.err()).contains("Guessed or left out").containsOnlyOnce(warning).doesNotContain("times;");
+    }
+    for (Ran ran : List.of(simulate(live), simulate(live, "--apply", file(object("jobset.x-k8s.io/v1alpha2", "JobSet", ""))))) {
+      assertThat(ran.err()).containsOnlyOnce(warning);
+      assertThat(ran.out()).doesNotContain("unknown field");
+    }
   }
 
   @Test

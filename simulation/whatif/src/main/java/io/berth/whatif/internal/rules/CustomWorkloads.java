@@ -2,6 +2,7 @@ package io.berth.whatif.internal.rules;
 
 import io.berth.app.manifest.Inventory;
 import io.berth.app.manifest.Manifest;
+import io.berth.app.manifest.Origin;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.script.Script;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -88,6 +90,9 @@ public final class CustomWorkloads {
 
   /** The subjects of the objects whose missing reference has been reported. */
   private final Set<String> missing = new HashSet<>();
+
+  /** The unknown fields that have been reported, each after its object's ID. Many groups may come from one template. */
+  private final Set<String> unknownFields = new HashSet<>();
 
   private final List<Manifest> added = new ArrayList<>();
   private final Map<String, Pod> adopted = new HashMap<>();
@@ -283,7 +288,8 @@ public final class CustomWorkloads {
         warn(manifest, "the input already has " + present + " of the pods of " + deployments.name(manifest, group),
             "they stay as they are; to change them, give the object with --apply");
       }
-      created.add(deployments.create(manifest, group, present == 0 ? group.replicas() : Math.max(0, group.replicas() - present)));
+      long replicas = present == 0 ? group.replicas() : Math.max(0, group.replicas() - present);
+      created.add(deployments.create(manifest, group, replicas, unknownFieldsOf(manifest.object(), manifest.origin(), group)));
     }
     return IntStream.range(0, created.size()).mapToObj(i -> inGang(manifest, created.get(i), pods.groups().get(i), pods)).toList();
   }
@@ -320,7 +326,8 @@ public final class CustomWorkloads {
       Running old = before.get(deployments.name(change, group));
       long succeeded = old == null ? 0 : old.succeeded;
       long least = old != null && group.autoscaled() ? Workloads.replicas(old.deployment) : 0;
-      Deployment deployment = deployments.create(change, group, Math.max(least, group.replicas() - succeeded));
+      long replicas = Math.max(least, group.replicas() - succeeded);
+      Deployment deployment = deployments.create(change, group, replicas, unknownFieldsOf(object, change.origin(), group));
       now.put(deployment.getMetadata().getName(), new Running(inGang(change, deployment, group, pods), succeeded));
     }
     checkRollout(change, before, now);
@@ -349,7 +356,9 @@ public final class CustomWorkloads {
     boolean known = live != null;
     Rule.Pods pods = live != null ? podsOf(change, live, rule) : changed;
     List<Group> groups = pods.groups();
-    groups.forEach(group -> deployments.create(change, group, group.replicas()));
+    for (Group group : groups) { // the change inherits the live object's unknown fields, and must not be blamed for them
+      deployments.create(change, group, group.replicas(), live == null ? finding -> {} : unknownFieldsOf(live, null, group));
+    }
     Map<String, Running> before = new LinkedHashMap<>();
     List<List<Pod>> claimed = groups.stream().map(group -> claim(change, group, groups)).toList();
     for (int i = 0; i < groups.size(); i++) {
@@ -409,6 +418,21 @@ public final class CustomWorkloads {
       String reason = pods.inactive().isEmpty() ? "no replicas are asked for" : pods.inactive();
       idleByReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(manifest.subject());
     }
+  }
+
+  /** Returns the receiver of a group's unknown fields. As for built-in kinds, they are guesses unless the object is from a cluster. */
+  private Consumer<String> unknownFieldsOf(HasMetadata object, @Nullable Origin origin, Group group) {
+    return finding -> {
+      if (unknownFields.add(ExistingPods.id(object) + " " + finding)) {
+        String subject = object.getKind() + " " + Workloads.key(object);
+        var problem = new Problem(origin, subject, group.name().isEmpty() ? "" : "group " + group.name(), finding, "");
+        if (Workloads.hasUid(object)) {
+          problems.warning(object.getKind() + " " + finding, problem);
+        } else {
+          problems.guess(object.getKind() + " " + finding, problem);
+        }
+      }
+    };
   }
 
   private void guess(Manifest manifest, String what, String advice) {

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -58,6 +59,11 @@ final class GroupDeployments {
 
   /** Returns the group's Deployment; throws an {@link IllegalArgumentException} if it is invalid. */
   Deployment create(Manifest manifest, Group group, long replicas) {
+    return create(manifest, group, replicas, finding -> {});
+  }
+
+  /** Also passes on each unknown field of the pod template, as {@code template.PATH: what; advice}. */
+  Deployment create(Manifest manifest, Group group, long replicas, Consumer<String> unknownFields) {
     String name = name(manifest, group);
     Map<String, String> selector =
         Map.of(CustomWorkloads.SELECTOR_LABEL, UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).toString());
@@ -78,6 +84,8 @@ final class GroupDeployments {
             "strategy", group.strategy(), "template", template)));
     var findings = new Problems();
     if (new PatchReader(findings).read(tree, manifest.origin()) instanceof Deployment deployment) {
+      findings.guesses().stream().map(line -> line.split(": spec\\.(?=template\\.)", 2)).filter(parts -> parts.length == 2)
+          .forEach(parts -> unknownFields.accept(parts[1]));
       return deployment;
     }
     throw new IllegalArgumentException(findings.errors().get(0).replace(manifest.origin() + ": ", ""));

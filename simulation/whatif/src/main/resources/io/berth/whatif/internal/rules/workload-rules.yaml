@@ -438,7 +438,10 @@ rules:
     labels: "{'serving.knative.dev/service': metadata.name}"
     strategy: "{'rollingUpdate': {'maxSurge': '100%', 'maxUnavailable': 0}}"
     autoscaled: "true"
-    template: spec.template
+    # Knative has fields of its own among those of the pod.
+    template: |
+      spec.template.transformMap(part, fields, part != 'spec' ? fields : dyn(fields.transformMap(key, value,
+        !(key in ['containerConcurrency', 'timeoutSeconds', 'responseStartTimeoutSeconds', 'idleTimeoutSeconds']), value)))
     overlays:
     - "{'spec': {'containers': [{'name': 'queue-proxy', 'image': 'queue-proxy', 'resources': {'requests': {'cpu': '25m'}}}]}}"
     - |
