@@ -117,6 +117,16 @@ class WorkloadRulesTest {
   }
 
   @Test
+  void quotedNumberIsNamedOnceWithoutTheInternalsOfCel() throws IOException {
+    String rollout = object("argoproj.io/v1alpha1", "Rollout", "replicas: '2', template: TEMPLATE");
+    Ran ran = simulate("", "--apply", file(ray("replicas: '4'") + jobSet("'2'", "kai.scheduler/topology: racks") + rollout));
+    assertThat(ran.out()).as(ran.err()).doesNotContain("overload")
+        .containsOnlyOnce("a field has the wrong type, such as spec.workerGroupSpecs[0].replicas, which is in quotes; correct it")
+        .containsOnlyOnce("such as spec.replicatedJobs[0].replicas, which is in quotes")
+        .containsOnlyOnce("such as spec.replicas, which is in quotes");
+  }
+
+  @Test
   void applyScalesAndRemovesGroups() throws IOException {
     assertRequested(simulate(ray("replicas: 2"), "--apply", file(ray("replicas: 4"))), "pods", "5");
     assertRequested(simulate(ray("replicas: 2"), "--apply", file(ray(""))), "pods", "1");

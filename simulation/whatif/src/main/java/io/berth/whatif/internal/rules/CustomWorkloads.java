@@ -272,7 +272,7 @@ public final class CustomWorkloads {
       return expansion.apply(manifest, rule).stream().map(deployment -> new Manifest(deployment, manifest.origin())).toList();
     } catch (IllegalArgumentException e) {
       String what = "is left out (" + rule.file() + "): " + e.getMessage();
-      leftOut.add(new Shortfall(manifest.subject(), what));
+      leftOut.add(new Shortfall(manifest.subject(), "is left out, since it does not fit its rule"));
       guess(manifest, what, "correct it, or give another rule with --workload-rules");
       return List.of();
     }

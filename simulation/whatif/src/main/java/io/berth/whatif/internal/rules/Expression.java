@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A CEL expression of a rule. It is compiled at its first use, so an input without custom workloads does not load CEL. */
@@ -55,10 +57,14 @@ final class Expression {
     try {
       Object value = compile().trace(variables, budget.listener(factors));
       if (!type.isInstance(value)) {
-        throw new IllegalArgumentException(field + ": must be " + typeName + ", but is " + value);
+        throw new IllegalArgumentException(field + ": must be " + typeName + ", but is " + value
+            + (value instanceof String ? "; " + wrongType(variables) : ""));
       }
       return type.cast(value);
     } catch (CelException e) {
+      if (String.valueOf(e.getMessage()).contains("No matching overload")) {
+        throw new IllegalArgumentException(field + ": " + wrongType(variables), e);
+      }
       throw budget.isSpent() ? new IllegalArgumentException(field + ": " + CostBudget.EXCEEDED, e) : failure(e);
     }
   }
@@ -74,6 +80,24 @@ final class Expression {
       objects.add(object);
     }
     return objects;
+  }
+
+  /** Returns the likely cause of a type error. CEL does not say which value it was. */
+  private String wrongType(Map<String, Object> variables) {
+    return "a field has the wrong type, such as "
+        + quotedValues("spec", variables.get("spec")).findFirst().map(path -> path + ", which is in quotes").orElse("a number in quotes");
+  }
+
+  /** Returns the paths of the numbers and truth values that are given as text, in fields whose names this expression has. */
+  private Stream<String> quotedValues(String path, @Nullable Object value) {
+    if (value instanceof Map<?, ?> fields) {
+      return fields.entrySet().stream().flatMap(entry -> quotedValues(path + "." + entry.getKey(), entry.getValue()));
+    } else if (value instanceof List<?> items) {
+      return IntStream.range(0, items.size()).boxed().flatMap(i -> quotedValues(path + "[" + i + "]", items.get(i)));
+    }
+    boolean isSuspect = value instanceof String given && given.matches("-?\\d+|true|false")
+        && List.of(text.split("\\W+")).contains(path.substring(path.lastIndexOf('.') + 1));
+    return isSuspect ? Stream.of(path) : Stream.empty();
   }
 
   private IllegalArgumentException failure(CelException cause) {
