@@ -127,6 +127,15 @@ class WorkloadRulesTest {
   }
 
   @Test
+  void workloadWithoutPodsGetsNoAdviceToCheckItsKind() throws IOException {
+    for (String workload : List.of(jobSet("0", "kai.scheduler/topology: racks"), ray("replicas: '4'"))) {
+      Ran ran = simulate("", "--apply", file(workload));
+      assertThat(ran.err()).containsPattern("default/x: (no pods|is left out)");
+      assertThat(ran.out()).doesNotContain("apiVersion");
+    }
+  }
+
+  @Test
   void applyScalesAndRemovesGroups() throws IOException {
     assertRequested(simulate(ray("replicas: 2"), "--apply", file(ray("replicas: 4"))), "pods", "5");
     assertRequested(simulate(ray("replicas: 2"), "--apply", file(ray(""))), "pods", "1");

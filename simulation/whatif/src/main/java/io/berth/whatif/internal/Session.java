@@ -102,7 +102,7 @@ public final class Session {
 
   private Optional<InputReader.Scripted> read(World empty, Function<List<ResourceKind<?>>, Script> scriptReader) {
     InputReader.Scripted read = InputReader.read(setup.request(), scriptReader, empty.watches(), setup.progress, problems);
-    if (read != null && !setup.apply.isEmpty() && read.input().changes().isEmpty()) {
+    if (read != null && !setup.apply.isEmpty() && !read.hasChanges()) {
       setup.listener.nothingApplied(problems);
     }
     return Optional.ofNullable(read);

@@ -43,8 +43,12 @@ public final class InputReader {
     }
   }
 
-  /** An input, and a script whose steps on custom workloads can be played on it. */
-  public record Scripted(SimulationInput input, Script script) {}
+  /**
+   * An input, and a script whose steps on custom workloads can be played on it.
+   *
+   * @param hasChanges whether any change is of a known kind, even a custom workload that has no pods or does not fit its rule
+   */
+  public record Scripted(SimulationInput input, Script script, boolean hasChanges) {}
 
   /**
    * Reads the script, the live cluster, if there is one, and then the files. Returns {@code null} after reporting errors.
@@ -74,7 +78,7 @@ public final class InputReader {
     given.leftOut.addAll(expansion.leftOut());
     SimulationInput input =
         SimulationInput.of(inventory, rules, watched, tolerates, problems).withChanges(applied, given.leftOut, expansion.workloads());
-    return problems.hasErrors() ? null : new Scripted(input, expansion.script());
+    return problems.hasErrors() ? null : new Scripted(input, expansion.script(), !changes.isEmpty());
   }
 
   private static Optional<Boolean> showsAddedTolerations(Inventory cluster) {
