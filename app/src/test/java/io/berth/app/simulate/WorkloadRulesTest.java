@@ -136,6 +136,15 @@ class WorkloadRulesTest {
   }
 
   @Test
+  void changesNameTheWorkloadInTextAndItsDeploymentsInJson() throws IOException {
+    String two = ray("replicas: 2");
+    assertThat(simulate("", "--apply", file(two)).out()).startsWith("Changes\ncreated: RayCluster default/x\n");
+    assertThat(simulate(two, "--apply", file(two)).out()).startsWith("Changes\nunchanged: RayCluster default/x\n");
+    assertThat(simulate(two, "--apply", file(ray("replicas: 3"))).out()).startsWith("Changes\nconfigured: RayCluster default/x\nCHANGE");
+    assertThat(simulate("", "--apply", file(two), "-o", "json").out()).contains("Deployment default/x-head");
+  }
+
+  @Test
   void applyScalesAndRemovesGroups() throws IOException {
     assertRequested(simulate(ray("replicas: 2"), "--apply", file(ray("replicas: 4"))), "pods", "5");
     assertRequested(simulate(ray("replicas: 2"), "--apply", file(ray(""))), "pods", "1");

@@ -135,4 +135,11 @@ public final class Workloads {
   public static boolean hasUid(HasMetadata object) {
     return !Objects.toString(object.getMetadata().getUid(), "").isEmpty();
   }
+
+  /** Returns the subject that the user wrote: for a Deployment that stands for a custom workload, that of the workload. */
+  public static String writtenSubject(Manifest manifest) {
+    var meta = manifest.object().getMetadata();
+    String custom = meta.getAnnotations() == null ? null : meta.getAnnotations().get(CUSTOM_SOURCE);
+    return custom == null ? manifest.subject() : custom.replace("/", " " + meta.getNamespace() + "/");
+  }
 }

@@ -153,8 +153,7 @@ final class GangGaps {
 
   /** The Deployment of a custom workload is named as that workload. */
   private void warn(Manifest manifest, String what, String advice) {
-    String custom = annotations(manifest.object()).get(Workloads.CUSTOM_SOURCE);
-    String subject = custom == null ? manifest.subject() : custom.replace("/", " " + manifest.object().getMetadata().getNamespace() + "/");
+    String subject = Workloads.writtenSubject(manifest);
     if (reported.add(List.of(subject, what))) {
       problems.guess(advice.isEmpty() ? what : advice, new Problem(manifest.origin(), subject, "", what, advice));
     }

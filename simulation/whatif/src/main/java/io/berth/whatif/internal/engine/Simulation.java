@@ -65,6 +65,7 @@ public final class Simulation {
   private final Utilisation before;
   private final Devices devicesBefore;
   private final Map<String, Applier.Result> applied = new LinkedHashMap<>();
+  private final Map<String, String> writtenSubjects = new LinkedHashMap<>();
 
   /** The workloads that are applied, or created by the script. */
   private final List<Manifest> laterWorkloads = new ArrayList<>();
@@ -264,6 +265,7 @@ public final class Simulation {
     runDevicesFor(manifests);
     Iterator<Applier.Result> results = plane.apply(manifests, Applier.Mode.APPLY).iterator();
     manifests.forEach(manifest -> applied.put(manifest.subject(), results.next()));
+    manifests.forEach(manifest -> writtenSubjects.put(manifest.subject(), Workloads.writtenSubject(manifest)));
   }
 
   /** Warns of what the input lacks for the decisions so far, which include evictions or not. */
@@ -319,7 +321,7 @@ public final class Simulation {
   }
 
   public Differences differences() {
-    return Differences.since(Objects.requireNonNull(baseline, "no state was marked"), applied, plane);
+    return Differences.since(Objects.requireNonNull(baseline, "no state was marked"), applied, writtenSubjects, plane);
   }
 
   /** Describes the present state. A name in the wishes that matches no pod is reported as an error. */

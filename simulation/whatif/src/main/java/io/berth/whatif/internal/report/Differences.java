@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * The differences between two states of a simulation.
  *
  * @param objects the effect of each applied manifest, by its subject
+ * @param written the same by the objects that the user wrote, with a custom workload in place of its Deployments
  */
-public record Differences(Map<String, Applier.Result> objects, List<PodChange> entries) {
+public record Differences(Map<String, Applier.Result> objects, Map<String, Applier.Result> written, List<PodChange> entries) {
 
   private static final int MOST_ROWS_OF_A_KIND = 25;
   private static final Pattern WORD_START = Pattern.compile(" (.)");
@@ -35,13 +36,23 @@ public record Differences(Map<String, Applier.Result> objects, List<PodChange> e
     return plane.history().all().stream().filter(Differences::isPresent).collect(Collectors.toMap(replica -> replica, Replica::pod));
   }
 
-  public static Differences since(Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, ControlPlane plane) {
+  public static Differences since(
+      Map<Replica, Pod> baseline, Map<String, Applier.Result> applied, Map<String, String> writtenSubjects, ControlPlane plane) {
     List<PodChange> entries =
         plane.history().all().stream()
             .flatMap(replica -> Stream.ofNullable(entry(baseline.get(replica), isPresent(replica) ? replica.pod() : null)))
             .sorted(Comparator.comparing(PodChange::kind).thenComparing(PodChange::namespace).thenComparing(PodChange::pod))
             .toList();
-    return new Differences(new LinkedHashMap<>(applied), entries);
+    Map<String, Applier.Result> written = new LinkedHashMap<>();
+    applied.forEach((subject, result) -> written.merge(writtenSubjects.getOrDefault(subject, subject), result, Differences::combined));
+    return new Differences(new LinkedHashMap<>(applied), written, entries);
+  }
+
+  private static Applier.Result combined(Applier.Result one, Applier.Result other) {
+    if (one == Applier.Result.REFUSED || other == Applier.Result.REFUSED) {
+      return Applier.Result.REFUSED;
+    }
+    return one == other ? one : Applier.Result.CONFIGURED;
   }
 
   private static boolean isPresent(Replica replica) {
@@ -83,7 +94,7 @@ public record Differences(Map<String, Applier.Result> objects, List<PodChange> e
   String text() {
     var text = new StringBuilder("Changes\n");
     for (Applier.Result result : Applier.Result.values()) {
-      List<String> subjects = objects.keySet().stream().filter(subject -> objects.get(subject) == result).toList();
+      List<String> subjects = written.keySet().stream().filter(subject -> written.get(subject) == result).toList();
       if (!subjects.isEmpty()) {
         text.append(word(result)).append(": ").append(TableReport.names(subjects)).append('\n');
       }
