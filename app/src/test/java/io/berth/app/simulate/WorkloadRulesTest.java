@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +143,25 @@ class WorkloadRulesTest {
     assertThat(simulate(two, "--apply", file(two)).out()).startsWith("Changes\nunchanged: RayCluster default/x\n");
     assertThat(simulate(two, "--apply", file(ray("replicas: 3"))).out()).startsWith("Changes\nconfigured: RayCluster default/x\nCHANGE");
     assertThat(simulate("", "--apply", file(two), "-o", "json").out()).contains("Deployment default/x-head");
+  }
+
+  @Test
+  void mistakesInTheTopologyAnnotationsOfAJobTemplateAreGuesses() throws IOException {
+    String config = file("""
+        {apiVersion: kubescheduler.config.k8s.io/v1, kind: KubeSchedulerConfiguration, profiles: [{schedulerName: default-scheduler,
+          plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: KaiPodGroups}]}}}]}""");
+    String racks = "{apiVersion: kai.scheduler/v1alpha1, kind: Topology, metadata: {name: racks}, spec: {levels: [{nodeLabel: r}]}}\n---\n";
+    String right = "kai.scheduler/topology: racks, kai.scheduler/topology-preferred-placement: r";
+    Map<String, String> warnings = Map.of(
+        right.replace("preferred", "prefered"), "the annotation kai.scheduler/topology-prefered-placement is not known",
+        "kai.scheduler/topology-required-placement: r", "the annotation kai.scheduler/topology-required-placement is ignored; name a",
+        right.replace("racks", "rack"), "Topology rack does not exist");
+    for (Map.Entry<String, String> each : warnings.entrySet()) {
+      Ran ran = simulate(racks, "--config", config, "--apply", file(jobSet("2", each.getKey())));
+      assertThat(ran.out()).as(ran.err()).containsOnlyOnce("JobSet default/x: " + each.getValue()).contains("2 placed");
+    }
+    assertThat(simulate(racks + jobSet("2", right), "--config", config).err()).doesNotContainIgnoringCase("topology");
+    assertThat(simulate("", "--config", config, "--apply", file(racks + jobSet("2", right))).err()).doesNotContainIgnoringCase("topology");
   }
 
   @Test

@@ -120,7 +120,8 @@ class OperatorWorkloadsTest {
   }
 
   private static String jobSetOfTheGuide() throws IOException {
-    return Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a");
+    return Files.readString(Path.of("../../examples/changes/jobset.yaml")).replace("queue: research", "queue: a")
+        + "---\n{apiVersion: kai.scheduler/v1alpha1, kind: Topology, metadata: {name: racks}, spec: {levels: [{nodeLabel: rack}]}}\n";
   }
 
   @Test

@@ -63,6 +63,12 @@ final class GangGaps {
     Setup setup = setups.get(scheduler);
     for (Manifest owner : owners) {
       checkOtherSystems(pod, owner);
+      String topology = annotations(owner.object()).getOrDefault(CustomWorkloads.TOPOLOGY, "");
+      if (!topology.isEmpty() && setup != null && setup.formats.contains(GangFormat.KAI)
+          && !bySubject.containsKey("Topology " + topology)) {
+        warn(owner, "Topology " + topology + " does not exist, so its pods may wait on a cluster",
+            "create it, or correct the annotation " + AnnotationKeys.TOPOLOGY);
+      }
       if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && (setup == null || !setup.hasQueues)
           && !pod.getMetadata().getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)) {
         setups.entrySet().stream().filter(other -> other.getValue().hasQueues).map(Map.Entry::getKey).sorted().findFirst()

@@ -17,6 +17,7 @@ import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.plugins.SpecObject;
 import io.berth.whatif.internal.input.InputGaps;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
@@ -67,7 +68,7 @@ public final class Simulation {
   private final Map<String, Applier.Result> applied = new LinkedHashMap<>();
   private final Map<String, String> writtenSubjects = new LinkedHashMap<>();
 
-  /** The workloads that are applied, or created by the script. */
+  /** The workloads that are applied, or created by the script, and the Topologies that they may name. */
   private final List<Manifest> laterWorkloads = new ArrayList<>();
 
   /** The replicas that were to be placed before the first change. */
@@ -167,7 +168,7 @@ public final class Simulation {
   private void start(Plan plan, Runnable first) {
     Stream.of(input.manifests(), plan.script().brings()).forEach(this::runDevicesFor);
     Stream.of(input.changes(), plan.script().brings()).flatMap(List::stream)
-        .filter(manifest -> Workloads.isWorkload(manifest.object()))
+        .filter(manifest -> Workloads.isWorkload(manifest.object()) || manifest.object() instanceof SpecObject.KaiTopology)
         .forEach(laterWorkloads::add);
     plane.startNodeControllers();
     world.start();

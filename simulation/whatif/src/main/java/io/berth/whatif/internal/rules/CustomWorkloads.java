@@ -76,6 +76,9 @@ public final class CustomWorkloads {
   /** The annotation by which a rule marks the pods of a gang that waits for pods which only its start creates. Its value is the reason. */
   public static final String NEVER_STARTS = "berth.io/never-starts";
 
+  /** The annotation with the name of the Topology that the custom object, or the Job template of this group, asks for. */
+  public static final String TOPOLOGY = "berth.io/custom-topology";
+
   /** As {@link #NOT_SIMULATED}, but the warning is given only when the pods are rolled out. */
   private static final String ROLLOUT_NOT_SIMULATED = "berth.io/rollout-not-simulated";
 

@@ -7,6 +7,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.OperatorPods;
 import io.berth.app.workload.internal.TemplateDrift;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.internal.AnnotationKeys;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,6 +36,10 @@ import java.util.stream.Stream;
 /** Creates the Deployments that run the groups of pods of custom objects, and hands existing pods over to them. */
 final class GroupDeployments {
   private static final String ADOPTED_HASH = "adopted";
+
+  /** The field beside a template's metadata in which a rule gives the annotations of the Job that would own the pods. */
+  private static final String JOB_ANNOTATIONS = "berth.io/job-annotations";
+  private static final Pattern TOPOLOGY_KEY = Pattern.compile("kai\\.scheduler/topo[\\w.-]*\\w|[a-z.]+/topology-\\w+-placement");
 
   private final Inventory cluster;
 
@@ -74,12 +80,18 @@ final class GroupDeployments {
     }
     template.computeIfPresent("spec", (key, spec) -> spec instanceof Map<?, ?> fields ? forDeployment(fields) : spec);
     HasMetadata source = manifest.object();
+    Map<String, String> annotations =
+        new TreeMap<>(Map.of(Workloads.CUSTOM_SOURCE, source.getKind() + "/" + source.getMetadata().getName()));
+    addForChecks(Objects.requireNonNullElse(source.getMetadata().getAnnotations(), Map.of()), true, annotations);
+    if (template.remove(JOB_ANNOTATIONS) instanceof Map<?, ?> ofJob) {
+      addForChecks(ofJob, ofJob.containsKey(AnnotationKeys.TOPOLOGY), annotations);
+    }
     Map<String, Object> tree = new TreeMap<>(Map.of(
         "apiVersion", "apps/v1",
         "kind", "Deployment",
         "metadata", Map.of("namespace", source.getMetadata().getNamespace(), "name", name,
             "labels", Objects.requireNonNullElse(source.getMetadata().getLabels(), Map.of()),
-            "annotations", Map.of(Workloads.CUSTOM_SOURCE, source.getKind() + "/" + source.getMetadata().getName())),
+            "annotations", annotations),
         "spec", Map.of("replicas", replicas, "selector", Map.of("matchLabels", selector),
             "strategy", group.strategy(), "template", template)));
     var findings = new Problems();
@@ -89,6 +101,19 @@ final class GroupDeployments {
       return deployment;
     }
     throw new IllegalArgumentException(findings.errors().get(0).replace(manifest.origin() + ": ", ""));
+  }
+
+  /**
+   * Adds the topology annotations that have no effect, so that the scheduler warns of them as it does for a Job. The Topology's name gets
+   * another key, because under KAI's key it would make each Deployment a gang of its own.
+   */
+  private static void addForChecks(Map<?, ?> given, boolean placementsAreRead, Map<String, String> annotations) {
+    given.forEach((key, value) -> {
+      boolean isPlacement = key.equals(AnnotationKeys.REQUIRED_PLACEMENT) || key.equals(AnnotationKeys.PREFERRED_PLACEMENT);
+      if (TOPOLOGY_KEY.matcher(key.toString()).matches() && !(isPlacement && placementsAreRead)) {
+        annotations.put(key.equals(AnnotationKeys.TOPOLOGY) ? CustomWorkloads.TOPOLOGY : key.toString(), String.valueOf(value));
+      }
+    });
   }
 
   /**

@@ -170,7 +170,7 @@ rules:
       cel.bind(exclusive, 'alpha.jobset.sigs.k8s.io/exclusive-topology',
       cel.bind(marks, {'jobset.sigs.k8s.io/jobset-name': metadata.name, 'jobset.sigs.k8s.io/replicatedjob-name': item.job.name,
           'jobset.sigs.k8s.io/restart-attempt': string(vars.restarts)},
-        [{'metadata': {'labels': marks, 'annotations': marks}},
+        [{'metadata': {'labels': marks, 'annotations': marks}, 'berth.io/job-annotations': given},
           {'spec': {'restartPolicy': item.job.template.spec.template.spec.?restartPolicy.orValue('OnFailure')}},
           {'metadata': {'annotations': {?exclusive: given[?exclusive].or(vars.annotations[?exclusive])}}},
           {'metadata': {'annotations': !('kai.scheduler/topology' in given) ? {} : {
