@@ -4,6 +4,7 @@ import io.berth.app.manifest.internal.TreeBinder;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.ModelJson;
 import io.berth.resize.kai.KaiPodGroup;
+import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.util.HashMap;
@@ -61,6 +62,8 @@ final class CustomFields {
     }
     if (object instanceof KaiPodGroup group) {
       KaiFields.check(group.getSpec(), lines.getOrDefault("spec", line), issues);
+    } else if (object instanceof KaiQueue queue) {
+      KaiFields.check(queue.getSpec(), lines.getOrDefault("spec", line), issues);
     }
     object.setMetadata(metadata);
     return object;

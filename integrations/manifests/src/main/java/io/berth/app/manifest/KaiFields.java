@@ -44,6 +44,11 @@ final class KaiFields {
     }
   }
 
+  /** Checks the keys of a queue's resources, which its class keeps as a map. */
+  static void check(KaiQueue.Spec spec, int line, Binder.Issues issues) {
+    checkNames(requireNonNullElse(spec.resources(), Map.of()), Set.of("cpu", "memory", "gpu"), "spec.resources", line, issues);
+  }
+
   private static void checkConstraint(@Nullable Object value, String owner, int line, Binder.Issues issues) {
     if (value instanceof Map<?, ?> fields) {
       String path = owner + "." + CONSTRAINT;

@@ -122,6 +122,15 @@ class BadInputTest {
   }
 
   @Test
+  void unknownResourceOfAQueueIsAGuess() {
+    String queue = "apiVersion: scheduling.run.ai/v2\nkind: Queue\nmetadata: {name: a}\nspec: {resources: {cpu: {}, gpus: {quota: 4}}}\n";
+    var problems = new Problems();
+    new ManifestReader(manifest -> {}, problems, (source, bytes, objects) -> {}, List.of(KaiQueue.KIND))
+        .read(List.of(new Source("in.yaml", 0, true, () -> new ByteArrayInputStream(queue.getBytes(StandardCharsets.UTF_8)))));
+    assertThat(problems.guesses()).singleElement().asString().contains("Queue a: spec.resources.gpus: unknown field; it is ignored");
+  }
+
+  @Test
   void aDecimalCommaInACustomObjectIsAnError() {
     String queue = "apiVersion: scheduling.run.ai/v2\nkind: Queue\nmetadata: {name: a}\nspec: {resources: {gpu: {quota: 4,5}}}\n";
     var problems = new Problems();
