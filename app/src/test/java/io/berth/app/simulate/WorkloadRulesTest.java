@@ -118,13 +118,21 @@ class WorkloadRulesTest {
   }
 
   @Test
-  void quotedNumberIsNamedOnceWithoutTheInternalsOfCel() throws IOException {
+  void quotedNumberIsNamedWithoutTheOverloadsOfCel() throws IOException {
     String rollout = object("argoproj.io/v1alpha1", "Rollout", "replicas: '2', template: TEMPLATE");
     Ran ran = simulate("", "--apply", file(ray("replicas: '4'") + jobSet("'2'", "kai.scheduler/topology: racks") + rollout));
     assertThat(ran.out()).as(ran.err()).doesNotContain("overload")
-        .containsOnlyOnce("a field has the wrong type, such as spec.workerGroupSpecs[0].replicas, which is in quotes; correct it")
-        .containsOnlyOnce("such as spec.replicatedJobs[0].replicas, which is in quotes")
-        .containsOnlyOnce("such as spec.replicas, which is in quotes");
+        .contains("a field has the wrong type for 'math.@max'; it may be spec.workerGroupSpecs[0].replicas, which is in quotes; correct it",
+            "it may be spec.replicatedJobs[0].replicas, which is in quotes", "it may be spec.replicas, which is in quotes");
+  }
+
+  @Test
+  void unknownFieldIsOnlyAWarningIfAUsersRuleYieldsIt() throws IOException {
+    String rules = file("rules: [{group: example.com, versions: [v1], kind: Model, pods: [{replicas: '1', template: \"{'spec': spec}\"}]}]");
+    String model = object("example.com/v1", "Model", "minReplicas: 1, containers: [{name: main, image: app}]");
+    Ran ran = simulate(model, "--workload-rules", rules);
+    assertThat(ran.err()).contains("template.spec.minReplicas: unknown field");
+    assertThat(ran.out()).contains("1 placed").doesNotContain("unknown field");
   }
 
   @Test

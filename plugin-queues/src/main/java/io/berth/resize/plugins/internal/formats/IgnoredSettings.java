@@ -149,7 +149,7 @@ public final class IgnoredSettings {
   private static Stream<String> withoutTopology(Map<String, String> given) {
     return PLACEMENTS.stream().filter(key -> !GroupObjects.text(given, key).isEmpty()).flatMap(
         key -> when(GroupObjects.text(given, AnnotationKeys.TOPOLOGY).isEmpty(), "the annotation " + key,
-            "name a Topology in the annotation " + AnnotationKeys.TOPOLOGY));
+            "name a Topology in the annotation " + AnnotationKeys.TOPOLOGY + " beside it"));
   }
 
   /** Finds the unknown keys with KAI's prefix, and the keys of gangs with another prefix. */

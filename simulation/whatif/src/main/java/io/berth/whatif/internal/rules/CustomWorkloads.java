@@ -275,7 +275,7 @@ public final class CustomWorkloads {
       return expansion.apply(manifest, rule).stream().map(deployment -> new Manifest(deployment, manifest.origin())).toList();
     } catch (IllegalArgumentException e) {
       String what = "is left out (" + rule.file() + "): " + e.getMessage();
-      leftOut.add(new Shortfall(manifest.subject(), "is left out, since it does not fit its rule"));
+      leftOut.add(new Shortfall(manifest.subject(), what));
       guess(manifest, what, "correct it, or give another rule with --workload-rules");
       return List.of();
     }
@@ -423,16 +423,21 @@ public final class CustomWorkloads {
     }
   }
 
-  /** Returns the receiver of a group's unknown fields. As for built-in kinds, they are guesses unless the object is from a cluster. */
+  /**
+   * Returns the receiver of a group's unknown fields. As for built-in kinds, they are guesses unless the object is from a cluster. They are
+   * only warnings if they may come from another object, or from a user's rule.
+   */
   private Consumer<String> unknownFieldsOf(HasMetadata object, @Nullable Origin origin, Group group) {
+    Rule rule = rules.ruleFor(object);
+    boolean isMistake = !Workloads.hasUid(object) && rule != null && rule.file().equals(WorkloadRules.BUNDLED) && !rule.hasReference();
     return finding -> {
       if (unknownFields.add(ExistingPods.id(object) + " " + finding)) {
         String subject = object.getKind() + " " + Workloads.key(object);
         var problem = new Problem(origin, subject, group.name().isEmpty() ? "" : "group " + group.name(), finding, "");
-        if (Workloads.hasUid(object)) {
-          problems.warning(object.getKind() + " " + finding, problem);
-        } else {
+        if (isMistake) {
           problems.guess(object.getKind() + " " + finding, problem);
+        } else {
+          problems.warning(object.getKind() + " " + finding, problem);
         }
       }
     };

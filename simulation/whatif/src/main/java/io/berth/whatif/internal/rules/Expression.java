@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A CEL expression of a rule. It is compiled at its first use, so an input without custom workloads does not load CEL. */
 final class Expression {
+  private static final Pattern NO_OVERLOAD = Pattern.compile("No matching overload for function ('[^']+')");
+
   private final String field;
   private final String text;
   private CelRuntime.@Nullable Program program;
@@ -58,12 +60,13 @@ final class Expression {
       Object value = compile().trace(variables, budget.listener(factors));
       if (!type.isInstance(value)) {
         throw new IllegalArgumentException(field + ": must be " + typeName + ", but is " + value
-            + (value instanceof String ? "; " + wrongType(variables) : ""));
+            + (value instanceof String ? suspect(variables) : ""));
       }
       return type.cast(value);
     } catch (CelException e) {
-      if (String.valueOf(e.getMessage()).contains("No matching overload")) {
-        throw new IllegalArgumentException(field + ": " + wrongType(variables), e);
+      Matcher overload = NO_OVERLOAD.matcher(String.valueOf(e.getMessage()));
+      if (overload.find()) {
+        throw new IllegalArgumentException(field + ": a field has the wrong type for " + overload.group(1) + suspect(variables), e);
       }
       throw budget.isSpent() ? new IllegalArgumentException(field + ": " + CostBudget.EXCEEDED, e) : failure(e);
     }
@@ -82,10 +85,13 @@ final class Expression {
     return objects;
   }
 
-  /** Returns the likely cause of a type error. CEL does not say which value it was. */
-  private String wrongType(Map<String, Object> variables) {
-    return "a field has the wrong type, such as "
-        + quotedValues("spec", variables.get("spec")).findFirst().map(path -> path + ", which is in quotes").orElse("a number in quotes");
+  boolean isText(String other) {
+    return text.equals(other);
+  }
+
+  /** Returns a hint at the cause of a type error, or the empty string. CEL does not say which value it was. */
+  private String suspect(Map<String, Object> variables) {
+    return quotedValues("spec", variables.get("spec")).findFirst().map(path -> "; it may be " + path + ", which is in quotes").orElse("");
   }
 
   /** Returns the paths of the numbers and truth values that are given as text, in fields whose names this expression has. */

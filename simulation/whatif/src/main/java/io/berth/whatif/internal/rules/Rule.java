@@ -48,6 +48,10 @@ record Rule(String file, Expression ref, Expression vars, Expression inactive, L
     return "metadata.?annotations['kai.scheduler/topology-" + strength + "-placement'].orValue('')";
   }
 
+  boolean hasReference() {
+    return !ref.isText("{}");
+  }
+
   Stream<Expression> expressions() {
     return Stream.concat(Stream.of(ref, vars, inactive, minimum, requiredKey, preferredKey),
         pods.stream().flatMap(PodRule::expressions));

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The bundled workload rules and those of a user's files. A later rule for a kind replaces an earlier one. Not thread-safe. */
 public final class WorkloadRules {
+  static final String BUNDLED = "the bundled rules";
+
   private final Map<String, ResourceKind<?>> kinds = new LinkedHashMap<>();
   private final Map<String, Rule> byKind = new LinkedHashMap<>();
 
@@ -33,7 +35,7 @@ public final class WorkloadRules {
   public static WorkloadRules read(List<Path> files, Problems problems) {
     var rules = new WorkloadRules();
     Source.Opener bundled = () -> Objects.requireNonNull(WorkloadRules.class.getResourceAsStream("workload-rules.yaml"));
-    rules.add(new Source("the bundled rules", 0, true, bundled), problems);
+    rules.add(new Source(BUNDLED, 0, true, bundled), problems);
     for (Path file : files) {
       for (Rule rule : rules.add(new Source(file.toString(), 0, true, () -> Files.newInputStream(file)), problems)) {
         try {
