@@ -128,7 +128,8 @@ class WorkloadRulesTest {
 
   @Test
   void unknownFieldIsOnlyAWarningIfAUsersRuleYieldsIt() throws IOException {
-    String rules = file("rules: [{group: example.com, versions: [v1], kind: Model, pods: [{replicas: '1', template: \"{'spec': spec}\"}]}]");
+    String rules =
+        file("rules: [{group: example.com, versions: [v1], kind: Model, pods: [{replicas: '1', template: \"{'spec': spec}\"}]}]");
     String model = object("example.com/v1", "Model", "minReplicas: 1, containers: [{name: main, image: app}]");
     Ran ran = simulate(model, "--workload-rules", rules);
     assertThat(ran.err()).contains("template.spec.minReplicas: unknown field");
