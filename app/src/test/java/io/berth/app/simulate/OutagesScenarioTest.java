@@ -95,6 +95,16 @@ class OutagesScenarioTest {
   }
 
   @Test
+  void aGangWaitsForTheCheaperVictimsOfOneMember() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(3).queue("vision", 16).at("0s", job("oldest", "students", 8).on("n0"))
+        .at("1m", job("old", "students", 8).on("n2")).at("15m", job("young", "students", 8).on("n1"));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "vision", 8).gang(2)));
+
+    assertThat(outcome.minutes("preempted", "young")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "oldest")).isEmpty();
+  }
+
+  @Test
   void aLowerPriorityOnThatNodeIsCheaperAlthoughItLosesMore() throws IOException {
     GpuStory story = Outage.TAINT.nodes(2).at("0s", job("other", "students", 8).priority("best-effort").on("n1")).at("5m", guest());
     GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "research", 8)));

@@ -34,7 +34,7 @@ public final class ExpectedRooms {
     this.isGone = isGone;
   }
 
-  /** Returns the same rooms and promises, as if these pods had left the nodes that are away. */
+  /** Returns the same rooms and promises, as if these pods had left. */
   public ExpectedRooms without(Predicate<PodInfo> victims) {
     return new ExpectedRooms(queues, promisedByNode, isGone.or(victims));
   }
@@ -47,7 +47,7 @@ public final class ExpectedRooms {
   }
 
   /**
-   * Promises the nodes that are away to a gang which fits them together with the free room of the others, and returns them.
+   * Promises the nodes that are away to a gang which fits them together with the room of the others, and returns them.
    *
    * @param anchor a node of the domain in which the gang would evict. A gang that does not run yet may use any other domain too
    */
@@ -58,7 +58,7 @@ public final class ExpectedRooms {
         .toList()) {
       List<Room> useful = awayIn(places, snapshot).filter(room -> places.fitsAny(members, room)).toList();
       Set<String> names = useful.stream().map(room -> room.node().name()).collect(Collectors.toSet());
-      Stream<Room> open = places.open(snapshot.nodes(), pod -> !queues.planned().isLeaving(pod))
+      Stream<Room> open = places.open(snapshot.nodes(), isGone.negate())
           .filter(room -> !names.contains(room.node().name())).map(this::withWinners);
       Map<String, List<PodInfo>> byNode = useful.isEmpty() ? null : places.firstFit(members, Stream.concat(useful.stream(), open));
       if (byNode != null) {
