@@ -173,4 +173,18 @@ class TurnsScenarioTest {
     assertThat(outcome.starts("hot")).containsExactly(10);
     assertThat(outcome.starts("me")).containsExactly(10);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReservationDoesNotMoveToRoomThatAPreemptorHasWon(boolean claims) throws IOException {
+    GpuStory story = (claims ? GpuStory.withClaims() : new GpuStory()).node(8, "").node(8, "").node(8, "").queue("a", 16).queue("b", 16)
+        .at("0s", job("half", "b", 4).on("n0"), job("minor", "b", 8).priority("best-effort").on("n1"))
+        .at("1m", job("me", "a", 8).gang(2)).at("10m", job("hot", "b", 4)).at("12m", job("later", "b", 4));
+
+    GpuOutcome outcome = GpuOutcome.of(story, "14m", folder);
+
+    assertThat(outcome.minutes("preempted", "minor")).containsExactly(10);
+    assertThat(outcome.nodes("hot")).containsExactly("n1");
+    assertThat(outcome.nodes("later")).containsExactly("n1");
+  }
 }

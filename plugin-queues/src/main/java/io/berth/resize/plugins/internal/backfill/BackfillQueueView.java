@@ -123,10 +123,14 @@ public final class BackfillQueueView {
     return queues != null && isGpu(name) && queues.gpus().withinReachOf(node.name()).signum() > 0;
   }
 
-  /** Returns the part of the pod's GPUs that the node lacks now, from 0 to 1, however it offers them. */
-  double lackOfGpus(PodInfo pod, NodeInfo node) {
+  /** Returns the part of the pod's GPUs that the node lacks, from 0 to 1, however it offers them. Its winners replace its leaving pods. */
+  double lackOfGpus(PodInfo pod, NodeInfo node, List<PodInfo> winners, List<PodInfo> leaving) {
     double needed = queues == null ? 0 : queues.gpus().countOf(pod);
-    return queues == null || needed == 0 ? 0 : Math.max(0, 1 - queues.nodes().of(node).free() / needed);
+    if (queues == null || needed == 0) {
+      return 0;
+    }
+    double won = winners.stream().mapToDouble(queues.gpus()::countOf).sum() - leaving.stream().mapToDouble(queues.gpus()::countOf).sum();
+    return Math.max(0, 1 - Math.max(0, queues.nodes().of(node).free() - Math.max(0, won)) / needed);
   }
 
   /** Returns how the pod's queues stand to their quotas once its job runs. */

@@ -15,7 +15,9 @@ import io.berth.framework.disruption.internal.VictimPrefixSearch;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.resize.plugins.internal.accounting.PlannedUsage;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.search.StepBudget;
@@ -34,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -196,9 +199,12 @@ final class SoonestRoom {
 
   /** Returns the pods of other jobs that run on the node, or have won room on it. */
   private Stream<PodInfo> otherPodsOn(NodeInfo node) {
-    Stream<PodInfo> winners = RoomTracker.of(handle).placementsOn(node.name()).stream().filter(place -> !place.standIn())
-        .map(place -> place.pod().withNodeName(node.name())).filter(ends::isWinner);
-    return Stream.concat(node.pods().stream(), winners).filter(pod -> !own.contains(pod.uid()));
+    return Stream.concat(node.pods().stream().filter(pod -> !own.contains(pod.uid())), otherWinnersOn(node));
+  }
+
+  private Stream<PodInfo> otherWinnersOn(NodeInfo node) {
+    return RoomTracker.of(handle).placementsOn(node.name()).stream().filter(place -> !place.standIn())
+        .map(place -> place.pod().withNodeName(node.name())).filter(pod -> ends.isWinner(pod) && !own.contains(pod.uid()));
   }
 
   /** Returns false for a former winner that has not got the node which it names. */
@@ -223,12 +229,21 @@ final class SoonestRoom {
         .mapToDouble(this::lackOn).sorted().sum();
   }
 
-  /** Returns the largest part of any request of the job's first pod that the node lacks now, from 0 to 1. It only orders nodes. */
+  /**
+   * Returns the largest part of any request of the job's first pod that the node lacks now, from 0 to 1. It only orders nodes. What winners
+   * need beyond the room of leaving pods is not free, or the job would give up its nodes for it just before they start.
+   */
   private double lackOn(NodeInfo node) {
     Resources request = job.head().resources().onNode();
+    List<PodInfo> winners = otherWinnersOn(node).toList();
+    List<PodInfo> leaving = winners.isEmpty() ? List.of() : node.pods().stream().filter(handle.room()::isLeaving).toList();
+    Resources arriving = PlannedUsage.requests(winners.stream());
+    Resources freed = PlannedUsage.requests(leaving.stream());
+    ToLongFunction<ResourceName> free =
+        name -> node.allocatable(name) - node.requested(name) - Math.max(0, arriving.get(name) - freed.get(name));
     return request.names().stream().filter(name -> request.get(name) > 0 && (node.allocatable(name) > 0 || !queues.isGpu(name)))
-        .mapToDouble(name -> 1 - Math.max(0, node.allocatable(name) - node.requested(name)) / (double) request.get(name))
-        .reduce(queues.lackOfGpus(job.head(), node), Math::max);
+        .mapToDouble(name -> 1 - Math.max(0, free.applyAsLong(name)) / (double) request.get(name))
+        .reduce(queues.lackOfGpus(job.head(), node, winners, leaving), Math::max);
   }
 
   /** Returns the pods on the job's nodes that are gone at a known start anyway, or else those that cannot stay. */
