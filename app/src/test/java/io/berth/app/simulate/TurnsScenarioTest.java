@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -186,5 +187,15 @@ class TurnsScenarioTest {
     assertThat(outcome.minutes("preempted", "minor")).containsExactly(10);
     assertThat(outcome.nodes("hot")).containsExactly("n1");
     assertThat(outcome.nodes("later")).containsExactly("n1");
+  }
+
+  @Test
+  void aNewSchedulerKeepsTheReservedNodeOfTwoThatAreEqual() throws IOException {
+    GpuStory story = nodes(2).queue("a", 16).at("0s", job("half", "a", 4).on("n1"), job("other", "a", 4).on("n0"))
+        .at("0s", job("short", "a", 4).on("n0").runs("8m")).at("1m", job("me", "a", 8)).at("12m", job("later", "a", 4));
+
+    GpuOutcome outcome = GpuOutcome.withRestart(Duration.ofMinutes(10), story, "14m", folder);
+
+    assertThat(outcome.nodes("later")).containsExactly("n0");
   }
 }

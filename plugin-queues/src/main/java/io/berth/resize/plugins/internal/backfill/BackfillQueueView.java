@@ -11,6 +11,7 @@ import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
@@ -129,7 +130,8 @@ public final class BackfillQueueView {
     if (queues == null || needed == 0) {
       return 0;
     }
-    double won = winners.stream().mapToDouble(queues.gpus()::countOf).sum() - leaving.stream().mapToDouble(queues.gpus()::countOf).sum();
+    double won = queues.gpus().usesOf(winners).stream().mapToDouble(GpuUse::amount).sum()
+        - queues.gpus().usesOf(leaving).stream().mapToDouble(GpuUse::amount).sum();
     return Math.max(0, 1 - Math.max(0, queues.nodes().of(node).free() - Math.max(0, won)) / needed);
   }
 

@@ -86,6 +86,11 @@ final class SoonestRoom {
 
   /** Prepares the search. The departed pods have just ended, and their devices and volumes count as free. */
   SoonestRoom(Handle handle, PodEnds ends, BackfillQueueView queues, WaitingJob job, List<PodInfo> departed) {
+    this(handle, ends, queues, job, departed, List.of());
+  }
+
+  /** Prepares the search for a turn that an earlier leader has begun. Its nodes go before equally good ones. */
+  SoonestRoom(Handle handle, PodEnds ends, BackfillQueueView queues, WaitingJob job, List<PodInfo> departed, List<String> heldBefore) {
     this.departed = Stream.concat(departed.stream(), queues.endedPods().stream()).toList();
     this.handle = handle;
     this.ends = ends;
@@ -96,7 +101,7 @@ final class SoonestRoom {
     PodGroupState gang = handle.podGroups().of(job.head());
     own = gang == null ? Set.of()
         : Stream.concat(gang.placed().stream(), gang.pending().stream()).map(PodInfo::uid).collect(Collectors.toSet());
-    this.order = sortEndingPods();
+    this.order = sortEndingPods(heldBefore);
     if (!queues.boundsOf(job.head()).isEmpty()) {
       Stream.ofNullable(firstUnderBounds(this::isAdmittedWithout)).flatMap(List::stream).forEach(pod -> awaitedAnyway.put(pod.uid(), pod));
     }
@@ -179,7 +184,7 @@ final class SoonestRoom {
         : order.stream().takeWhile(pod -> !requireNonNullElse(ends.of(pod, now), PodEnds.UNKNOWN).isAfter(free)).toList();
   }
 
-  private List<PodInfo> sortEndingPods() {
+  private List<PodInfo> sortEndingPods(List<String> heldBefore) {
     record Ending(PodInfo pod, Instant end, double lack, long onNode) {}
     List<Ending> endings = new ArrayList<>();
     for (NodeInfo node : snapshot.nodes()) {
@@ -191,7 +196,8 @@ final class SoonestRoom {
         }
       }
     }
-    endings.sort(Comparator.comparing(Ending::end).thenComparingDouble(Ending::lack).thenComparingLong(Ending::onNode)
+    endings.sort(Comparator.comparing(Ending::end).thenComparingDouble(Ending::lack)
+        .thenComparing(ending -> !heldBefore.contains(ending.pod.nodeName())).thenComparingLong(Ending::onNode)
         .thenComparing(ending -> ending.pod.nodeName())
         .thenComparing(ending -> requireNonNullElse(ending.pod.startTime(), Instant.MAX)).thenComparing(ending -> ending.pod.key()));
     return endings.stream().map(Ending::pod).toList();

@@ -163,8 +163,8 @@ final class Turn {
   }
 
   /** Returns a turn that has not begun, or {@code null} if no room can come free for the job. */
-  static @Nullable Turn of(WaitingJob job, Parts parts) {
-    var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job, List.of());
+  static @Nullable Turn of(WaitingJob job, Parts parts, List<String> heldBefore) {
+    var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job, List.of(), heldBefore);
     Choice choice = judge(search, search.find(0));
     return choice == null ? null : new Turn(parts, choice);
   }

@@ -344,7 +344,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     for (PodInfo pod : told) {
       WaitingJob job = continued.size() < MOST_TURNS ? WaitingJob.of(pod, handle) : null;
       boolean mayHold = job != null && seen.add(job.name()) && continued.stream().noneMatch(earlier -> earlier.isWantedBy(job));
-      Turn turn = job != null && mayHold && obstacles.beforeSearch(job) == null ? Turn.of(job, parts) : null;
+      Turn turn = job != null && mayHold && obstacles.beforeSearch(job) == null ? Turn.of(job, parts, TurnNotice.nodesShownBy(pod)) : null;
       if (job != null && turn != null) {
         continued.add(turn);
         hold.accept(turn, job);
@@ -447,7 +447,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (!mayBegin(first.lane(), job.head(), holders)) {
       return false;
     }
-    Turn next = Turn.of(job, parts);
+    Turn next = Turn.of(job, parts, List.of());
     if (next == null) {
       List<PodInfo> endless = new SoonestRoom(handle, ends, queues, job, List.of()).endlessPodsInTheWay();
       passOver(job, obstacles.noRoom(job).saying(TurnRefusals.passedOver(endless)));

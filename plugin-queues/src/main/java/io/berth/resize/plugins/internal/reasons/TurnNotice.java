@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,6 +22,7 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   private static final int NAMED_NODES = 8;
   /** A new leader recognises the job whose turn it was by these words in its condition. */
   private static final String HELD_ON = "room is held for this job on ";
+  private static final Pattern NAMES = Pattern.compile(HELD_ON + "nodes? ([\\w.-]*\\w(, [\\w.-]*\\w)*)");
 
   public static TurnNotice of(JobHold hold) {
     return new TurnNotice(
@@ -36,6 +38,12 @@ public record TurnNotice(List<String> nodes, Optional<Instant> start) {
   /** Returns whether the pod's condition says that its job has reserved the limit. */
   public static boolean isLimitShownBy(PodInfo pod) {
     return reasonOf(pod).contains(LIMIT_HELD);
+  }
+
+  /** Returns the nodes that the pod's condition names for its turn. The word after the list may be among them. */
+  public static List<String> nodesShownBy(PodInfo pod) {
+    Matcher names = NAMES.matcher(reasonOf(pod));
+    return names.find() ? List.of(names.group(1).split(", ")) : List.of();
   }
 
   /** Returns whether the pod's condition names these nodes, and not a longer list or name that begins alike. */
