@@ -94,14 +94,25 @@ class OutagesScenarioTest {
     assertThat(outcome.minutes("preempted", victim)).containsExactly(minute);
   }
 
-  @Test
-  void aGangWaitsForTheCheaperVictimsOfOneMember() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"15m, other, 21", "0s, oldest, 20"})
+  void aGangWaitsOnlyIfOneMemberWouldHaveCheaperVictims(String start, String victim, int minute) throws IOException {
     GpuStory story = Outage.TAINT.nodes(3).queue("vision", 16).at("0s", job("oldest", "students", 8).on("n0"))
-        .at("1m", job("old", "students", 8).on("n2")).at("15m", job("young", "students", 8).on("n1"));
+        .at("1m", job("old", "students", 8).on("n2")).at(start, job("other", "students", 8).on("n1"));
     GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "vision", 8).gang(2)));
 
-    assertThat(outcome.minutes("preempted", "young")).containsExactly(21);
-    assertThat(outcome.minutes("preempted", "oldest")).isEmpty();
+    assertThat(outcome.minutes("preempted", "old")).containsExactly(minute);
+    assertThat(outcome.minutes("preempted", victim)).containsExactly(minute);
+  }
+
+  @Test
+  void aJobAtItsLimitWaitsForANodeThatSparesTheVictimOfAnotherQueue() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(2).queue("vision", 8, 8, "").at("0s", job("minor", "vision", 4).priority("best-effort").on("n1"))
+        .at("0s", guest());
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "vision", 8)));
+
+    assertThat(outcome.minutes("preempted", "minor")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "guest")).isEmpty();
   }
 
   @Test

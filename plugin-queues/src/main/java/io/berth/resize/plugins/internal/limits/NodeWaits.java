@@ -140,7 +140,7 @@ public final class NodeWaits {
     PodGroupState gang = handle.podGroups().of(pod);
     List<String> withRoom = expectedNodesFor(choice, gang, rooms, withStartingNodes);
     List<String> nodes = !withRoom.isEmpty() || !queues.outages().areAnyAwaited() ? withRoom
-        : expectedNodesFor(choice, gang, rooms.without(cheaperVictimsThan(choice, pod)), withStartingNodes);
+        : expectedNodesFor(choice, gang, rooms.without(victimsInsteadOf(choice, pod)), withStartingNodes);
     Function<String, Optional<Instant>> ends = node -> queues.outages().endOf(node).or(() -> forStartingNodes);
     boolean isAnyAway = nodes.stream().anyMatch(node -> queues.outages().endOf(node).isPresent());
     return endOfWait(pod, nodes, ends)
@@ -153,11 +153,32 @@ public final class NodeWaits {
       return null;
     }
     String queue = queues.job(pod).membership().queue();
-    Predicate<PodInfo> isCheaper = cheaperVictimsThan(choice, pod).and(other -> queues.job(other).membership().queue().equals(queue));
+    Predicate<PodInfo> isCheaper = victimsInsteadOf(choice, pod).and(other -> queues.job(other).membership().queue().equals(queue));
     Snapshot snapshot = handle.planning().currentSnapshot();
     List<String> nodes = expectedNodesFor(choice, handle.podGroups().of(pod), new ExpectedRooms(queues).without(isCheaper), false).stream()
         .filter(node -> Stream.ofNullable(snapshot.node(node)).anyMatch(info -> info.pods().stream().anyMatch(isCheaper))).toList();
     return endOfWait(pod, nodes, queues.outages()::endOf).map(until -> PreemptionRefusals.awayNodes(nodes, until)).orElse(null);
+  }
+
+  /** As {@link #insteadOf}, for a reclaim of a job at a limit. The victims in its own queue go in any case, so it can spare only others. */
+  public @Nullable Refusal insteadOfOtherQueues(Choice choice, PodInfo pod, ExpectedRooms rooms) {
+    if (!queues.outages().areAnyAwaited()) {
+      return null;
+    }
+    String queue = queues.job(pod).membership().queue();
+    Choice others = choice.only(unit -> !unit.queue().equals(queue));
+    return insteadOf(others, pod, rooms.without(amongVictims(choice).and(amongVictims(others).negate())));
+  }
+
+  /** Returns the pods that could go to spare the victims on the job's costliest node: cheaper ones, and the victims on its other nodes. */
+  private Predicate<PodInfo> victimsInsteadOf(Choice choice, PodInfo pod) {
+    Choice spared = choice.onCostliestNode();
+    return amongVictims(choice).and(amongVictims(spared).negate()).or(cheaperVictimsThan(spared, pod));
+  }
+
+  private static Predicate<PodInfo> amongVictims(Choice choice) {
+    Set<String> uids = choice.victims().stream().map(PodInfo::uid).collect(Collectors.toSet());
+    return pod -> uids.contains(pod.uid());
   }
 
   /**

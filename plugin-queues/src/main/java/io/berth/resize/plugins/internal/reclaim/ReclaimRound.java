@@ -221,7 +221,7 @@ final class ReclaimRound {
   private boolean awaitsCheaperVictims(ReclaimAttempt attempt, AskingJob job, ReclaimAttempt.Found found) {
     PodInfo first = job.members().get(0);
     NodeWaits nodes = shared.limits.remedies().nodeWaits();
-    Refusal wait = job.isResize() || job.heldByOwnQueue() ? null : waitForNodes(job, found.choice(), nodes);
+    Refusal wait = job.isResize() ? null : waitForNodes(job, found.choice(), nodes);
     if (wait == null && found.metProtection()) {
       wait = CheaperVictims.of(first, shared.queues, handle)
           .map(rule -> rule.insteadOf(found.choice(), horizon -> choiceOf(attempt.lookingAheadTo(horizon)))).orElse(null);
@@ -240,6 +240,9 @@ final class ReclaimRound {
 
   private @Nullable Refusal waitForNodes(AskingJob job, Choice choice, NodeWaits nodes) {
     PodInfo first = job.members().get(0);
+    if (job.heldByOwnQueue()) {
+      return nodes.insteadOfOtherQueues(choice, first, expectedRooms);
+    }
     Refusal wait = nodes.insteadOf(choice, first, expectedRooms);
     if (isAnyGangInDoubt == null) {
       isAnyGangInDoubt = nodes.isAnyGangInDoubt();
