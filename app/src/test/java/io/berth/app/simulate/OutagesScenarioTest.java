@@ -106,6 +106,25 @@ class OutagesScenarioTest {
   }
 
   @Test
+  void aGangDoesNotWaitForALowerPriorityThatLosesMore() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(3).queue("vision", 16).at("0s", job("other", "students", 8).priority("best-effort").on("n1"))
+        .at("5m", job("old", "students", 8).on("n0"), job("old2", "students", 8).on("n2"));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "vision", 8).gang(2)));
+
+    assertThat(outcome.minutes("preempted", "old")).containsExactly(20);
+  }
+
+  @Test
+  void aGangWaitsToSpareTheVictimThatLosesMostAlthoughItsPriorityIsLower() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(3).queue("vision", 16).at("0s", job("old", "students", 8).priority("best-effort").on("n2"))
+        .at("15m", job("young", "students", 8).on("n0"), job("other", "students", 8).on("n1"));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", "21m", story).at("20m5s", job("mine", "vision", 8).gang(2)));
+
+    assertThat(outcome.minutes("preempted", "other")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "old")).isEmpty();
+  }
+
+  @Test
   void aJobAtItsLimitWaitsForANodeThatSparesTheVictimOfAnotherQueue() throws IOException {
     GpuStory story = Outage.TAINT.nodes(2).queue("vision", 8, 8, "").at("0s", job("minor", "vision", 4).priority("best-effort").on("n1"))
         .at("0s", guest());

@@ -23,6 +23,7 @@ import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
 import io.berth.resize.plugins.internal.search.Choice;
 import io.berth.resize.plugins.internal.search.LostWork;
+import io.berth.resize.plugins.internal.search.PricedUnit;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
@@ -170,10 +171,19 @@ public final class NodeWaits {
     return insteadOf(others, pod, rooms.without(amongVictims(choice).and(amongVictims(others).negate())));
   }
 
-  /** Returns the pods that could go to spare the victims on the job's costliest node: cheaper ones, and the victims on its other nodes. */
+  /**
+   * No search can count on a node that is away. So this only estimates which pods could go to spare the victims on the job's costliest
+   * node: the victims on its other nodes, those of a lower priority, and those whose jobs lose less.
+   */
   private Predicate<PodInfo> victimsInsteadOf(Choice choice, PodInfo pod) {
     Choice spared = choice.onCostliestNode();
-    return amongVictims(choice).and(amongVictims(spared).negate()).or(cheaperVictimsThan(spared, pod));
+    Set<PricedUnit> sparedUnits = Set.copyOf(spared.units());
+    Choice rest = choice.only(unit -> !sparedUnits.contains(unit));
+    int highest = choice.price().highestPriority();
+    // Only the highest priority of all victims counts, so a lower one is no gain while another node keeps that.
+    Predicate<PodInfo> lowersPriority =
+        other -> rest.price().highestPriority() < highest && mayBeVictimOf(pod, other) && queues.priority(other) < highest;
+    return amongVictims(rest).or(lowersPriority).or(losingLessThan(spared.price().loss(), highest, pod));
   }
 
   private static Predicate<PodInfo> amongVictims(Choice choice) {
@@ -181,21 +191,16 @@ public final class NodeWaits {
     return pod -> uids.contains(pod.uid());
   }
 
-  /**
-   * No search can count on a node that is away. So this only estimates which pods a search would prefer: those of a lower priority, and
-   * those whose jobs lose less.
-   */
-  private Predicate<PodInfo> cheaperVictimsThan(Choice choice, PodInfo pod) {
+  private Predicate<PodInfo> losingLessThan(EvictionHarm limit, int highestPriority, PodInfo pod) {
     var running = new RunningJobs(queues, handle);
     Snapshot snapshot = handle.planning().currentSnapshot();
     Map<Object, EvictionHarm> lossByJob = new HashMap<>();
-    Function<String, Set<Object>> cheaperJobsOn = node -> cheapestBelow(choice.price().loss(),
+    Function<String, Set<Object>> cheaperJobsOn = node -> cheapestBelow(limit,
         Stream.ofNullable(snapshot.node(node)).flatMap(info -> info.pods().stream())
-            .filter(other -> mayBeVictimOf(pod, other) && queues.priority(other) <= choice.price().highestPriority())
+            .filter(other -> mayBeVictimOf(pod, other) && queues.priority(other) <= highestPriority)
             .map(other -> Map.entry(jobOf(other), lossByJob.computeIfAbsent(jobOf(other), job -> lossOfJob(other, running)))));
     Map<String, Set<Object>> jobsByNode = new HashMap<>();
-    return other -> (mayBeVictimOf(pod, other) && queues.priority(other) < choice.price().highestPriority())
-        || jobsByNode.computeIfAbsent(other.nodeName(), cheaperJobsOn).contains(jobOf(other));
+    return other -> jobsByNode.computeIfAbsent(other.nodeName(), cheaperJobsOn).contains(jobOf(other));
   }
 
   private Object jobOf(PodInfo pod) {

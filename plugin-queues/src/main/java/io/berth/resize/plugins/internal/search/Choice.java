@@ -28,13 +28,14 @@ public record Choice(List<PodInfo> placed, List<PricedUnit> units, VictimPrice p
     return with(units.stream().filter(which).toList());
   }
 
-  /** Returns the same placement with the units of that node of the job on which they cost most, or with all if it has one node. */
+  /** Returns the same placement with the units of that node of the job on which they lose most, or with all if it has one node. */
   public Choice onCostliestNode() {
     Set<String> nodes = placed.stream().map(PodInfo::nodeName).collect(Collectors.toSet());
     Map<String, List<PricedUnit>> byNode = new TreeMap<>();
     units.forEach(unit -> unit.nodes().stream().filter(nodes::contains)
         .forEach(node -> byNode.computeIfAbsent(node, unused -> new ArrayList<>()).add(unit)));
-    return byNode.size() < 2 ? this : byNode.values().stream().map(this::with).max(Comparator.comparing(Choice::price)).orElseThrow();
+    return byNode.size() < 2 ? this
+        : byNode.values().stream().map(this::with).max(Comparator.comparing(part -> part.price.loss())).orElseThrow();
   }
 
   private Choice with(List<PricedUnit> some) {
