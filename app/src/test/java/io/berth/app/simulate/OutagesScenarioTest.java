@@ -180,6 +180,40 @@ class OutagesScenarioTest {
     assertThat(outcome.minutes("preempted", "guest")).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"22m15s, 0", "25m, 1"})
+  void aWinnerWhoseTimeIsUpKeepsItsNodeWhileItsVictimStops(String back, int evictions) throws IOException {
+    GpuStory story = besideIdleNodes(Outage.DRA_DRIVER, 1).at("19m58s", job("young", "students", 8)).at("20m", job("mine", "research", 8));
+    GpuOutcome outcome = play(Outage.DRA_DRIVER.of("n1", "22m5s", back, story));
+
+    assertThat(outcome.minutes("preempted", "young")).containsExactly(21);
+    assertThat(outcome.minutes("preempted", "guest")).hasSize(evictions);
+    assertThat(outcome.starts("mine")).containsExactly(22);
+  }
+
+  /** The urgent job stays within its share only without both minor jobs, and the one on n1 would start again at once. */
+  @ParameterizedTest
+  @CsvSource({"21m, 0", "25m, 1"})
+  void aReclaimWaitsToSeeWhetherAVictimOfItsOwnQueueWouldStartAgain(String back, int evictions) throws IOException {
+    GpuStory story = Outage.TAINT.nodes(1).node(4, "").at("0s", job("guest", "students", 4).on("n0"))
+        .at("0s", job("minor", "research", 4).preferring("n0"), job("other", "research", 4).preferring("n1"))
+        .at("20m5s", job("mine", "research", 8).priority("urgent"));
+    GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", back, story));
+
+    assertThat(outcome.minutes("preempted", "guest")).hasSize(evictions).allMatch(minute -> minute == 22);
+  }
+
+  @Test
+  void aTurnLeavesANodeThatIsAwayForOneThatIsFree() throws IOException {
+    GpuStory story = Outage.TAINT.nodes(2).queue("vision", 8).queue("favoured", 0, -1, "priority: 200")
+        .at("0s", job("first", "research", 8).on("n0"), job("brief", "vision", 8).on("n1").runs("20m30s"))
+        .at("1m", job("next", "research", 8)).at("20m10s", job("small", "favoured", 1));
+    GpuOutcome outcome = play(Outage.TAINT.of("n0", "20m", "21m", story));
+
+    assertThat(outcome.starts("next")).containsExactly(20);
+    assertThat(outcome.starts("small")).isEmpty();
+  }
+
   @Test
   void manySmallJobsThatTogetherLoseMoreAreNoCheaperVictims() throws IOException {
     GpuStory story = Outage.TAINT.nodes(2).at("0s", job("other", "students", 1).pods(8).on("n1")).at("5m", guest());

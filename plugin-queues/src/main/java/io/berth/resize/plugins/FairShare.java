@@ -205,7 +205,7 @@ public final class FairShare
   @Override
   public QueueRank groupKey(String group, PodInfo next) {
     shared.ensureDivided();
-    return shared.shares.rank(group, queues.job(next).membership().queue(), shared.demandOf(next));
+    return shared.shares.rank(group, queues.job(next).membership().queue(), shared.rankedDemandOf(next));
   }
 
   @Override

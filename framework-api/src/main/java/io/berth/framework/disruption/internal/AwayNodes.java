@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -136,13 +137,19 @@ public final class AwayNodes {
 
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
-    Instant lostAt = known != null ? known.lostAt
-        : Collections.min(List.of(now.plus(allowance.forOneNode()), allowance.deadlineOf(slot.pod(), now)));
+    Instant lostAt = known != null ? known.lostAt : endOfPatience(slot, now);
     boolean isLost = !isWorthAWait(slot, snapshot.node(slot.placement.node()));
     away.put(slot, new Absence(slot, isLost ? now : lostAt, status.message()));
     if (away.size() == 1) { // a further absence ends no sooner, unless it ends the request
       chargeWinners(now);
     }
+  }
+
+  /** A winner whose time is up still keeps the node while its victims stop, since it could not have started before. */
+  private Instant endOfPatience(OpenReservation.Slot slot, Instant now) {
+    Instant deadline = reservation.present().map(victim -> room.hangsAt(victim).minus(LeavingPods.OVERRUN))
+        .reduce(allowance.deadlineOf(slot.pod(), now), BinaryOperator.maxBy(Comparator.naturalOrder()));
+    return Collections.min(List.of(now.plus(allowance.forOneNode()), deadline));
   }
 
   /** The winners wait until the first node is lost, and not at all if none is away. */

@@ -107,6 +107,8 @@ final class Turn {
   private State state = State.DRAINING;
   private Instant obstructedAt;
   private Instant ownersCheckedAt;
+  /** When a check of owners is made up for, which a review has left out. */
+  private @Nullable Instant ownersDueAt;
   private final Instant began;
   private final Instant announceAt;
   private boolean announced;
@@ -245,6 +247,11 @@ final class Turn {
         || !standing().equals(reviewedStanding);
   }
 
+  /** Returns whether the job has come to need the fair shares of other queues, which no review has seen yet. */
+  boolean isAffectedByShares() {
+    return state != State.OBSTRUCTED && !queues.leavesOthersTheirShares(choice.nodes.placed().get(0).withNodeName(""));
+  }
+
   /** A hold names its devices. If a pod that may pass it takes those, the node's other devices are open to all until the next review. */
   boolean mayLoseDevicesTo(PodInfo placed) {
     boolean mayUseDevices = NodeNeeds.hasClaims(placed)
@@ -317,7 +324,7 @@ final class Turn {
     var search = new SoonestRoom(handle, ends, queues, job, departed);
     SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
     if (awaitsNode(held == null, now)) {
-      sitOutObstacle();
+      moveOnlyToFreeRoom(job, search);
       return null;
     }
     if (held == null && isOvertaken(job, search)) {
@@ -343,6 +350,16 @@ final class Turn {
     return null;
   }
 
+  /** Room on other nodes that has yet to come free may be worse than the held room, once its node is back. */
+  private void moveOnlyToFreeRoom(WaitingJob job, SoonestRoom search) {
+    Choice other = parts.obstacles.beforeSearch(job) == null ? best(search, null) : null;
+    if (other != null && other.awaited().isEmpty()) {
+      put(job, other);
+    } else {
+      sitOutObstacle();
+    }
+  }
+
   /** Keeps the held nodes. The obstacle may be that the job has moved to another queue, and then the old one must keep no room for it. */
   private void sitOutObstacle() {
     state = State.OBSTRUCTED;
@@ -350,7 +367,7 @@ final class Turn {
     HeldRoom.of(handle).amend(held, held.inQueues());
   }
 
-  /** Returns whether the hold stays as it is, because one of its nodes is {@linkplain AwayNodes away} and may return. */
+  /** Returns whether the hold waits, because one of its nodes is {@linkplain AwayNodes away} and may return. */
   private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
     boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
     nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(WaitAllowance.of(handle).forOneNode()));
@@ -366,7 +383,9 @@ final class Turn {
 
   /** A job within its quota ends no turn, since it may take the held room. The check costs searches, so not every review makes it. */
   private @Nullable NoTurn newOwner(Instant now) {
-    if (now.isBefore(ownersCheckedAt.plus(BETWEEN_CHECKS_OF_OWNERS))) {
+    Instant earliest = ownersCheckedAt.plus(BETWEEN_CHECKS_OF_OWNERS);
+    ownersDueAt = now.isBefore(earliest) ? earliest : null;
+    if (ownersDueAt != null) {
       return null;
     }
     ownersCheckedAt = now;
@@ -546,8 +565,8 @@ final class Turn {
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     Instant expiry = expiry();
     Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
-    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(reviewedAt::isBefore)
-        .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
+    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt), Stream.ofNullable(ownersDueAt)).flatMap(times -> times)
+        .filter(reviewedAt::isBefore).filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
   }
 
   void end(String reason) {

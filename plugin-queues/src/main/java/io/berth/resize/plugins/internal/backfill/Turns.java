@@ -221,6 +221,12 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
   }
 
+  private void sharesChanged() {
+    if (waiting.hasPauses() || turns.stream().anyMatch(Turn::isAffectedByShares)) {
+      clusterChanged();
+    }
+  }
+
   /** A node has come back, or a pod has taken held devices. Later jobs must not get to that node's free room before the hold does. */
   private void reviewIfUrgent() {
     if (isReviewUrgent && leading && (!turns.isEmpty() || waiting.hasPauses() || hasNewNodes())) {
@@ -292,7 +298,7 @@ public final class Turns implements HeldRoom.TurnGiver {
     if (replicaHolds != null) {
       replicaHolds.takeOver();
     }
-    queues.follow(this::queuesEdited, this::reviewPauses, pod -> {
+    queues.follow(this::queuesEdited, this::sharesChanged, pod -> {
       if (pod.nodeName().isEmpty() && profiles.contains(pod.schedulerName())) {
         waiting.put(pod);
         reviewAfterPause(waiting.dueAt(pod));

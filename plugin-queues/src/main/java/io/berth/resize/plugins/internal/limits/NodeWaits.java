@@ -172,6 +172,22 @@ public final class NodeWaits {
   }
 
   /**
+   * Returns why a reclaim waits for the nodes of its own queue's victims, or {@code null}. A victim that leaves only for its quota frees none
+   * if it can start again in its place, and a search sees that only while the node takes pods.
+   */
+  public @Nullable Refusal untilVictimsCanRestart(Choice choice, PodInfo pod) {
+    if (!queues.outages().areAnyAwaited() || !mayWaitForKnownNodes(pod) || !isWorthAWait(choice, pod, WaitAllowance.IN_ALL)) {
+      return null;
+    }
+    String queue = queues.job(pod).membership().queue();
+    Set<String> taken = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
+    List<String> nodes = choice.units().stream()
+        .filter(unit -> unit.queue().equals(queue) && unit.isReplaced() && Collections.disjoint(unit.nodes(), taken))
+        .flatMap(unit -> unit.nodes().stream()).filter(node -> queues.outages().endOf(node).isPresent()).distinct().sorted().toList();
+    return endOfWait(pod, nodes, queues.outages()::endOf).map(until -> PreemptionRefusals.awayNodes(nodes, until)).orElse(null);
+  }
+
+  /**
    * No search can count on a node that is away. So this only estimates which pods could go to spare the victims on the job's costliest
    * node: the victims on its other nodes, those of a lower priority, and those whose jobs lose less.
    */

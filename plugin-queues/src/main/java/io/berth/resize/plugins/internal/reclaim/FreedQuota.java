@@ -68,7 +68,7 @@ final class FreedQuota {
   }
 
   private static boolean startsAgainInPlace(PricedUnit unit, Snapshot snapshot) {
-    return RestartingVictims.isReplaced(unit) && unit.pods().stream().map(RunningPod::info).allMatch(pod -> {
+    return unit.isReplaced() && unit.pods().stream().map(RunningPod::info).allMatch(pod -> {
       NodeInfo node = snapshot.node(pod.nodeName());
       return node != null && !node.unschedulable() && NodeNeeds.of(pod).areAllowedOn(node) && !hasRulesAboutPods(pod);
     });

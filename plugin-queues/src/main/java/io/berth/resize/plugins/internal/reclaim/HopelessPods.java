@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The pending pods that no room would help: those that would not run even in the {@link EmptyCluster}, and those whose gang is invalid or
- * incomplete. Their requests earn their queues no share.
+ * incomplete. Their requests earn their queues no share, and cost them no place in the order of queues.
  */
 final class HopelessPods {
   private final Handle handle;
@@ -93,6 +93,10 @@ final class HopelessPods {
     PodGroupState gang = handle.podGroups().of(pod);
     boolean mayBeSpare = gang != null && gang.pending().size() > gang.missingCore().size();
     return emptyCluster.isHopeless(pod) || (mayBeSpare && emptyCluster.ofPod(pod) instanceof Verdict.Hopeless);
+  }
+
+  boolean contains(PodInfo pod) {
+    return hopeless.contains(pod.key());
   }
 
   private static boolean requests(PodInfo pod) {

@@ -244,6 +244,9 @@ final class ReclaimRound {
       return nodes.insteadOfOtherQueues(choice, first, expectedRooms);
     }
     Refusal wait = nodes.insteadOf(choice, first, expectedRooms);
+    if (wait == null) {
+      wait = nodes.untilVictimsCanRestart(choice, first);
+    }
     if (isAnyGangInDoubt == null) {
       isAnyGangInDoubt = nodes.isAnyGangInDoubt();
     }

@@ -241,7 +241,7 @@ final class ReclaimRule implements VictimRule {
     Predicate<QueueAmounts> isWithinQuota =
         used -> QuotaStanding.borrowedBy(own.queue(), ShareAmounts.of(used), ShareAmounts.of(onNodes)) == null;
     return !shared.args.savesWork() || (isWithinQuota.test(after)
-        && preempted.stream().filter(RestartingVictims::isReplaced).noneMatch(unit -> isWithinQuota.test(after.plus(unit.charge()))));
+        && preempted.stream().filter(PricedUnit::isReplaced).noneMatch(unit -> isWithinQuota.test(after.plus(unit.charge()))));
   }
 
   private VictimSet setOf(List<PricedUnit> units) {

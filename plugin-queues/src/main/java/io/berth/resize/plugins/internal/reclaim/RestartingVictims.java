@@ -30,12 +30,8 @@ final class RestartingVictims {
     this.steps = steps;
   }
 
-  static boolean isReplaced(PricedUnit unit) {
-    return OwnerReferences.controllerOf(unit.firstPod().pod()) != null;
-  }
-
   QueueAmounts chargesOf(List<PricedUnit> preempted, Choice choice) {
-    List<PricedUnit> replaced = preempted.stream().filter(RestartingVictims::isReplaced).toList();
+    List<PricedUnit> replaced = preempted.stream().filter(PricedUnit::isReplaced).toList();
     if (replaced.isEmpty()) {
       return QueueAmounts.ZERO;
     }

@@ -314,6 +314,11 @@ public final class SharedFairShare implements QueueListener {
     return ShareAmounts.of(ofGang == null ? queues.accounting().demand(counted, "") : ofGang);
   }
 
+  /** Returns the demand by which a queue is ranked while this pod is its next. */
+  public ShareAmounts rankedDemandOf(PodInfo next) {
+    return hopeless != null && hopeless.contains(next) ? ShareAmounts.ZERO : demandOf(next);
+  }
+
   /** If the pod stays within its queue's share of GPUs, returns a test for the preemptible pods of the queues above theirs. */
   private Optional<Predicate<PodInfo>> overTheirShareFor(PodInfo pod) {
     QueueShare own = shares.byName().get(queues.job(pod).membership().queue());

@@ -5,6 +5,7 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.VictimPrice;
 import io.berth.framework.disruption.internal.VictimUnit;
+import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
@@ -88,6 +89,11 @@ public final class PricedUnit {
 
   public PodInfo firstPod() {
     return pods.get(0).info();
+  }
+
+  /** Returns whether a controller replaces the pods. */
+  public boolean isReplaced() {
+    return OwnerReferences.controllerOf(firstPod().pod()) != null;
   }
 
   /** Returns the price without disruption budgets, which only a whole {@link VictimSet} can count. */
