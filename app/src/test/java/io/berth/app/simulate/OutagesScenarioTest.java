@@ -191,6 +191,14 @@ class OutagesScenarioTest {
     assertThat(outcome.starts("mine")).containsExactly(22);
   }
 
+  @Test
+  void itGivesTheNodeUpWhenItsVictimStopsEarly() throws IOException {
+    Work young = job("young", "students", 8).spec("terminationGracePeriodSeconds: 600").podAnnotated("berth.io/simulated-stop-time: 20s");
+    GpuStory story = besideIdleNodes(Outage.DRA_DRIVER, 1).at("19m58s", young).at("20m", job("mine", "research", 8));
+
+    assertThat(play(Outage.DRA_DRIVER.of("n1", "22m5s", "27m", story)).starts("mine")).containsExactly(22);
+  }
+
   /** The urgent job stays within its share only without both minor jobs, and the one on n1 would start again at once. */
   @ParameterizedTest
   @CsvSource({"21m, 0", "25m, 1"})
@@ -201,6 +209,9 @@ class OutagesScenarioTest {
     GpuOutcome outcome = play(Outage.TAINT.of("n1", "20m", back, story));
 
     assertThat(outcome.minutes("preempted", "guest")).hasSize(evictions).allMatch(minute -> minute == 22);
+    assertThat(outcome.minutes("preempted", "minor")).hasSize(evictions);
+    assertThat(outcome.minutes("preempted", "other")).hasSize(evictions);
+    assertThat(outcome.starts("mine")).hasSize(evictions);
   }
 
   @Test

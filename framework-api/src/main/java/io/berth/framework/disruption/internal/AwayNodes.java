@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +45,16 @@ public final class AwayNodes {
   private final Set<OpenReservation.Slot> changed = new LinkedHashSet<>();
   private final Map<OpenReservation.Slot, Absence> away = new LinkedHashMap<>();
 
-  /** The absence of a winner's node, with the words of the filter that rejects it. */
-  record Absence(OpenReservation.Slot slot, Instant lostAt, String cause) {}
+  /**
+   * The absence of a winner's node, with the words of the filter that rejects it.
+   *
+   * @param timeUpAt when the winner's allowance is spent. It keeps the node beyond that while its victims stop, which delays it anyway
+   */
+  record Absence(OpenReservation.Slot slot, Instant timeUpAt, Instant lostAt, String cause) {
+    boolean dependsOnVictims() {
+      return lostAt.isAfter(timeUpAt);
+    }
+  }
 
   AwayNodes(RoomTracker room, OpenReservation reservation, Handle handle) {
     this.room = room;
@@ -107,7 +114,7 @@ public final class AwayNodes {
    * @param now the caller's reading of the clock. By a later one, a node that is lost at once would seem to have time left
    */
   boolean judge(Instant now) {
-    away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || !isWaiting(absence.slot))
+    away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || absence.dependsOnVictims() || !isWaiting(absence.slot))
         .forEach(absence -> changed.add(absence.slot));
     boolean hasReturned = false;
     for (OpenReservation.Slot slot : List.copyOf(changed)) {
@@ -137,19 +144,21 @@ public final class AwayNodes {
 
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
-    Instant lostAt = known != null ? known.lostAt : endOfPatience(slot, now);
+    Instant timeUpAt = known != null ? known.timeUpAt : allowance.deadlineOf(slot.pod(), now);
+    Instant latest = known != null ? known.lostAt : now.plus(allowance.forOneNode());
+    Instant lostAt = Collections.min(List.of(latest, Collections.max(List.of(timeUpAt, endOfVictims(now)))));
     boolean isLost = !isWorthAWait(slot, snapshot.node(slot.placement.node()));
-    away.put(slot, new Absence(slot, isLost ? now : lostAt, status.message()));
+    away.put(slot, new Absence(slot, timeUpAt, isLost ? now : lostAt, status.message()));
     if (away.size() == 1) { // a further absence ends no sooner, unless it ends the request
       chargeWinners(now);
     }
   }
 
-  /** A winner whose time is up still keeps the node while its victims stop, since it could not have started before. */
-  private Instant endOfPatience(OpenReservation.Slot slot, Instant now) {
-    Instant deadline = reservation.present().map(victim -> room.hangsAt(victim).minus(LeavingPods.OVERRUN))
-        .reduce(allowance.deadlineOf(slot.pod(), now), BinaryOperator.maxBy(Comparator.naturalOrder()));
-    return Collections.min(List.of(now.plus(allowance.forOneNode()), deadline));
+  /** Returns when the grace periods of the pods end that are still leaving, or {@link Instant#MIN} if there are none. */
+  private Instant endOfVictims(Instant now) {
+    return reservation.present()
+        .map(victim -> victim.terminating() ? room.hangsAt(victim).minus(LeavingPods.OVERRUN) : LeavingPods.endOfGrace(victim, now))
+        .max(Comparator.naturalOrder()).orElse(Instant.MIN);
   }
 
   /** The winners wait until the first node is lost, and not at all if none is away. */

@@ -9,9 +9,15 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.CycleState;
+import io.berth.framework.FilterPlugin;
+import io.berth.framework.Status;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
@@ -20,6 +26,7 @@ import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -132,6 +139,28 @@ class SeveralTurnsScenarioTest {
         .running(job("onGpu", 1).on("gpu")).arrives(largeIn(0, "a"), job("either", 2), job("half", 2).annotation("gpu-fraction", "0.5"))
         .after(DUE).then(turnsOf("a")).when("the job for either node gives up", stage -> stage.delete("either"))
         .after(SETTLE).then(turnsOf("a", "half")).run();
+  }
+
+  @Test
+  void turnsThatBeganAtDifferentTimesComeToRest() {
+    var calls = new AtomicInteger();
+    var counter = new FilterPlugin() {
+      @Override
+      public String name() {
+        return "Counter";
+      }
+
+      @Override
+      public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
+        calls.incrementAndGet();
+        return Status.SUCCESS;
+      }
+    };
+    pools(2).without("PrioritySort").using(counter).using(QueueCapacity.NAME, QueueCapacity.factory())
+        .using(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .arrives(largeIn(0, "a")).after(Duration.ofSeconds(30)).arrives(largeIn(1, "b")).after(Duration.ofSeconds(450))
+        .then(turnsOf("a", "b")).then(stage -> assertThat(calls.getAndSet(0)).isPositive())
+        .after(Duration.ofSeconds(90)).then(stage -> assertThat(calls).hasValue(0)).run();
   }
 
   @Test

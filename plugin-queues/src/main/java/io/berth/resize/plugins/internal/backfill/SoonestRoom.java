@@ -126,6 +126,12 @@ final class SoonestRoom {
     return room != null ? room : confirm(placed, gone); // pods on other nodes matter too, as for an anti-affinity in a zone
   }
 
+  /** Returns room for which no pod has to end, or {@code null}. That takes one probe. */
+  @Nullable Room findFree() {
+    List<PodInfo> placed = awaitedAnyway.isEmpty() ? placeWithout(List.of()) : List.of();
+    return placed.isEmpty() ? null : confirm(placed, List.of());
+  }
+
   /** Returns the pods that must end before the job's queues admit it. */
   List<PodInfo> awaitedForBounds() {
     return List.copyOf(awaitedAnyway.values());

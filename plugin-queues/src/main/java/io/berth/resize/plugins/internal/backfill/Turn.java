@@ -73,7 +73,6 @@ final class Turn {
   private static final Duration START_TIME = Duration.ofMinutes(5);
   /** How long a turn lasts before all pods that the job's queues hold are told of it. Each of them costs a write. */
   private static final Duration ANNOUNCED_AFTER = Duration.ofMinutes(1);
-  private static final Duration BETWEEN_CHECKS_OF_OWNERS = Duration.ofMinutes(1);
 
   private final Parts parts;
   private final Handle handle;
@@ -106,9 +105,6 @@ final class Turn {
   private final List<PodInfo> departed = new ArrayList<>();
   private State state = State.DRAINING;
   private Instant obstructedAt;
-  private Instant ownersCheckedAt;
-  /** When a check of owners is made up for, which a review has left out. */
-  private @Nullable Instant ownersDueAt;
   private final Instant began;
   private final Instant announceAt;
   private boolean announced;
@@ -159,7 +155,6 @@ final class Turn {
     progressAt = handle.timers().now();
     lastEndAt = progressAt;
     obstructedAt = progressAt;
-    ownersCheckedAt = progressAt;
     began = progressAt;
     announceAt = progressAt.plus(ANNOUNCED_AFTER);
   }
@@ -308,8 +303,12 @@ final class Turn {
     return gang == null || gang.hasMinimum() ? List.of() : gang.pending();
   }
 
-  /** Chooses the room anew. Returns why the turn must be given up, or {@code null} if it goes on. */
-  @Nullable End renew(WaitingJob job) {
+  /**
+   * Chooses the room anew. Returns why the turn must be given up, or {@code null} if it goes on.
+   *
+   * @param checksOwners whether to look for jobs of other queues that would reclaim the room
+   */
+  @Nullable End renew(WaitingJob job, boolean checksOwners) {
     Instant now = handle.timers().now();
     if (!now.isBefore(expiry())) {
       ends.giveUpOn(awaited.values());
@@ -339,7 +338,7 @@ final class Turn {
     } else {
       return new End("its room cannot come free any more", withoutSearch != null ? withoutSearch : parts.obstacles.noRoom(job));
     }
-    NoTurn owner = best != null && queues.savesWork() ? newOwner(now) : null;
+    NoTurn owner = best != null && checksOwners ? newOwner() : null;
     if (owner != null) {
       return new End("another queue would reclaim its room at once", owner);
     }
@@ -352,7 +351,7 @@ final class Turn {
 
   /** Room on other nodes that has yet to come free may be worse than the held room, once its node is back. */
   private void moveOnlyToFreeRoom(WaitingJob job, SoonestRoom search) {
-    Choice other = parts.obstacles.beforeSearch(job) == null ? best(search, null) : null;
+    Choice other = parts.obstacles.beforeSearch(job) == null ? judge(search, search.findFree()) : null;
     if (other != null && other.awaited().isEmpty()) {
       put(job, other);
     } else {
@@ -381,14 +380,8 @@ final class Turn {
         && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 
-  /** A job within its quota ends no turn, since it may take the held room. The check costs searches, so not every review makes it. */
-  private @Nullable NoTurn newOwner(Instant now) {
-    Instant earliest = ownersCheckedAt.plus(BETWEEN_CHECKS_OF_OWNERS);
-    ownersDueAt = now.isBefore(earliest) ? earliest : null;
-    if (ownersDueAt != null) {
-      return null;
-    }
-    ownersCheckedAt = now;
+  /** A job within its quota ends no turn, since it may take the held room. */
+  private @Nullable NoTurn newOwner() {
     return parts.obstacles.waitingOwner(this, pod -> !queues.isOwnerAgainst(pod, this::standing));
   }
 
@@ -565,8 +558,8 @@ final class Turn {
         .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
     Instant expiry = expiry();
     Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
-    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt), Stream.ofNullable(ownersDueAt)).flatMap(times -> times)
-        .filter(reviewedAt::isBefore).filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
+    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(reviewedAt::isBefore)
+        .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
   }
 
   void end(String reason) {

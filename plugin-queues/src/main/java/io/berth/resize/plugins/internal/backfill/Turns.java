@@ -64,6 +64,7 @@ import org.jspecify.annotations.Nullable;
 public final class Turns implements HeldRoom.TurnGiver {
   private static final Duration PAUSE_PER_NODE = Duration.ofMillis(2);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+  private static final Duration BETWEEN_CHECKS_OF_OWNERS = Duration.ofMinutes(1);
   private static final int SEARCHES_PER_REVIEW = 10;
   private static final int REVIEWS_IN_SHORTEST_PAUSE = 30;
   private static final int MOST_TURNS = 4;
@@ -88,6 +89,7 @@ public final class Turns implements HeldRoom.TurnGiver {
   private boolean leading;
   private boolean isReviewUrgent;
   private Instant reviewedAt = Instant.MIN;
+  private Instant ownersCheckedAt = Instant.MIN;
   private Duration pause = Duration.ZERO;
   private final Alarm alarm;
 
@@ -495,9 +497,10 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** Ends each turn, or has its room chosen anew. Returns the jobs of those that go on. */
   private Map<Turn, WaitingJob> renewAll() {
     Map<Turn, WaitingJob> holders = new LinkedHashMap<>();
+    boolean checksOwners = !turns.isEmpty() && queues.savesWork() && takeCheckOfOwners();
     for (Turn turn : turns) {
       WaitingJob job = turn.job();
-      Turn.End end = job == null ? new Turn.End("it no longer waits for room") : turn.renew(job);
+      Turn.End end = job == null ? new Turn.End("it no longer waits for room") : turn.renew(job, checksOwners);
       if (end == null && holders.keySet().stream().anyMatch(turn::sharesRoomWith)) {
         List<Turn> earlier = List.copyOf(holders.keySet());
         end = new Turn.End("an earlier job needs the same capacity now", NoTurn.until(() -> !turns.containsAll(earlier)));
@@ -512,6 +515,20 @@ public final class Turns implements HeldRoom.TurnGiver {
       }
     }
     return holders;
+  }
+
+  /**
+   * The check costs searches, so a review leaves it to a later one if the last check is recent. All turns share one time, or the late check
+   * of each would postpone that of another for ever.
+   */
+  private boolean takeCheckOfOwners() {
+    Instant earliest = ownersCheckedAt.plus(BETWEEN_CHECKS_OF_OWNERS);
+    if (reviewedAt.isBefore(earliest)) {
+      reviewAfterPause(earliest);
+      return false;
+    }
+    ownersCheckedAt = reviewedAt;
+    return true;
   }
 
   private void passOver(WaitingJob job, NoTurn reason) {

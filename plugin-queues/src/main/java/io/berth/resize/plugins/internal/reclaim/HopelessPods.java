@@ -95,8 +95,10 @@ final class HopelessPods {
     return emptyCluster.isHopeless(pod) || (mayBeSpare && emptyCluster.ofPod(pod) instanceof Verdict.Hopeless);
   }
 
+  /** Returns whether the pod was found to be hopeless, and nothing has changed since. */
   boolean contains(PodInfo pod) {
-    return hopeless.contains(pod.key());
+    return hopeless.contains(pod.key()) && !allOutdated && !unjudged.contains(pod.key())
+        && !changedGangs.contains(handle.podGroups().of(pod));
   }
 
   private static boolean requests(PodInfo pod) {
