@@ -181,22 +181,14 @@ class OutagesScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"22m15s, 0", "25m, 1"})
-  void aWinnerWhoseTimeIsUpKeepsItsNodeWhileItsVictimStops(String back, int evictions) throws IOException {
+  @CsvSource({"22m15s, 22, 0", "23m30s, 23, 0", "27m, 24, 1"})
+  void aWinnerThatHasWaitedForCheaperVictimsStillKeepsItsNode(String back, int start, int evictions) throws IOException {
     GpuStory story = besideIdleNodes(Outage.DRA_DRIVER, 1).at("19m58s", job("young", "students", 8)).at("20m", job("mine", "research", 8));
     GpuOutcome outcome = play(Outage.DRA_DRIVER.of("n1", "22m5s", back, story));
 
     assertThat(outcome.minutes("preempted", "young")).containsExactly(21);
     assertThat(outcome.minutes("preempted", "guest")).hasSize(evictions);
-    assertThat(outcome.starts("mine")).containsExactly(22);
-  }
-
-  @Test
-  void itGivesTheNodeUpWhenItsVictimStopsEarly() throws IOException {
-    Work young = job("young", "students", 8).spec("terminationGracePeriodSeconds: 600").podAnnotated("berth.io/simulated-stop-time: 20s");
-    GpuStory story = besideIdleNodes(Outage.DRA_DRIVER, 1).at("19m58s", young).at("20m", job("mine", "research", 8));
-
-    assertThat(play(Outage.DRA_DRIVER.of("n1", "22m5s", "27m", story)).starts("mine")).containsExactly(22);
+    assertThat(outcome.starts("mine")).containsExactly(start);
   }
 
   /** The urgent job stays within its share only without both minor jobs, and the one on n1 would start again at once. */

@@ -5,6 +5,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
+import io.berth.framework.disruption.internal.WaitAllowance.Cause;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionKinds;
@@ -45,16 +46,8 @@ public final class AwayNodes {
   private final Set<OpenReservation.Slot> changed = new LinkedHashSet<>();
   private final Map<OpenReservation.Slot, Absence> away = new LinkedHashMap<>();
 
-  /**
-   * The absence of a winner's node, with the words of the filter that rejects it.
-   *
-   * @param timeUpAt when the winner's allowance is spent. It keeps the node beyond that while its victims stop, which delays it anyway
-   */
-  record Absence(OpenReservation.Slot slot, Instant timeUpAt, Instant lostAt, String cause) {
-    boolean dependsOnVictims() {
-      return lostAt.isAfter(timeUpAt);
-    }
-  }
+  /** The absence of a winner's node, with the words of the filter that rejects it. */
+  record Absence(OpenReservation.Slot slot, Instant lostAt, String cause) {}
 
   AwayNodes(RoomTracker room, OpenReservation reservation, Handle handle) {
     this.room = room;
@@ -114,7 +107,7 @@ public final class AwayNodes {
    * @param now the caller's reading of the clock. By a later one, a node that is lost at once would seem to have time left
    */
   boolean judge(Instant now) {
-    away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || absence.dependsOnVictims() || !isWaiting(absence.slot))
+    away.values().stream().filter(absence -> !absence.lostAt.isAfter(now) || !isWaiting(absence.slot))
         .forEach(absence -> changed.add(absence.slot));
     boolean hasReturned = false;
     for (OpenReservation.Slot slot : List.copyOf(changed)) {
@@ -144,27 +137,19 @@ public final class AwayNodes {
 
   void noteAbsence(OpenReservation.Slot slot, Status status, Snapshot snapshot, Instant now) {
     Absence known = away.get(slot);
-    Instant timeUpAt = known != null ? known.timeUpAt : allowance.deadlineOf(slot.pod(), now);
-    Instant latest = known != null ? known.lostAt : now.plus(allowance.forOneNode());
-    Instant lostAt = Collections.min(List.of(latest, Collections.max(List.of(timeUpAt, endOfVictims(now)))));
+    Instant lostAt = known != null ? known.lostAt
+        : Collections.min(List.of(now.plus(allowance.forOneNode()), allowance.deadlineOfWinner(slot.pod(), now)));
     boolean isLost = !isWorthAWait(slot, snapshot.node(slot.placement.node()));
-    away.put(slot, new Absence(slot, timeUpAt, isLost ? now : lostAt, status.message()));
+    away.put(slot, new Absence(slot, isLost ? now : lostAt, status.message()));
     if (away.size() == 1) { // a further absence ends no sooner, unless it ends the request
       chargeWinners(now);
     }
   }
 
-  /** Returns when the grace periods of the pods end that are still leaving, or {@link Instant#MIN} if there are none. */
-  private Instant endOfVictims(Instant now) {
-    return reservation.present()
-        .map(victim -> victim.terminating() ? room.hangsAt(victim).minus(LeavingPods.OVERRUN) : LeavingPods.endOfGrace(victim, now))
-        .max(Comparator.naturalOrder()).orElse(Instant.MIN);
-  }
-
   /** The winners wait until the first node is lost, and not at all if none is away. */
   private void chargeWinners(Instant now) {
     Instant until = first().map(Absence::lostAt).orElse(now);
-    reservation.waitingWinners().forEach(winner -> allowance.waits(winner, now, until));
+    reservation.waitingWinners().forEach(winner -> allowance.waits(winner, Cause.OUTAGE, now, until));
   }
 
   /**

@@ -10,11 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The two minutes for which a pending pod may wait, in all, in order to spare victims: for nodes that are away or starting, before its
- * request for room or within it, and for cheaper victims. A wait for an autoscaler counts too, but has a length of its own.
+ * The two minutes for which a pending pod may wait, in all, in order to spare victims: for nodes that are away or starting, and for cheaper
+ * victims. A wait for an autoscaler counts too, but has a length of its own. Once the pod has won room, only its waits for nodes that were
+ * away count, since giving that room up would make an eviction vain.
  *
  * <p>For example, a job waits 90 s for an idle node, which stays cordoned. It then evicts on another node, whose driver restarts. Its
- * request waits 30 s for that node.
+ * request waits 30 s for that node. Had it waited for cheaper victims instead, the request would wait two minutes.
  */
 public final class WaitAllowance {
   /** Covers the restart of a driver or kubelet. A job that waits so long still starts within the three minutes that its quota promises. */
@@ -25,10 +26,27 @@ public final class WaitAllowance {
   private int sizeAfterSweep;
   private Duration forOneNode = Duration.ofMinutes(1);
 
-  /** A pod's latest wait, and the sum of those before it. */
-  private record Wait(Duration earlier, Instant since, Instant until) {
+  /** Whether a pod waits for a node that is away, or for anything else. */
+  public enum Cause { OUTAGE, OTHER }
+
+  /** A pod's latest wait, and the sums of those before it. */
+  private record Wait(Duration earlier, Duration earlierOutages, Cause cause, Instant since, Instant until) {
+    static final Wait NONE = new Wait(Duration.ZERO, Duration.ZERO, Cause.OTHER, Instant.MIN, Instant.MIN);
+
     Duration spentBy(Instant now) {
-      return earlier.plus(Duration.between(since, Collections.min(List.of(now, until))));
+      return earlier.plus(lengthAt(now));
+    }
+
+    Duration spentOnOutagesBy(Instant now) {
+      return cause == Cause.OUTAGE ? earlierOutages.plus(lengthAt(now)) : earlierOutages;
+    }
+
+    private Duration lengthAt(Instant now) {
+      return Duration.between(since, Collections.min(List.of(now, until)));
+    }
+
+    Wait followedBy(Cause next, Instant now, Instant end) {
+      return new Wait(spentBy(now), spentOnOutagesBy(now), next, now, Collections.max(List.of(now, end)));
     }
   }
 
@@ -58,19 +76,30 @@ public final class WaitAllowance {
 
   /** As the method above, for a wait that may last until the pod has waited this long in all. */
   public Instant deadlineOf(PodInfo pod, Instant now, Duration inAll) {
-    Duration left = inAll.minus(spentBy(pod, now));
+    return endOf(inAll.minus(spentBy(pod, now)), now);
+  }
+
+  /** Returns when a pod that has won room gives up a node that is away, if it waits from now on. */
+  Instant deadlineOfWinner(PodInfo pod, Instant now) {
+    return endOf(IN_ALL.minus(waitOf(pod).spentOnOutagesBy(now)), now);
+  }
+
+  private static Instant endOf(Duration left, Instant now) {
     return left.toSeconds() < 1 ? now : now.plus(left); // the moments between a pod's waits would otherwise leave a rest for ever
   }
 
   /** Returns how long the pod has waited so far. */
   public Duration spentBy(PodInfo pod, Instant now) {
-    Wait wait = byUid.get(pod.uid());
-    return wait == null ? Duration.ZERO : wait.spentBy(now);
+    return waitOf(pod).spentBy(now);
+  }
+
+  private Wait waitOf(PodInfo pod) {
+    return byUid.getOrDefault(pod.uid(), Wait.NONE);
   }
 
   /** Records that the pod waits until this time. That replaces a wait which is still running. */
-  public void waits(PodInfo pod, Instant now, Instant until) {
-    byUid.put(pod.uid(), new Wait(spentBy(pod, now), now, Collections.max(List.of(now, until))));
+  public void waits(PodInfo pod, Cause cause, Instant now, Instant until) {
+    byUid.put(pod.uid(), waitOf(pod).followedBy(cause, now, until));
     if (byUid.size() > 2 * sizeAfterSweep && !handle.planning().isInTrial()) {
       byUid.keySet().removeIf(uid -> handle.podWait(uid) == null);
       sizeAfterSweep = byUid.size();
@@ -79,6 +108,6 @@ public final class WaitAllowance {
 
   /** Ends the wait of a pod that has won room sooner than expected. The time in which its victims stop is no such wait. */
   void endsWait(PodInfo pod, Instant now) {
-    byUid.computeIfPresent(pod.uid(), (uid, wait) -> new Wait(wait.spentBy(now), now, now));
+    byUid.computeIfPresent(pod.uid(), (uid, wait) -> wait.followedBy(Cause.OTHER, now, now));
   }
 }

@@ -331,6 +331,7 @@ public final class NodeWaits {
   /** Must be called for each refusal that makes a job wait for nodes or for {@link CheaperVictims}. */
   public void charge(List<PodInfo> members, Refusal wait) {
     Instant now = handle.timers().now();
-    members.forEach(member -> allowance.waits(member, now, requireNonNull(wait.until())));
+    WaitAllowance.Cause cause = PreemptionRefusals.awaitsReturn(wait) ? WaitAllowance.Cause.OUTAGE : WaitAllowance.Cause.OTHER;
+    members.forEach(member -> allowance.waits(member, cause, now, requireNonNull(wait.until())));
   }
 }

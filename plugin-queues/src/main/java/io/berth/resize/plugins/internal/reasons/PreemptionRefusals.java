@@ -11,6 +11,7 @@ import java.util.List;
 public final class PreemptionRefusals {
   static final String DELAY = "preemptionDelay";
   private static final String LEAVING_NODES = "leavingNodes";
+  private static final String NODE_OUTAGE = "nodeOutage";
   private static final int NAMED_NODES = 3;
 
   public static final Refusal DEVICES_COMING_FREE = WaitMessage.DEVICES_COMING_FREE.refusal("claims")
@@ -63,13 +64,18 @@ public final class PreemptionRefusals {
 
   public static Refusal awayNodes(List<String> nodes, Instant until) {
     String named = Figures.nodes(nodes, NAMED_NODES);
-    return WaitMessage.AWAITS_RETURN.refusal(Obstacle.POLICY, named, Figures.time(until)).endingAt(until)
+    return WaitMessage.AWAITS_RETURN.refusal(NODE_OUTAGE, named, Figures.time(until)).endingAt(until)
         .withClause("it waits for " + named + " to return");
   }
 
   /** Returns whether this is the answer of a search that has found victims, and only waits for {@linkplain #cheaperVictims cheaper ones}. */
   public static boolean awaitsCheaperVictims(Refusal refusal) {
-    return refusal.kind() == RefusalKind.EVICTIONS_DELAYED && refusal.subject().equals(Obstacle.POLICY);
+    return refusal.kind() == RefusalKind.EVICTIONS_DELAYED && (refusal.subject().equals(Obstacle.POLICY) || awaitsReturn(refusal));
+  }
+
+  /** Returns whether this is a wait for {@link #awayNodes}. */
+  public static boolean awaitsReturn(Refusal refusal) {
+    return refusal.subject().equals(NODE_OUTAGE);
   }
 
   /**
