@@ -18,7 +18,7 @@ import java.util.Map;
  * request waits 30 s for that node. Had it waited for cheaper victims instead, the request would wait two minutes.
  */
 public final class WaitAllowance {
-  /** Covers the restart of a driver or kubelet. A job that waits so long still starts within the three minutes that its quota promises. */
+  /** Covers the restart of a driver or kubelet. A job that waits so long once still starts within its quota's three minutes. */
   public static final Duration IN_ALL = Duration.ofMinutes(2);
 
   private final Handle handle;
