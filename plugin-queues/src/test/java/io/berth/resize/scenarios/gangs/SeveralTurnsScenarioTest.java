@@ -156,10 +156,12 @@ class SeveralTurnsScenarioTest {
         return Status.SUCCESS;
       }
     };
-    pools(2).without("PrioritySort").using(counter).using(QueueCapacity.NAME, QueueCapacity.factory())
+    pools(3).with(node("spare").cpu("8").obj()).without("PrioritySort").using(counter).using(QueueCapacity.NAME, QueueCapacity.factory())
         .using(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
-        .arrives(largeIn(0, "a")).after(Duration.ofSeconds(30)).arrives(largeIn(1, "b")).after(Duration.ofSeconds(450))
-        .then(turnsOf("a", "b")).then(stage -> assertThat(calls.getAndSet(0)).isPositive())
+        .with(KaiQueue.of("team", "").withQuota("cpu", 0), KaiQueue.of("owners", "").withQuota("cpu", 2000))
+        .arrives(largeIn(0, "a").label("kai.scheduler/queue", "team"), largeIn(2, "owner").label("kai.scheduler/queue", "owners"))
+        .after(Duration.ofSeconds(30)).arrives(largeIn(1, "b").label("kai.scheduler/queue", "team")).after(Duration.ofSeconds(450))
+        .then(turnsOf("a", "b", "owner")).then(stage -> assertThat(calls.getAndSet(0)).isPositive())
         .after(Duration.ofSeconds(90)).then(stage -> assertThat(calls).hasValue(0)).run();
   }
 

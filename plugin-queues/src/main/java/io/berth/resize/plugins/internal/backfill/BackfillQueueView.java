@@ -361,7 +361,12 @@ public final class BackfillQueueView {
 
   /** Returns whether the first pod still waits for victims, and the job of the second would still borrow. */
   boolean mayReclaim(PodInfo owner, PodInfo borrower) {
-    return fairShare != null && fairShare.reclaimers.contains(owner) && fairShare.reclaimers.mayObjectTo(borrower);
+    return fairShare != null && fairShare.reclaimers.contains(owner) && mayBeReclaimed(borrower);
+  }
+
+  /** Returns whether the pod's job would borrow while a job of another queue waits for victims. That takes no search. */
+  boolean mayBeReclaimed(PodInfo borrower) {
+    return fairShare != null && fairShare.reclaimers.mayObjectTo(borrower);
   }
 
   /** Returns the queues that bound the pod, from its own up. */

@@ -497,9 +497,12 @@ public final class Turns implements HeldRoom.TurnGiver {
   /** Ends each turn, or has its room chosen anew. Returns the jobs of those that go on. */
   private Map<Turn, WaitingJob> renewAll() {
     Map<Turn, WaitingJob> holders = new LinkedHashMap<>();
-    boolean checksOwners = !turns.isEmpty() && queues.savesWork() && takeCheckOfOwners();
+    boolean checksOwners = false;
     for (Turn turn : turns) {
       WaitingJob job = turn.job();
+      if (!checksOwners && job != null && queues.savesWork() && queues.mayBeReclaimed(job.head())) {
+        checksOwners = takeCheckOfOwners();
+      }
       Turn.End end = job == null ? new Turn.End("it no longer waits for room") : turn.renew(job, checksOwners);
       if (end == null && holders.keySet().stream().anyMatch(turn::sharesRoomWith)) {
         List<Turn> earlier = List.copyOf(holders.keySet());
