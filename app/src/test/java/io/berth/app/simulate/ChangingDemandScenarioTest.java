@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a job that only waits changes for the turns and the order of others. No team but {@code owners} has a quota. */
+/** The effects of a waiting job on the turns and the order of others. No team but {@code owners} has a quota. */
 @ExtendWith(CheckedShortcuts.class)
 class ChangingDemandScenarioTest {
 
