@@ -179,6 +179,20 @@ final class GangCommandsTest {
   }
 
   @Test
+  void anExplanationDoesNotBlameTheNodesForMissingMembers() {
+    assertThat(simulate(node("n1", "a", 8) + gang(2, 3, false), GATES, "--explain", "deployment/train").findValue("gang").asString())
+        .isEqualTo("PodGroup default/g has 0 placed and 2 pending members; the gang is not complete");
+  }
+
+  @Test
+  void aSchedulerThatIsNotSimulatedIsNotSaidToLackQueues() {
+    Ran ran = Ran.withStdin("", "queues", "../examples/manifests/gpu-cluster");
+
+    assertThat(ran.out()).contains("asks for the scheduler \"berth\"", "see --scheduler-name");
+    assertThat(ran.out() + ran.err()).doesNotContain("set schedulerName");
+  }
+
+  @Test
   void aPodGroupIsExplainedByItsMembers() throws IOException {
     JsonNode job = withKai(node("n1", "a", 2) + gang(3, 3, false) + QUEUE, GATES, "--explain", "podgroup/g").at("/explanations/0/job");
     assertThat(job.get("gang").asString()).startsWith("PodGroup default/g has 0 placed and 3 pending members");

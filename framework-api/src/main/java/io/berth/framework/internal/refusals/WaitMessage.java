@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * The texts that explain a wait. Each has the fact with its figure, and then one action. Neither defines a term or repeats the other.
  *
- * <p>Users' tests match the phrases that {@code docs/reference/messages.md} lists, and no other words are promised. A promised phrase that
+ * <p>Users' tests may match the phrases that {@code docs/reference/messages.md} promises. A promised phrase that
  * does not help is a third part, which goes behind {@code Details:}.
  */
 public enum WaitMessage {

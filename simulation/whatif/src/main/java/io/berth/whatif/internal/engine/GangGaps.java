@@ -61,6 +61,8 @@ final class GangGaps {
     List<Manifest> owners = chain.map(bySubject::get).filter(Objects::nonNull).toList();
     String scheduler = requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
     Setup setup = setups.get(scheduler);
+    // Of the schedulers that are not simulated, only kube-scheduler is known to have no queues.
+    boolean lacksQueues = setup == null ? scheduler.equals(Profile.DEFAULT_SCHEDULER_NAME) : !setup.hasQueues;
     for (Manifest owner : owners) {
       checkOtherSystems(pod, owner);
       String topology = annotations(owner.object()).getOrDefault(CustomWorkloads.TOPOLOGY, "");
@@ -69,7 +71,7 @@ final class GangGaps {
         warn(owner, "Topology " + topology + " does not exist, so its pods may wait on a cluster",
             "create it, or correct the annotation " + AnnotationKeys.TOPOLOGY);
       }
-      if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && (setup == null || !setup.hasQueues)
+      if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && lacksQueues
           && !pod.getMetadata().getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)) {
         setups.entrySet().stream().filter(other -> other.getValue().hasQueues).map(Map.Entry::getKey).sorted().findFirst()
             .ifPresent(name -> warn(owner, "has a queue, but its pods ask for the scheduler " + scheduler + ", which has none",

@@ -140,7 +140,12 @@ public final class SimulatedGangs implements SimulationFeature {
   /** Returns the line for {@code --explain}, or nothing for a pod without a group. */
   Optional<String> describe(Pod pod) {
     return of(pod).map(group -> group.root() + " has " + group.placed().size() + " placed and "
-        + Plurals.count(group.pending().size(), "pending member") + fit(pod).map(SimulatedGangs::describe).orElse(""));
+        + Plurals.count(group.pending().size(), "pending member")
+        + (isIncomplete(group) ? "; the gang is not complete" : fit(pod).map(SimulatedGangs::describe).orElse("")));
+  }
+
+  private static boolean isIncomplete(PodGroupState group) {
+    return !group.hasMinimum() && group.missingCore().isEmpty();
   }
 
   private static String describe(PodGroupFit fit) {
