@@ -185,6 +185,29 @@ final class GangCommandsTest {
   }
 
   @Test
+  void anExplanationDoesNotBlameTheNodesForAnIncompleteSubgroup() {
+    String groups = """
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: CompositePodGroup, metadata: {name: top},
+         spec: {schedulingPolicy: {gang: {minGroupCount: 1}}}}
+        ---
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: whole},
+         spec: {parentCompositePodGroupName: top, schedulingPolicy: {gang: {minCount: 1}}}}
+        ---
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: short},
+         spec: {parentCompositePodGroupName: top, schedulingPolicy: {gang: {minCount: 2}}}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: runs}, spec: {schedulingGroup: {podGroupName: whole}, containers: [{name: c, image: i}]}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: waits}, spec: {schedulingGroup: {podGroupName: short}, containers: [{name: c, image: i}]}}
+        """;
+
+    JsonNode report = simulate(node("n1", "a", 8) + groups, GATES, "--explain", "runs", "--explain", "waits");
+
+    assertThat(report.get("explanations").findValuesAsString("gang")).hasSize(2)
+        .allSatisfy(line -> assertThat(line).endsWith("1 placed and 1 pending member; the gang is not complete"));
+  }
+
+  @Test
   void aSchedulerThatIsNotSimulatedIsNotSaidToLackQueues() {
     Ran ran = Ran.withStdin("", "queues", "../examples/manifests/gpu-cluster");
 

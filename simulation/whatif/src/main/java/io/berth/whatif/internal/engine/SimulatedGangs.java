@@ -141,11 +141,13 @@ public final class SimulatedGangs implements SimulationFeature {
   Optional<String> describe(Pod pod) {
     return of(pod).map(group -> group.root() + " has " + group.placed().size() + " placed and "
         + Plurals.count(group.pending().size(), "pending member")
-        + (isIncomplete(group) ? "; the gang is not complete" : fit(pod).map(SimulatedGangs::describe).orElse("")));
+        + (lacksMembers(group, pod) ? "; the gang is not complete" : fit(pod).map(SimulatedGangs::describe).orElse("")));
   }
 
-  private static boolean isIncomplete(PodGroupState group) {
-    return !group.hasMinimum() && group.missingCore().isEmpty();
+  /** Returns whether the pod waits for members that do not exist. For a pod that is placed, any pending member counts. */
+  private boolean lacksMembers(PodGroupState group, Pod pod) {
+    List<PodInfo> itself = group.pending().stream().filter(member -> member.uid().equals(pod.getMetadata().getUid())).toList();
+    return (itself.isEmpty() ? group.pending() : itself).stream().anyMatch(member -> missingQuorum(member).isPresent());
   }
 
   private static String describe(PodGroupFit fit) {
