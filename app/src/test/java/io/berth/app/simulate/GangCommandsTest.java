@@ -180,7 +180,7 @@ final class GangCommandsTest {
 
   @Test
   void anExplanationDoesNotBlameTheNodesForMissingMembers() {
-    assertThat(simulate(node("n1", "a", 8) + gang(2, 3, false), GATES, "--explain", "deployment/train").findValue("gang").asString())
+    assertThat(gangLine(node("n1", "a", 8) + gang(2, 3, false), "deployment/train"))
         .isEqualTo("PodGroup default/g has 0 placed and 2 pending members; the gang is not complete");
   }
 
@@ -199,12 +199,30 @@ final class GangCommandsTest {
         {apiVersion: v1, kind: Pod, metadata: {name: runs}, spec: {schedulingGroup: {podGroupName: whole}, containers: [{name: c, image: i}]}}
         ---
         {apiVersion: v1, kind: Pod, metadata: {name: waits}, spec: {schedulingGroup: {podGroupName: short}, containers: [{name: c, image: i}]}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: large},
+         spec: {schedulingGroup: {podGroupName: whole}, containers: [{name: c, image: i, resources: {requests: {cpu: 100}}}]}}
+        """;
+    String input = node("n1", "a", 8) + groups;
+
+    assertThat(gangLine(input, "waits")).endsWith("1 placed and 2 pending members; the gang is not complete");
+    assertThat(gangLine(input, "large")).endsWith("the gang is not complete");
+  }
+
+  @Test
+  void anExplanationTellsOfMissingMembersIfNoneIsPending() {
+    String gang = """
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: g}, spec: {schedulingPolicy: {gang: {minCount: 2}}}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: runs},
+         spec: {nodeName: n1, schedulingGroup: {podGroupName: g}, containers: [{name: c, image: i}]}}
         """;
 
-    JsonNode report = simulate(node("n1", "a", 8) + groups, GATES, "--explain", "runs", "--explain", "waits");
+    assertThat(gangLine(node("n1", "a", 8) + gang, "runs")).endsWith("1 placed and 0 pending members; the gang is not complete");
+  }
 
-    assertThat(report.get("explanations").findValuesAsString("gang")).hasSize(2)
-        .allSatisfy(line -> assertThat(line).endsWith("1 placed and 1 pending member; the gang is not complete"));
+  private static String gangLine(String input, String explained) {
+    return simulate(input, GATES, "--explain", explained).findValue("gang").asString();
   }
 
   @Test

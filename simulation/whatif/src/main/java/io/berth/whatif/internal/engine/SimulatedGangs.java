@@ -141,13 +141,14 @@ public final class SimulatedGangs implements SimulationFeature {
   Optional<String> describe(Pod pod) {
     return of(pod).map(group -> group.root() + " has " + group.placed().size() + " placed and "
         + Plurals.count(group.pending().size(), "pending member")
-        + (lacksMembers(group, pod) ? "; the gang is not complete" : fit(pod).map(SimulatedGangs::describe).orElse("")));
+        + (lacksMembers(group) ? "; the gang is not complete" : fit(pod).map(SimulatedGangs::describe).orElse("")));
   }
 
-  /** Returns whether the pod waits for members that do not exist. For a pod that is placed, any pending member counts. */
-  private boolean lacksMembers(PodGroupState group, Pod pod) {
-    List<PodInfo> itself = group.pending().stream().filter(member -> member.uid().equals(pod.getMetadata().getUid())).toList();
-    return (itself.isEmpty() ? group.pending() : itself).stream().anyMatch(member -> missingQuorum(member).isPresent());
+  /** Returns whether too few pods exist for the gang, or for a subgroup with a pending member. */
+  private boolean lacksMembers(PodGroupState group) {
+    return group.pending().isEmpty()
+        ? !group.hasMinimum()
+        : group.pending().stream().anyMatch(member -> missingQuorum(member).isPresent());
   }
 
   private static String describe(PodGroupFit fit) {
