@@ -230,7 +230,8 @@ final class GangCommandsTest {
     Ran ran = Ran.withStdin("", "queues", "../examples/manifests/gpu-cluster");
 
     assertThat(ran.out()).contains("asks for the scheduler \"berth\"", "see --scheduler-name");
-    assertThat(ran.out() + ran.err()).doesNotContain("set schedulerName");
+    assertThat(ran.err()).contains("the scheduler berth, which is not simulated; give that scheduler's file with --config")
+        .doesNotContain("which has none");
   }
 
   @Test

@@ -26,7 +26,7 @@ public final class WaitAllowance {
   private int sizeAfterSweep;
   private Duration forOneNode = Duration.ofMinutes(1);
 
-  /** What a pod waits for: a node that is away, or anything else. */
+  /** The reason for a wait: a node that is away, or anything else. */
   public enum Cause { OUTAGE, OTHER }
 
   /** A pod's latest wait, and the sums of those before it. */

@@ -61,8 +61,6 @@ final class GangGaps {
     List<Manifest> owners = chain.map(bySubject::get).filter(Objects::nonNull).toList();
     String scheduler = requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
     Setup setup = setups.get(scheduler);
-    // Of the schedulers that are not simulated, only kube-scheduler is known to have no queues.
-    boolean lacksQueues = setup == null ? scheduler.equals(Profile.DEFAULT_SCHEDULER_NAME) : !setup.hasQueues;
     for (Manifest owner : owners) {
       checkOtherSystems(pod, owner);
       String topology = annotations(owner.object()).getOrDefault(CustomWorkloads.TOPOLOGY, "");
@@ -71,15 +69,25 @@ final class GangGaps {
         warn(owner, "Topology " + topology + " does not exist, so its pods may wait on a cluster",
             "create it, or correct the annotation " + AnnotationKeys.TOPOLOGY);
       }
-      if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && lacksQueues
+      if (label(owner, JobRules.DEFAULT_QUEUE_LABEL) != null && (setup == null || !setup.hasQueues)
           && !pod.getMetadata().getLabels().containsKey(JobRules.DEFAULT_QUEUE_LABEL)) {
         setups.entrySet().stream().filter(other -> other.getValue().hasQueues).map(Map.Entry::getKey).sorted().findFirst()
-            .ifPresent(name -> warn(owner, "has a queue, but its pods ask for the scheduler " + scheduler + ", which has none",
-                "set schedulerName to " + name + " in its templates, as an operator such as KubeRay does itself"));
+            .ifPresent(name -> warnOfUnusedQueue(owner, scheduler, name));
       }
     }
     if (setup != null) {
       checkGang(pod, owners, setup);
+    }
+  }
+
+  /** Of the schedulers that are not simulated, only kube-scheduler is known to have no queues. */
+  private void warnOfUnusedQueue(Manifest owner, String scheduler, String withQueues) {
+    String fact = "has a queue, but its pods ask for the scheduler " + scheduler;
+    String rename = "set schedulerName to " + withQueues + " in its templates";
+    if (setups.containsKey(scheduler) || scheduler.equals(Profile.DEFAULT_SCHEDULER_NAME)) {
+      warn(owner, fact + ", which has none", rename + ", as an operator such as KubeRay does itself");
+    } else {
+      warn(owner, fact + ", which is not simulated", "give that scheduler's file with --config; if the name is wrong, " + rename);
     }
   }
 
