@@ -4,12 +4,14 @@ import io.berth.framework.PodWait;
 import io.berth.framework.PodWait.Stage;
 import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.scheduler.internal.cycle.BindingCycles;
 import io.berth.scheduler.internal.queue.QueueContents;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -55,8 +57,15 @@ final class PodWaits {
   Optional<WaitReason> reasonOf(String key) {
     return Optional.ofNullable(parts.pods().get(key)).filter(parts.refusals()::isEnabledFor).map(pod -> {
       PodWait hold = parts.holds().find(pod.uid());
-      return hold == null ? parts.refusals().reasonOf(pod) : parts.refusals().reasonOf(hold);
+      return hold == null ? parts.refusals().reasonOf(pod) : parts.refusals().reasonOf(withPresentReason(hold));
     });
+  }
+
+  /** The holds of a gang's members are renewed only a second after the gang has changed. */
+  private PodWait withPresentReason(PodWait hold) {
+    boolean isOfGang = hold.stage() == Stage.PRE_ENQUEUE && hold.isHeldBy(PodGroupSource.GANG_SCHEDULING);
+    String reason = isOfGang ? parts.podGroups().whyHeld(hold.pod()) : null;
+    return reason == null ? hold : PodWait.held(hold.pod(), hold.stage(), hold.since(), Map.of(PodGroupSource.GANG_SCHEDULING, reason));
   }
 
   Optional<String> latestMessageOf(String key) {

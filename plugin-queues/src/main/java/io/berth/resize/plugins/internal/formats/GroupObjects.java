@@ -161,7 +161,7 @@ public final class GroupObjects<T extends HasMetadata> {
   public static int number(Map<?, ?> fields, String name, int absent) {
     String text = text(fields, name);
     if (!text.matches("\\d{0,9}")) {
-      throw new IllegalArgumentException(name + " is \"" + text + "\"; use a whole number that is not negative");
+      throw new IllegalArgumentException(name + " is \"" + text + "\"; use a whole number from 0 to 999999999");
     }
     return text.isEmpty() ? absent : Integer.parseInt(text);
   }
