@@ -72,6 +72,7 @@ class GangCasesTest {
     "jobset-needs-one-job, berth, train-, 4",
     "leader-ready-under-volcano, volcano, serve, 0",
     "ray-without-minimum, kai, tune, 0",
+    "saved-job-of-jobset-succeeded, fair-share, train-1, 1",
     "saved-pods-succeeded, fair-share, train-4, 1",
     "spark-under-volcano, volcano, etl, 3",
     "kai-topology-alias, kai, fit, 2",

@@ -221,6 +221,50 @@ final class GangCommandsTest {
     assertThat(gangLine(node("n1", "a", 8) + gang, "runs")).endsWith("1 placed and 0 pending members; the gang is not complete");
   }
 
+  @Test
+  void theRefusalsOfEachMemberCountAllMembers() {
+    JsonNode report = simulate(kaiGangOfTwo(3), "--config", GANGS, "--explain", "a");
+
+    assertThat(report.toString()).contains("2 of 3 members exist").doesNotContain("1 of 3");
+  }
+
+  @Test
+  void aMinimumThatIsTooLargeIsToldTheRange() {
+    assertThat(simulate(kaiGangOfTwo(2_000_000_000), "--config", GANGS).get("pending").toString()).contains("from 0 to 999999999");
+  }
+
+  @Test
+  void aChildGroupThatHasSucceededBeforeTheDumpCounts() {
+    String groups = """
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: CompositePodGroup, metadata: {name: top},
+         spec: {schedulingPolicy: {gang: {minGroupCount: 2}}}}
+        ---
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: first},
+         spec: {parentCompositePodGroupName: top, schedulingPolicy: {gang: {minCount: 1}}}}
+        ---
+        {apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: second},
+         spec: {parentCompositePodGroupName: top, schedulingPolicy: {gang: {minCount: 1}}}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: done}, status: {phase: Succeeded},
+         spec: {nodeName: n1, restartPolicy: Never, schedulingGroup: {podGroupName: first}, containers: [{name: c, image: i}]}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: new},
+         spec: {restartPolicy: Never, schedulingGroup: {podGroupName: second}, containers: [{name: c, image: i}]}}
+        """;
+
+    assertThat(placed(simulate(node("n1", "a", 8) + groups, GATES))).isOne();
+  }
+
+  private static String kaiGangOfTwo(int minimum) {
+    String pod = """
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: %s, annotations: {pod-group-name: g}},
+         spec: {schedulerName: kai-scheduler, containers: [{name: c, image: i}]}}
+        """;
+    String group = "{apiVersion: scheduling.run.ai/v2alpha2, kind: PodGroup, metadata: {name: g}, spec: {queue: q, minMember: %d}}\n";
+    return node("n1", "a", 8) + QUEUE + "\n---\n" + group.formatted(minimum) + pod.formatted("a") + pod.formatted("b");
+  }
+
   private static String gangLine(String input, String explained) {
     return simulate(input, GATES, "--explain", explained).findValue("gang").asString();
   }

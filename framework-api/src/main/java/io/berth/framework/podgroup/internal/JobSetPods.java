@@ -14,11 +14,14 @@ public final class JobSetPods {
 
   private static final String PREFIX = "jobset.sigs.k8s.io/";
 
+  /** The label that names a pod's JobSet. */
+  public static final String NAME_LABEL = PREFIX + "jobset-name";
+
   private JobSetPods() {}
 
   /** Returns whether the pod belongs to a JobSet. */
   public static boolean isMember(PodInfo pod) {
-    return pod.labels().containsKey(PREFIX + "jobset-name");
+    return pod.labels().containsKey(NAME_LABEL);
   }
 
   /** Returns whether JobSet's webhook refuses the other pods of this pod's Job until the first has a node. */

@@ -6,6 +6,7 @@ import io.berth.app.timeline.internal.Changes;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.OwnerReferences;
+import io.berth.framework.podgroup.internal.JobSetPods;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -31,7 +32,6 @@ final class OperatorReactions {
   /** The annotation of a JobSet whose restarts after a disruption do not count. */
   private static final String FREE_DISRUPTIONS = "berth.io/free-disruptions";
 
-  private static final String JOB_SET = "jobset.sigs.k8s.io/jobset-name";
   private static final String ATTEMPT = "jobset.sigs.k8s.io/restart-attempt";
 
   private final InMemoryCluster cluster;
@@ -133,7 +133,7 @@ final class OperatorReactions {
   }
 
   private static String jobSetOf(Pod pod) {
-    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getLabels().get(JOB_SET);
+    return pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getLabels().get(JobSetPods.NAME_LABEL);
   }
 
   private static String attemptOf(Pod pod) {

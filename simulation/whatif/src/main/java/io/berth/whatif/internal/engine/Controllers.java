@@ -12,7 +12,6 @@ import io.berth.simulator.Controller;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +83,7 @@ final class Controllers implements SimulationFeature {
     plane.load(input.toStore(), input.omitted());
     input.leftOut().forEach(plane::leaveOut);
     if (watched.stream().anyMatch(kind -> kind.kind().equals("PodGroup")) && !problems.hasErrors()) {
-      storeSucceededMembers(plane);
+      storeSucceededMembers(plane, input);
     }
     if (watched.contains(KaiQueue.KIND)) {
       storeCustomOwners(input, watched);
@@ -93,16 +91,14 @@ final class Controllers implements SimulationFeature {
     return plane;
   }
 
-  /** Shows the scheduler the succeeded pods that may count for a gang: those with the group or the owner of a pod that has not ended. */
-  private void storeSucceededMembers(ControlPlane loaded) {
-    Function<Pod, Object> gang = pod -> List.of(pod.getMetadata().getNamespace(), SimulatedGangs.groupNamedBy(pod)
-        .orElse(
-            pod.getMetadata().getOwnerReferences().stream().map(OwnerReference::getUid).findFirst().orElse(pod.getMetadata().getUid())));
+  /** Shows the scheduler the succeeded pods that may be in one gang with a pod that has not ended. */
+  private void storeSucceededMembers(ControlPlane loaded, SimulationInput input) {
     List<Pod> succeeded = loaded.omittedPods().stream().filter(pod -> "Succeeded".equals(pod.getStatus().getPhase())).toList();
     if (!succeeded.isEmpty()) {
-      Set<Object> living = assembly.cluster().list(ResourceKind.PODS).stream().map(gang).collect(Collectors.toSet());
+      var gangs = new PossibleGangs(input.manifests());
+      Set<String> living = assembly.cluster().list(ResourceKind.PODS).stream().map(gangs::keyOf).collect(Collectors.toSet());
       assembly.cluster()
-          .createAll(succeeded.stream().filter(pod -> living.contains(gang.apply(pod)) && assembly.cluster().get(pod) == null).toList());
+          .createAll(succeeded.stream().filter(pod -> living.contains(gangs.keyOf(pod)) && assembly.cluster().get(pod) == null).toList());
     }
   }
 
