@@ -1,4 +1,4 @@
-# One Job of a JobSet has succeeded. The other has lost a pod, whose replacement must start.
+# Two Jobs of a JobSet ran side by side, and one has succeeded. The other has lost a pod, whose replacement must start.
 {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: team},
  spec: {resources: {cpu: {quota: -1, limit: -1}, memory: {quota: -1, limit: -1}}}}
 ---
@@ -33,13 +33,14 @@ spec:
    labels: {jobset.sigs.k8s.io/jobset-name: run, jobset.sigs.k8s.io/replicatedjob-name: fetch},
    ownerReferences: [{apiVersion: batch/v1, kind: Job, name: fetch, uid: fetch, controller: true}]},
  spec: {nodeName: n1, schedulerName: kai-scheduler, restartPolicy: Never, containers: [{name: c, image: i}]},
- status: {phase: Succeeded, startTime: '2026-01-01T10:00:00Z'}}
+ status: {phase: Succeeded, startTime: '2026-01-01T10:00:00Z',
+   containerStatuses: [{name: c, state: {terminated: {exitCode: 0, reason: Completed, finishedAt: '2026-01-01T10:30:00Z'}}}]}}
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: train-0,
    labels: {jobset.sigs.k8s.io/jobset-name: run, jobset.sigs.k8s.io/replicatedjob-name: train},
    ownerReferences: [{apiVersion: batch/v1, kind: Job, name: train, uid: train, controller: true}]},
  spec: {nodeName: n1, schedulerName: kai-scheduler, restartPolicy: Never, containers: [{name: c, image: i}]},
- status: {phase: Running, startTime: '2026-01-01T10:00:00Z'}}
+ status: {phase: Running, startTime: '2026-01-01T10:00:05Z'}}
 ---
 {apiVersion: v1, kind: Pod, metadata: {name: train-1,
    labels: {jobset.sigs.k8s.io/jobset-name: run, jobset.sigs.k8s.io/replicatedjob-name: train},

@@ -27,7 +27,8 @@ final class Schema {
           "ObjectMeta", Set.of("managedFields", "selfLink"),
           "ContainerStatus",
               Set.of("allocatedResourcesStatus", "containerID", "image", "imageID", "lastState", "user", "volumeMounts"),
-          "ContainerState", Set.of("running", "terminated"),
+          "ContainerState", Set.of("running"),
+          "ContainerStateTerminated", Set.of("containerID", "message", "reason", "signal", "startedAt"),
           "ContainerStateWaiting", Set.of("message"),
           "NodeStatus", Set.of("addresses", "config", "daemonEndpoints", "volumesAttached", "volumesInUse"));
 
@@ -45,6 +46,7 @@ final class Schema {
           "completionTime",
           "creationTimestamp",
           "deletionTimestamp",
+          "finishedAt",
           "lastHeartbeatTime",
           "lastProbeTime",
           "lastScheduleTime",
@@ -77,8 +79,8 @@ final class Schema {
     }
 
     void set(Object bean, @Nullable Object value) {
-      if (value instanceof ContainerState state && state.getWaiting() == null) {
-        return; // only the reason for a wait is read, and an empty state would not count as unknown
+      if (value instanceof ContainerState state && state.getWaiting() == null && state.getTerminated() == null) {
+        return; // a running container's state is not read, and an empty state would not count as unknown
       }
       try {
         if (setter != null) {

@@ -19,8 +19,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The controllers of a simulation's workloads and devices, and the ending of deleted pods. */
@@ -91,14 +89,12 @@ final class Controllers implements SimulationFeature {
     return plane;
   }
 
-  /** Shows the scheduler the succeeded pods that may be in one gang with a pod that has not ended. */
+  /** Shows the scheduler the succeeded pods that may count for a gang. */
   private void storeSucceededMembers(ControlPlane loaded, SimulationInput input) {
     List<Pod> succeeded = loaded.omittedPods().stream().filter(pod -> "Succeeded".equals(pod.getStatus().getPhase())).toList();
     if (!succeeded.isEmpty()) {
-      var gangs = new PossibleGangs(input.manifests());
-      Set<String> living = assembly.cluster().list(ResourceKind.PODS).stream().map(gangs::keyOf).collect(Collectors.toSet());
-      assembly.cluster()
-          .createAll(succeeded.stream().filter(pod -> living.contains(gangs.keyOf(pod)) && assembly.cluster().get(pod) == null).toList());
+      var gangs = new PossibleGangs(input.manifests(), assembly.cluster().list(ResourceKind.PODS));
+      assembly.cluster().createAll(succeeded.stream().filter(pod -> gangs.mayCount(pod) && assembly.cluster().get(pod) == null).toList());
     }
   }
 

@@ -11,25 +11,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Tells which pods may be in one gang, before a scheduler has read their groups. */
+/** Tells which succeeded pods of a dump may count for a gang, before a scheduler has read their groups. */
 final class PossibleGangs {
-  /** The PodGroups that are in a CompositePodGroup, as {@code namespace/name}. */
-  private final Set<String> children = new HashSet<>();
+  /** The keys of the living pods, and of the PodGroups that are in a CompositePodGroup. */
+  private final Set<String> keys = new HashSet<>();
 
-  PossibleGangs(List<Manifest> input) {
+  PossibleGangs(List<Manifest> input, List<Pod> living) {
+    living.forEach(pod -> keys.add(keyOf(pod)));
     for (Manifest manifest : input) {
       if (manifest.object() instanceof PodGroup group && group.getSpec() != null
           && group.getSpec().getParentCompositePodGroupName() != null) {
-        children.add(group.getMetadata().getNamespace() + "/" + group.getMetadata().getName());
+        keys.add(group.getMetadata().getNamespace() + "/" + group.getMetadata().getName());
       }
     }
   }
 
-  /** Returns a key that all members of a gang share. Other pods may have it too: all CompositePodGroups of a namespace have one key. */
-  String keyOf(Pod pod) {
+  /** Returns whether the pod is in a CompositePodGroup, or shares its PodGroup, JobSet or owner with a living pod. */
+  boolean mayCount(Pod succeeded) {
+    return keys.contains(keyOf(succeeded));
+  }
+
+  private static String keyOf(Pod pod) {
     ObjectMeta meta = pod.getMetadata();
-    String namespace = meta.getNamespace() + "/";
-    return namespace + SimulatedGangs.groupNamedBy(pod).map(group -> children.contains(namespace + group) ? "" : group)
+    return meta.getNamespace() + "/" + SimulatedGangs.groupNamedBy(pod)
         .or(() -> Optional.ofNullable(meta.getLabels().get(JobSetPods.NAME_LABEL)))
         .or(() -> meta.getOwnerReferences().stream().map(OwnerReference::getUid).findFirst())
         .orElse(meta.getUid());

@@ -126,8 +126,11 @@ public final class UnderWay {
             .noneMatch(UnderWay::hasFailed);
   }
 
+  /** The kubelet reports an init container that has succeeded as ready. */
   private static boolean hasFailed(ContainerStatus container) {
-    return Objects.requireNonNullElse(container.getRestartCount(), 0) > 0 || PodRules.waitsAfterError(container);
+    boolean hasEnded = container.getState() != null && container.getState().getTerminated() != null;
+    return Objects.requireNonNullElse(container.getRestartCount(), 0) > 0 || PodRules.waitsAfterError(container)
+        || (hasEnded && !Boolean.TRUE.equals(container.getReady()));
   }
 
   /** An operator that names its pods replaces one only when it is gone. A simulation does so if the pod was evicted, or by a rule. */
