@@ -255,6 +255,25 @@ final class GangCommandsTest {
     assertThat(placed(simulate(node("n1", "a", 8) + groups, GATES))).isOne();
   }
 
+  @Test
+  void aRunThatEndedJustBeforeTheDumpDoesNotCountForTheNext() throws IOException {
+    String monday = """
+        {apiVersion: v1, kind: Pod, metadata: {name: monday, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: m, uid: m, controller: true}]},
+         spec: {nodeName: n1, restartPolicy: Never, schedulingGroup: {podGroupName: g}, containers: [{name: c, image: i}]},
+         status: {phase: Succeeded, startTime: '2026-01-01T09:00:00Z',
+          containerStatuses: [{name: c, state: {terminated: {exitCode: 0, finishedAt: '2026-01-01T10:00:00Z'}}}]}}
+        ---
+        {apiVersion: v1, kind: Pod, metadata: {name: waits}, spec: {schedulingGroup: {podGroupName: g}, schedulingGates: [{name: later}],
+         containers: [{name: c, image: i}]}}
+        """;
+    Path script = Files.writeString(folder.resolve("script.yaml"), "[{at: 20s, drain: n1}]");
+
+    Ran ran = Ran.withStdin(node("n1", "a", 3) + node("n2", "a", 1) + gang(2, 2, false) + monday,
+        "simulate", "-", GATES, "--script", script.toString(), "--until", "5m");
+
+    assertThat(ran.out()).contains("needs 2 pods, but only 1 fits");
+  }
+
   private static String kaiGangOfTwo(int minimum) {
     String pod = """
         ---

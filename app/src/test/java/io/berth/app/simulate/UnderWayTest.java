@@ -326,20 +326,6 @@ class UnderWayTest {
     assertThat(cluster.simulate("--drain=n1").out()).startsWith(drainable + " of 1");
   }
 
-  @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
-      Running | initContainerStatuses | true  | 0 | 1
-      Pending | initContainerStatuses | false | 1 | 0
-      Running | containerStatuses     | false | 1 | 0
-      """)
-  void aBudgetDoesNotCountOnAYoungPodThatHasJustCrashed(String phase, String list, boolean ready, int exitCode, int drainable) {
-    cluster.workload("ReplicaSet", "web", "replicas: 2", 1, "").owned("ReplicaSet", "web-0", 1, "n1").budget("web", "minAvailable: 1");
-    pod("ReplicaSet", "web-1", 1, "n2", YOUNG, "phase: " + phase + ", conditions: [{type: Ready, status: 'False'}], "
-        + list + ": [{name: c, ready: " + ready + ", restartCount: 0, state: {terminated: {exitCode: " + exitCode + "}}}]");
-
-    assertThat(cluster.simulate("--drain=n1").out()).startsWith(drainable + " of 1");
-  }
-
   @Tag("slow")
   @Test
   void everyFormOfAReportSaysWhatItCountsOn(@TempDir Path folder) throws IOException {

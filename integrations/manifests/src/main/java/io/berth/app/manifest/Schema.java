@@ -1,7 +1,9 @@
 package io.berth.app.manifest;
 
 import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.KubernetesResource;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.Counter;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClassSpec;
 import java.lang.reflect.Constructor;
@@ -11,6 +13,7 @@ import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,7 @@ final class Schema {
           "ContainerStatus",
               Set.of("allocatedResourcesStatus", "containerID", "image", "imageID", "lastState", "user", "volumeMounts"),
           "ContainerState", Set.of("running"),
-          "ContainerStateTerminated", Set.of("containerID", "message", "reason", "signal", "startedAt"),
+          "ContainerStateTerminated", Set.of("containerID", "exitCode", "message", "reason", "signal", "startedAt"),
           "ContainerStateWaiting", Set.of("message"),
           "NodeStatus", Set.of("addresses", "config", "daemonEndpoints", "volumesAttached", "volumesInUse"));
 
@@ -79,8 +82,8 @@ final class Schema {
     }
 
     void set(Object bean, @Nullable Object value) {
-      if (value instanceof ContainerState state && state.getWaiting() == null && state.getTerminated() == null) {
-        return; // a running container's state is not read, and an empty state would not count as unknown
+      if (value instanceof PodStatus status) {
+        dropUnreadStates(status);
       }
       try {
         if (setter != null) {
@@ -88,6 +91,22 @@ final class Schema {
         }
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException(setter + " refuses " + value, e);
+      }
+    }
+  }
+
+  /** Keeps the reason for a wait, and the end of a succeeded pod's containers. An empty state would not count as unknown. */
+  private static void dropUnreadStates(PodStatus status) {
+    dropUnreadStates(status.getInitContainerStatuses(), false);
+    dropUnreadStates(status.getEphemeralContainerStatuses(), false);
+    dropUnreadStates(status.getContainerStatuses(), "Succeeded".equals(status.getPhase()));
+  }
+
+  private static void dropUnreadStates(List<ContainerStatus> containers, boolean keepsEnds) {
+    for (ContainerStatus container : containers) {
+      ContainerState state = container.getState();
+      if (state != null && state.getWaiting() == null && !(keepsEnds && state.getTerminated() != null)) {
+        container.setState(null);
       }
     }
   }

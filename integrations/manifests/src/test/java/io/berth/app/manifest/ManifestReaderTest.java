@@ -129,21 +129,18 @@ class ManifestReaderTest {
   }
 
   @Test
-  void readsWhenAndHowAContainerEnded() {
-    var reading = Reading.of("""
-        {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: ended}, {name: lost}, {name: runs}]},
+  void keepsTheEndsOfContainersOnlyInASucceededPod() {
+    String pod = """
+        {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: ended}, {name: lost}]},
          status: {containerStatuses: [
-           {name: ended, state: {terminated: {exitCode: 42, reason: Error, finishedAt: '2026-01-01T10:30:00Z'}}},
-           {name: lost, state: {terminated: {exitCode: 137, reason: ContainerStatusUnknown, startedAt: null, finishedAt: null}}},
-           {name: runs, state: {running: {startedAt: '2026-01-01T10:00:00Z'}}}]}}
-        """);
+           {name: ended, state: {terminated: {exitCode: 0, reason: Completed, finishedAt: '2026-01-01T10:30:00Z'}}},
+           {name: lost, state: {terminated: {exitCode: 0, startedAt: null, finishedAt: null}}}], phase: %s}}
+        """;
 
-    assertThat(reading.warnings()).isEmpty();
-    var statuses = reading.only(Pod.class).getStatus().getContainerStatuses();
-    assertThat(statuses.get(0).getState().getTerminated().getExitCode()).isEqualTo(42);
-    assertThat(statuses.get(0).getState().getTerminated().getFinishedAt()).isEqualTo("2026-01-01T10:30:00Z");
-    assertThat(statuses.get(1).getState().getTerminated().getFinishedAt()).isNull();
-    assertThat(statuses.get(2).getState()).isNull();
+    assertThat(Reading.of(pod.formatted("Succeeded")).only(Pod.class).getStatus().getContainerStatuses())
+        .extracting(container -> container.getState().getTerminated().getFinishedAt()).containsExactly("2026-01-01T10:30:00Z", null);
+    assertThat(Reading.of(pod.formatted("Running")).only(Pod.class).getStatus().getContainerStatuses())
+        .hasSize(2).allMatch(container -> container.getState() == null);
   }
 
   @Test

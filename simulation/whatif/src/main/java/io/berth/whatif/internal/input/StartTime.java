@@ -3,6 +3,7 @@ package io.berth.whatif.internal.input;
 import io.berth.app.manifest.Manifest;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.simulator.VirtualTime;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -22,7 +23,7 @@ public final class StartTime {
   private StartTime() {}
 
   /**
-   * Returns a second after the last creation, start, failure or deletion of a pod, or heartbeat or taint of a node; at least
+   * Returns a second after the last creation, start, end or deletion of a pod, or heartbeat or taint of a node; at least
    * {@link #EARLIEST}.
    */
   public static Instant of(List<Manifest> input) {
@@ -47,11 +48,18 @@ public final class StartTime {
       if ("Failed".equals(pod.getStatus().getPhase())) {
         pod.getStatus().getConditions().forEach(condition -> add(condition.getLastTransitionTime()));
       }
+      pod.getStatus().getContainerStatuses().forEach(this::addEnd);
     } else if (object instanceof Node node && node.getStatus() != null) {
       node.getStatus().getConditions().forEach(condition -> add(condition.getLastHeartbeatTime()));
       if (node.getSpec() != null) {
         node.getSpec().getTaints().forEach(taint -> add(taint.getTimeAdded()));
       }
+    }
+  }
+
+  private void addEnd(ContainerStatus container) {
+    if (container.getState() != null && container.getState().getTerminated() != null) {
+      add(container.getState().getTerminated().getFinishedAt());
     }
   }
 

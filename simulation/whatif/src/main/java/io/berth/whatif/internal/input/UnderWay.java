@@ -126,11 +126,8 @@ public final class UnderWay {
             .noneMatch(UnderWay::hasFailed);
   }
 
-  /** The kubelet reports an init container that has succeeded as ready. */
   private static boolean hasFailed(ContainerStatus container) {
-    boolean hasEnded = container.getState() != null && container.getState().getTerminated() != null;
-    return Objects.requireNonNullElse(container.getRestartCount(), 0) > 0 || PodRules.waitsAfterError(container)
-        || (hasEnded && !Boolean.TRUE.equals(container.getReady()));
+    return Objects.requireNonNullElse(container.getRestartCount(), 0) > 0 || PodRules.waitsAfterError(container);
   }
 
   /** An operator that names its pods replaces one only when it is gone. A simulation does so if the pod was evicted, or by a rule. */
