@@ -95,18 +95,15 @@ final class Schema {
     }
   }
 
-  /** Keeps the reason for a wait, and the end of a succeeded pod's containers. An empty state would not count as unknown. */
+  /** Keeps the reason for a wait, and the end of a finished pod's containers. An empty state would not count as unknown. */
   private static void dropUnreadStates(PodStatus status) {
-    dropUnreadStates(status.getInitContainerStatuses(), false);
-    dropUnreadStates(status.getEphemeralContainerStatuses(), false);
-    dropUnreadStates(status.getContainerStatuses(), "Succeeded".equals(status.getPhase()));
-  }
-
-  private static void dropUnreadStates(List<ContainerStatus> containers, boolean keepsEnds) {
-    for (ContainerStatus container : containers) {
-      ContainerState state = container.getState();
-      if (state != null && state.getWaiting() == null && !(keepsEnds && state.getTerminated() != null)) {
-        container.setState(null);
+    boolean isFinished = "Succeeded".equals(status.getPhase()) || "Failed".equals(status.getPhase());
+    for (var containers : List.of(status.getInitContainerStatuses(), status.getContainerStatuses(), status.getEphemeralContainerStatuses())) {
+      for (ContainerStatus container : containers) {
+        ContainerState state = container.getState();
+        if (state != null && state.getWaiting() == null && !(isFinished && state.getTerminated() != null)) {
+          container.setState(null);
+        }
       }
     }
   }

@@ -129,7 +129,7 @@ class ManifestReaderTest {
   }
 
   @Test
-  void keepsTheEndsOfContainersOnlyInASucceededPod() {
+  void keepsTheEndsOfContainersOnlyInAFinishedPod() {
     String pod = """
         {apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {containers: [{name: ended}, {name: lost}]},
          status: {containerStatuses: [
@@ -137,8 +137,10 @@ class ManifestReaderTest {
            {name: lost, state: {terminated: {exitCode: 0, startedAt: null, finishedAt: null}}}], phase: %s}}
         """;
 
-    assertThat(Reading.of(pod.formatted("Succeeded")).only(Pod.class).getStatus().getContainerStatuses())
-        .extracting(container -> container.getState().getTerminated().getFinishedAt()).containsExactly("2026-01-01T10:30:00Z", null);
+    for (String phase : new String[] {"Succeeded", "Failed"}) {
+      assertThat(Reading.of(pod.formatted(phase)).only(Pod.class).getStatus().getContainerStatuses())
+          .extracting(container -> container.getState().getTerminated().getFinishedAt()).containsExactly("2026-01-01T10:30:00Z", null);
+    }
     assertThat(Reading.of(pod.formatted("Running")).only(Pod.class).getStatus().getContainerStatuses())
         .hasSize(2).allMatch(container -> container.getState() == null);
   }
