@@ -49,6 +49,7 @@ public final class StartTime {
         pod.getStatus().getConditions().forEach(condition -> add(condition.getLastTransitionTime()));
       }
       pod.getStatus().getContainerStatuses().forEach(this::addEnd);
+      pod.getStatus().getInitContainerStatuses().forEach(this::addEnd); // a sidecar ends last
     } else if (object instanceof Node node && node.getStatus() != null) {
       node.getStatus().getConditions().forEach(condition -> add(condition.getLastHeartbeatTime()));
       if (node.getSpec() != null) {
