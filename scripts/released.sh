@@ -1,11 +1,9 @@
 # shellcheck shell=bash
-# Sourced by the scripts that compare the working tree with a release.
+# Sourced by the scripts that compare the working tree with the release.
 
-# The commits whose API, options and files every later version supports, oldest first. .ci/run compares with the first and the last,
-# and .ci/scheduled with each.
-releases=(94424ff 4f5c3e76 2f600adb 063c5767 5b53e21c c8fd34e5 c81f8c14 c902fce8 f013b414 443dba0b)
-first_release=${releases[0]}
-latest_release=${releases[${#releases[@]} - 1]}
+# The release that the working tree is compared with. CONTRIBUTING.md says what it promises.
+# shellcheck disable=SC2034
+release_commit=3ced949c
 
 # Exits unless the repository has the commit. A shallow clone fetches its history first.
 require_commit() {

@@ -17,7 +17,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the checks compare with released commits
+          fetch-depth: 0 # the checks compare with the release
       - uses: actions/setup-java@v5
         with:
           distribution: temurin

@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        job: [tests, sweeps, seeds, properties, histories, judges, mutations, fuzz, releases, versions, features, faults, controllers,
+        job: [tests, sweeps, seeds, properties, histories, judges, mutations, fuzz, packaging, versions, features, faults, controllers,
           quotas, jobset, ray, operators, autoscaler, kueue, e2e, kubelet, image]
     runs-on: ubuntu-latest
     timeout-minutes: 180

@@ -5,34 +5,43 @@ import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.model.AbstractModifier;
 import japicmp.model.AccessModifier;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChangeType;
 import japicmp.model.JApiHasAccessModifier;
+import japicmp.model.JApiHasChangeStatus;
 import japicmp.model.JApiMethod;
 import japicmp.util.ModifierHelper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** Finds the changes between two versions that break the source or the byte code of a program. */
 final class ApiComparison {
+  private final DocumentedApi api;
   private final List<String> breaks = new ArrayList<>();
 
-  private ApiComparison() {}
+  private ApiComparison(DocumentedApi api) {
+    this.api = api;
+  }
 
-  /** Returns one line for each incompatible change of a public type. */
-  static List<String> breaks(Build released, Build current) throws IOException, ClassNotFoundException {
+  /** Returns one line for each incompatible change of a documented type or member. Throws if the release lacks a documented type. */
+  static List<String> breaks(Build released, Build current, DocumentedApi api) throws IOException {
+    Set<String> unknown = new TreeSet<>(api.types());
+    unknown.removeAll(released.classFiles().keySet());
+    if (!unknown.isEmpty()) {
+      throw new IllegalArgumentException("the release lacks the documented types " + unknown);
+    }
     var options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
@@ -41,31 +50,33 @@ final class ApiComparison {
     // KAI's types have an annotation of Jackson 2, which only fabric8 7 brings.
     options.getIgnoreMissingClasses()
         .setIgnoreMissingClassRegularExpression(List.of(Pattern.compile("com\\.fasterxml\\.jackson\\.databind\\.annotation\\..*")));
-    Map<String, List<String>> before = recordComponents(released);
-    Map<String, List<String>> after = recordComponents(current);
 
-    var comparison = new ApiComparison();
+    var comparison = new ApiComparison(api);
     for (JApiClass type : new JarArchiveComparator(options).compare(archive(released), archive(current))) {
-      String name = type.getFullyQualifiedName();
-      List<String> components = before.get(name);
-      if (components != null) {
-        comparison.addMembers(name, type);
-        // japicmp accepts a new component if the old constructor stays, but record patterns no longer compile.
-        if (!components.equals(after.getOrDefault(name, components))) {
-          comparison.breaks.add(name + ": RECORD_COMPONENTS_CHANGED");
-        }
+      if (api.types().contains(type.getFullyQualifiedName())) {
+        comparison.addType(type.getFullyQualifiedName(), type);
       }
     }
-    return List.copyOf(comparison.breaks);
+    return comparison.breaks.stream().distinct().toList();
   }
 
-  private void addMembers(String name, JApiClass type) {
+  private void addType(String name, JApiClass type) {
     add(name, type);
+    if (type.getChangeStatus() == JApiChangeStatus.REMOVED) {
+      return;
+    }
     add(name, type.getSuperclass());
     type.getInterfaces().forEach(implemented -> add(name + " implements " + implemented.getFullyQualifiedName(), implemented));
-    type.getConstructors().forEach(constructor -> add(name + ".<init>", constructor));
-    type.getMethods().forEach(method -> add(name + "." + method.getName(), method));
-    type.getFields().forEach(field -> add(name + "." + field.getName(), field));
+    type.getConstructors().forEach(constructor -> addMember(name, "new/" + constructor.getParameters().size(), constructor));
+    type.getMethods().forEach(method -> addMember(name, method.getName() + "/" + method.getParameters().size(), method));
+    type.getFields().forEach(field -> addMember(name, field.getName(), field));
+  }
+
+  /** A new member counts too, because an abstract one breaks the classes that implement the type. */
+  private <M extends JApiCompatibility & JApiHasChangeStatus> void addMember(String type, String name, M member) {
+    if (api.has(type, name) || member.getChangeStatus() == JApiChangeStatus.NEW) {
+      add(type + "." + name, member);
+    }
   }
 
   private void add(String name, JApiCompatibility element) {
@@ -89,15 +100,6 @@ final class ApiComparison {
   private static boolean mayBeLambda(JApiCompatibility element) {
     return !(element instanceof JApiMethod method) || method.getjApiClass().getMethods().stream()
         .filter(other -> other.getAbstractModifier().getOldModifier().orElse(null) == AbstractModifier.ABSTRACT).count() < 2;
-  }
-
-  /** Returns the components of every public type by its name; the list is empty for a type that is not a record. */
-  private static Map<String, List<String>> recordComponents(Build build) throws IOException, ClassNotFoundException {
-    return build.publicTypes().stream().collect(Collectors.toMap(Class::getName, ApiComparison::recordComponents));
-  }
-
-  private static List<String> recordComponents(Class<?> type) {
-    return type.isRecord() ? Arrays.stream(type.getRecordComponents()).map(RecordComponent::toString).toList() : List.of();
   }
 
   /** Packs all modules into one archive, so that a class may move to a module that its old module depends on. */

@@ -2,19 +2,21 @@ package io.berth.conformance.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
-import java.lang.reflect.Modifier;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import javax.tools.Diagnostic;
+import javax.tools.DiagnosticCollector;
+import javax.tools.JavaCompiler;
+import javax.tools.JavaFileObject;
+import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
@@ -36,34 +38,20 @@ record Build(Path root, List<String> classPath) {
     return files;
   }
 
-  /** Loads the types that programs may use: public ones outside of {@code internal} packages. */
-  List<Class<?>> publicTypes() throws IOException, ClassNotFoundException {
-    List<URL> urls = new ArrayList<>();
-    for (String entry : classPath) {
-      urls.add(Path.of(entry).toUri().toURL());
+  /** Compiles a folder of sources against this version, and returns one line for each error. */
+  List<String> compile(Path sources, Path classes) throws IOException {
+    JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
+    var diagnostics = new DiagnosticCollector<JavaFileObject>();
+    List<String> options = List.of("-proc:none", "-d", classes.toString(), "-cp", joinedClassPath());
+    try (StandardJavaFileManager files = compiler.getStandardFileManager(diagnostics, Locale.ROOT, UTF_8)) {
+      compiler.getTask(null, files, diagnostics, options, null, files.getJavaFileObjectsFromPaths(filesUnder(sources, ".java"))).call();
     }
-    ClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-    List<Class<?>> types = new ArrayList<>();
-    for (String name : classFiles().keySet()) {
-      types.add(Class.forName(name, false, loader));
-    }
-    return types.stream().filter(Build::isPublic).toList();
+    return diagnostics.getDiagnostics().stream().filter(each -> each.getKind() == Diagnostic.Kind.ERROR).map(Build::describe).toList();
   }
 
-  static boolean isPublic(Class<?> type) {
-    Class<?> outer = type.getEnclosingClass();
-    return Modifier.isPublic(type.getModifiers()) && !type.getName().contains(".internal.") && (outer == null || isPublic(outer));
-  }
-
-  /** Compiles a folder of sources against this version. Preview features are on, since Java 17 needs them to switch over a sealed type. */
-  void compile(Path sources, Path classes) throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("--enable-preview", "--source", Integer.toString(Runtime.version().feature())));
-    arguments.addAll(List.of("-proc:none", "-encoding", "UTF-8", "-d", classes.toString(), "-cp", joinedClassPath()));
-    filesUnder(sources, ".java").forEach(file -> arguments.add(file.toString()));
-    var messages = new ByteArrayOutputStream();
-    if (ToolProvider.getSystemJavaCompiler().run(null, messages, messages, arguments.toArray(String[]::new)) != 0) {
-      throw new IllegalStateException(messages.toString(UTF_8));
-    }
+  private static String describe(Diagnostic<? extends JavaFileObject> error) {
+    String place = error.getSource() == null ? "" : new File(error.getSource().getName()).getName() + ":" + error.getLineNumber() + ": ";
+    return place + error.getMessage(Locale.ROOT).replaceAll("\\s+", " ");
   }
 
   /** Returns this version with a program's classes first on the class path. */
@@ -74,20 +62,14 @@ record Build(Path root, List<String> classPath) {
   /** Prepares a process for a main class. */
   ProcessBuilder java(String mainClass, List<String> arguments) {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> command =
-        new ArrayList<>(List.of(java, "--enable-preview", "-XX:TieredStopAtLevel=1", "-cp", joinedClassPath(), mainClass));
+    List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-cp", joinedClassPath(), mainClass));
     command.addAll(arguments);
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
   }
 
-  /** Runs a main class in a new process and returns its standard output. Throws unless it exits with 0. */
-  String run(String mainClass, List<String> arguments) throws IOException, InterruptedException {
-    Process process = java(mainClass, arguments).start();
-    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-    if (process.waitFor() != 0) {
-      throw new IllegalStateException(mainClass + " exited with " + process.exitValue() + "\n" + output);
-    }
-    return output;
+  /** Runs a main class in a new process, and returns its exit status. */
+  int run(String mainClass) throws IOException, InterruptedException {
+    return java(mainClass, List.of()).redirectOutput(ProcessBuilder.Redirect.DISCARD).start().waitFor();
   }
 
   private String joinedClassPath() {

@@ -2,8 +2,7 @@ package io.berth.conformance.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.berth.app.BerthCommand;
-import io.berth.app.Console;
+import io.berth.app.Berth;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +12,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Base64;
 
-/** The other end of a {@link CommandProcess}. It runs on the class path of any release, so it uses only what the first one has. */
+/** The other end of a {@link CommandProcess}. It runs on the class path of the release too, so it uses only documented types. */
 public final class CommandLoop {
 
   private CommandLoop() {}
@@ -23,11 +22,11 @@ public final class CommandLoop {
     PrintStream answers = System.out;
     System.setOut(System.err);
     var lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    System.setIn(InputStream.nullInputStream());
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       var out = new StringWriter();
       var err = new StringWriter();
-      var console = new Console(InputStream.nullInputStream(), new PrintWriter(out), new PrintWriter(err), false, System::nanoTime);
-      int status = BerthCommand.execute(console, line.split("\t", -1));
+      int status = Berth.command().execute(new PrintWriter(out), new PrintWriter(err), line.split("\t", -1));
       answers.println(status + " " + encoded(out) + " " + encoded(err));
     }
   }

@@ -37,7 +37,7 @@ public record MavenModule(String name, Path folder, List<String> dependencies) {
     return modules;
   }
 
-  /** Returns whether the module is published, so that its public types are a promise. */
+  /** Returns whether the module is published. */
   public boolean isLibrary() {
     return !NOT_LIBRARIES.contains(name);
   }

@@ -16,7 +16,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Compares what scripts read: the exit status, the findings of {@code --fail-on}, and the keys of the JSON. Keys may be added.
  *
  * <p>The command lines are those of the release's manual, on its own examples, and those in {@code conformance/command-lines}. A line that
- * the release refuses promises nothing. That folder also lists the exceptions.
+ * the release refuses promises nothing.
  */
 record OutputComparison(CommandProcess released, CommandProcess current) {
 
@@ -27,14 +27,10 @@ record OutputComparison(CommandProcess released, CommandProcess current) {
   private static final int REFUSED = 2;
   private static final int FOUND = 5;
 
-  /** Returns the number of command lines that were compared. Throws if one differs and is not listed as an exception. */
-  int compare(Path releaseRoot, Path cases) throws IOException {
-    String commit = String.valueOf(releaseRoot.getFileName());
+  /** Adds the differences to {@code found}, and returns the number of command lines that were compared. */
+  int compare(Path releaseRoot, Path cases, List<String> found) throws IOException {
     Set<String> lines = linesOfManual(releaseRoot);
     lines.addAll(entries(cases.resolve("lines.txt")));
-    List<String> exceptions = entries(cases.resolve("exceptions.txt")).stream().map(entry -> entry.split(" ", 2))
-        .filter(entry -> Stream.of(entry[0].split(",", -1)).anyMatch(commit::startsWith)).map(entry -> entry[1]).toList();
-    List<String> found = new ArrayList<>();
     int compared = 0;
     for (String line : lines) {
       List<String> arguments = arguments(line, cases);
@@ -44,11 +40,8 @@ record OutputComparison(CommandProcess released, CommandProcess current) {
         differences(before, current.run(arguments)).forEach(difference -> found.add(line + ": " + difference));
       }
     }
-    List<String> faults = new ArrayList<>(found.stream().filter(each -> exceptions.stream().noneMatch(each::endsWith)).toList());
-    exceptions.stream().filter(exception -> found.stream().noneMatch(each -> each.endsWith(exception)))
-        .forEach(exception -> faults.add("this exception is not needed: " + exception));
-    if (compared == 0 || !faults.isEmpty()) {
-      throw new IllegalStateException("of " + compared + " command lines\n" + String.join("\n", faults));
+    if (compared == 0) {
+      throw new IllegalStateException("the release has refused all command lines");
     }
     return compared;
   }
@@ -68,7 +61,8 @@ record OutputComparison(CommandProcess released, CommandProcess current) {
     return lines;
   }
 
-  private static List<String> entries(Path file) throws IOException {
+  /** Returns the lines of a list, without comments and blank lines. */
+  static List<String> entries(Path file) throws IOException {
     return Files.readAllLines(file).stream().filter(line -> !line.isBlank() && !line.startsWith("#")).toList();
   }
 

@@ -1,7 +1,7 @@
 package io.berth.conformance.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,54 +13,62 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The compatibility checks find each change that a release forbids. */
+/** The comparison of types finds each change that breaks a documented program, and no other. */
 final class CompatibilityTest {
+  private static final DocumentedApi API = DocumentedApi.parse(List.of("library.Api$A new/1 m of/1"));
+
   @TempDir Path folder;
 
   @Tag("slow")
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      class A { public void m() {} } | class A {}                                                 | METHOD_REMOVED
-      interface A {}                 | interface A { void m(); }                                  | METHOD_ADDED_TO_INTERFACE
-      interface A { void m(); }      | interface A { default void m() {} }                        | METHOD_ABSTRACT_NOW_DEFAULT
-      class A {}                     | class B {}                                                 | CLASS_REMOVED
-      record A(int a) {}             | record A(int a, int b) { public A(int a) { this(a, 0); } } | RECORD_COMPONENTS_CHANGED
+      class A { public void m() {} }       | class A {}                          | A.m/0: METHOD_REMOVED
+      class A { public void of(int a) {} } | class A { public void of() {} }     | A.of/1: METHOD_REMOVED
+      interface A {}                       | interface A { void n(); }           | A.n/0: METHOD_ADDED_TO_INTERFACE
+      interface A { void m(); }            | interface A { default void m() {} } | A.m/0: METHOD_ABSTRACT_NOW_DEFAULT
+      class A {}                           | class B {}                          | A: CLASS_REMOVED
+      record A(int a) {}                   | record A(int a, int b) {}           | A.new/1: CONSTRUCTOR_REMOVED
       """)
   void reportsAnIncompatibleChange(String before, String after, String change) throws Exception {
-    assertThat(ApiComparison.breaks(build(before), build(after))).anyMatch(line -> line.endsWith(change));
+    assertThat(breaks(before, after)).contains("library.Api$" + change);
+  }
+
+  @Test
+  void acceptsTheRemovalOfUndocumentedTypesMembersAndOverloads() throws Exception {
+    assertThat(breaks("class A { public int f; public void n() {} public void of() {} } class B {}", "class A {}")).isEmpty();
   }
 
   @Test
   void acceptsChangesOfPackagePrivateMembers() throws Exception {
-    assertThat(ApiComparison.breaks(build("final class A { A() {} }"), build("final class A { A(int a) {} }"))).isEmpty();
+    assertThat(breaks("final class A { A(int a) {} }", "final class A { A() {} }")).isEmpty();
   }
 
   @Test
   void acceptsNewTypesAndDefaultMethods() throws Exception {
-    assertThat(ApiComparison.breaks(build("interface A {}"), build("interface A { default void m() {} } class B {}"))).isEmpty();
+    assertThat(breaks("interface A {}", "interface A { default void m() {} } class B {}")).isEmpty();
   }
 
   @Test
   void acceptsADefaultForAnAbstractMethod() throws Exception {
-    Build released = build("interface A { void m(); void n(); }");
-
-    assertThat(ApiComparison.breaks(released, build("interface A { default void m() {} void n(); }"))).isEmpty();
+    assertThat(breaks("interface A { void m(); void n(); }", "interface A { default void m() {} void n(); }")).isEmpty();
   }
 
-  @Tag("slow")
-  @ParameterizedTest
-  @CsvSource(delimiter = '|', textBlock = """
-      enum A { X }                                     | enum A { X, Y }
-      sealed interface A {} record X() implements A {} | sealed interface A {} record X() implements A {} record Y() implements A {}
-      """)
-  void theGeneratedProgramStopsCompilingWhenACaseIsAdded(String before, String after) throws Exception {
-    Build released = build(before);
-    Build current = build(after);
-    Path program = Files.createDirectory(folder.resolve("program"));
-    Files.writeString(program.resolve(ApiProgram.MAIN_CLASS + ".java"), ApiProgram.source(released.publicTypes()));
+  @Test
+  void refusesADocumentedTypeThatTheReleaseLacks() {
+    assertThatIllegalArgumentException().isThrownBy(() -> breaks("class B {}", "class B {}")).withMessageContaining("library.Api$A");
+  }
 
-    released.compile(program, program);
-    assertThatIllegalStateException().isThrownBy(() -> current.compile(program, program)).withMessageContaining("switch (value)");
+  @Test
+  void reportsEachErrorOfASampleInOneLine() throws Exception {
+    Path sample = Files.createDirectory(folder.resolve("sample"));
+    Files.writeString(sample.resolve("Sample.java"), "class Sample { library.Api.A a; }");
+
+    assertThat(build("class B {}").compile(sample, sample))
+        .containsExactly("Sample.java:1: cannot find symbol symbol: class A location: interface library.Api");
+  }
+
+  private List<String> breaks(String before, String after) throws IOException {
+    return ApiComparison.breaks(build(before), build(after), API);
   }
 
   private Build build(String members) throws IOException {
@@ -71,7 +79,7 @@ final class CompatibilityTest {
     Files.writeString(root.resolve("pom.xml"), "<project><modules><module>module</module></modules></project>");
     Files.writeString(root.resolve("module/pom.xml"), "<project><artifactId>berth-module</artifactId></project>");
     var build = new Build(root, List.of(classes.toString()));
-    build.compile(root, classes);
+    assertThat(build.compile(root, classes)).isEmpty();
     return build;
   }
 }
