@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. One lock guards accounting and ledger; pods are read outside of it.
  *
  * <p>{@code ResizeReviewHandler} turns {@link #review} into an answer to an AdmissionReview; answer none before the informers are ready.
- * {@link #withLedger} keeps two simultaneous resizes from taking the same room, if one instance sees all reviews. With several replicas,
- * use {@link #bestEffort}.
+ * {@link #withLedger} keeps two simultaneous resizes from taking the same room, if the same instance reviews both.
  */
 public final class LiveResizeAdmission {
   private final Object lock = new Object();
@@ -57,7 +56,7 @@ public final class LiveResizeAdmission {
     return new LiveResizeAdmission(new QueueAccounting(), requests, null);
   }
 
-  /** Returns an admission that reserves admitted growth until it is observed, at most for {@code timeout}. It must see every review. */
+  /** Returns an admission that reserves admitted growth until it is observed, at most for {@code timeout}. */
   public static LiveResizeAdmission withLedger(EffectiveRequests requests, Duration timeout, InstantSource clock) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("the ledger timeout is " + timeout + "; it must be positive");

@@ -20,7 +20,8 @@ import java.util.function.Function;
 final class Messages {
   private Messages() {}
 
-  static String refusal(Resize resize, Membership member, List<Breach> breaches, boolean strict,
+  /** {@code releasing} is the part of the breaches' usage that the pod's earlier resize gives back. */
+  static String refusal(Resize resize, Membership member, List<Breach> breaches, Size releasing, boolean strict,
       Function<QueueInfo, QueueUsage> nominated) {
     return "resize refused for pod " + resize.pod().key() + (member.podGroup().isEmpty() ? ": " : " (PodGroup " + member.podGroup() + "): ")
         + breaches.stream().map(breach -> strict ? bounded(breach) : exceeded(breach, nominated.apply(breach.queue())))
@@ -28,7 +29,8 @@ final class Messages {
         + (strict ? ". blockUpsizeOnBoundedQueues is on" : "")
         + (resize.wasInfeasible() ? ". The previous resize was infeasible, so all that the pod does not hold yet counts as growth" : "")
         + (countsShrinkingContainer(resize, breaches) ? ". A shrinking container counts at its old size until it is resized" : "")
-        + ". For the whole pod, at most " + largestPassing(resize, breaches, strict) + " passes";
+        + (releasing.equals(resize.releasing()) ? "" : ". The pod counts at the size that its previous resize asked for")
+        + ". For the whole pod, at most " + largestPassing(resize, breaches, releasing, strict) + " passes";
   }
 
   static String violation(Breach bound) {
@@ -58,12 +60,13 @@ final class Messages {
     return breaches.stream().anyMatch(breach -> beyondTotals.get(breach.resource()).signum() > 0);
   }
 
-  private static String largestPassing(Resize resize, List<Breach> breaches, boolean strict) {
-    QueueAmounts held = resize.held().amounts();
+  private static String largestPassing(Resize resize, List<Breach> breaches, Size releasing, boolean strict) {
+    QueueAmounts settled = resize.settled().amounts();
     Map<QueueResource, BigDecimal> largest = new EnumMap<>(QueueResource.class);
     for (Breach breach : breaches) {
-      BigDecimal room = strict ? BigDecimal.ZERO : breach.max().subtract(breach.used()).max(BigDecimal.ZERO);
-      largest.merge(breach.resource(), held.get(breach.resource()).add(room).setScale(0, RoundingMode.FLOOR), BigDecimal::min);
+      BigDecimal staying = breach.used().subtract(releasing.amounts().get(breach.resource()));
+      BigDecimal room = strict ? BigDecimal.ZERO : breach.max().subtract(staying).max(BigDecimal.ZERO);
+      largest.merge(breach.resource(), settled.get(breach.resource()).add(room).setScale(0, RoundingMode.FLOOR), BigDecimal::min);
     }
     return largest.entrySet().stream().map(it -> it.getKey() + " " + it.getKey().format(it.getValue())).collect(joining(" and "));
   }

@@ -105,16 +105,10 @@ public final class ResizeAdmission {
   private ResizeDecision checkPath(Resize resize, PodJob job, Function<QueueInfo, QueueUsage> usage, UsageSource source) {
     Membership member = job.membership();
     QueueAmounts delta = resize.delta().amounts();
-    boolean strict = policy.blockUpsizeOnBoundedQueues() && resize.grows();
-    List<Breach> breaches = new ArrayList<>();
+    boolean strict = policy.blockUpsizeOnBoundedQueues();
     List<String> warnings = new ArrayList<>();
     for (QueueInfo queue : accounting.tree().path(member.queue())) {
-      QueueUsage used = usage.apply(queue);
-      List<Breach> bounds = finiteBounds(queue, used, delta, member.preemptible());
-      breaches.addAll(strict
-          ? bounds.stream().filter(bound -> bound.added().signum() > 0).toList()
-          : Breach.ofResize(queue, used.plus(accounting.keptFromResizes(queue)), delta, member.preemptible()));
-      for (Breach bound : bounds) {
+      for (Breach bound : finiteBounds(queue, usage.apply(queue), delta, member.preemptible())) {
         if (bound.used().compareTo(bound.max()) > 0) {
           warnings.add(Messages.violation(bound));
         }
@@ -130,17 +124,46 @@ public final class ResizeAdmission {
     if (member.podGroup().isEmpty()) { // an owner's label comes before the pod's own, and before the default queue
       missingOwner(job).ifPresent(warnings::add);
     }
+    List<Breach> ofDelta = breaches(member, usage, resize.delta(), strict && resize.grows());
+    if (resize.grows() && !ofDelta.isEmpty()) {
+      return refuse(resize, member, resize.delta(), ofDelta, resize.releasing(), warnings);
+    }
+    QueueUsage releasing = QueueUsage.placed(resize.releasing().amounts(), member.preemptible());
+    List<Breach> ofSpec = breaches(member, queue -> usage.apply(queue).minus(releasing), resize.regained(), strict);
+    if (!ofSpec.isEmpty()) {
+      return refuse(resize, member, resize.regained(), ofSpec, Size.ZERO, warnings);
+    }
     if (!resize.grows()) {
-      breaches.forEach(breach -> warnings.add("until the kubelet has resized all containers, " + breach.describe()));
+      ofDelta.forEach(breach -> warnings.add("until the kubelet has resized all containers, " + breach.describe()));
       return allow("NoGrowth", resize, warnings);
     }
-    if (breaches.isEmpty()) {
-      uncounted(resize, member, source).ifPresent(warnings::add);
-      return allow(defect == null ? "Fits" : "QueueUnknown", resize, warnings);
+    uncounted(resize, member, source).ifPresent(warnings::add);
+    return allow(defect == null ? "Fits" : "QueueUnknown", resize, warnings);
+  }
+
+  /** Returns the bounds on the pod's path that the growth would exceed. With {@code strict}, all that apply to the growth. */
+  private List<Breach> breaches(Membership member, Function<QueueInfo, QueueUsage> usage, Size growth, boolean strict) {
+    if (growth.isZero()) {
+      return List.of();
     }
+    QueueAmounts added = growth.amounts();
+    List<Breach> breaches = new ArrayList<>();
+    for (QueueInfo queue : accounting.tree().path(member.queue())) {
+      QueueUsage used = usage.apply(queue);
+      breaches.addAll(strict
+          ? finiteBounds(queue, used, added, member.preemptible()).stream().filter(bound -> bound.added().signum() > 0).toList()
+          : Breach.ofResize(queue, used.plus(accounting.keptFromResizes(queue)), added, member.preemptible()));
+    }
+    return breaches;
+  }
+
+  /** {@code releasing} is the part of the breaches' usage that the pod's earlier resize gives back. */
+  private ResizeDecision refuse(Resize resize, Membership member, Size growth, List<Breach> breaches, Size releasing,
+      List<String> warnings) {
+    boolean strict = policy.blockUpsizeOnBoundedQueues();
     String exceeded = breaches.get(0).bound() == Bound.LIMIT ? "OverLimit" : "NonPreemptibleOverQuota";
-    String message = Messages.refusal(resize, member, breaches, strict, accounting::keptFromResizes);
-    return new ResizeDecision(strict ? "BoundedQueue" : exceeded, message, delta, breaches, warnings);
+    String message = Messages.refusal(resize, member, breaches, releasing, strict, accounting::keptFromResizes);
+    return new ResizeDecision(strict ? "BoundedQueue" : exceeded, message, growth.amounts(), breaches, warnings);
   }
 
   /**

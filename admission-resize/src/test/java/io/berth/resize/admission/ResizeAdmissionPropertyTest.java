@@ -1,5 +1,6 @@
 package io.berth.resize.admission;
 
+import static io.berth.resize.admission.ResizePods.allocated;
 import static io.berth.resize.admission.ResizePods.enacted;
 import static io.berth.resize.admission.ResizePods.pending;
 import static io.berth.resize.admission.ResizePods.resized;
@@ -67,6 +68,34 @@ final class ResizeAdmissionPropertyTest {
       }
     }
     assertThat(reasons).containsExactly("Fits", "NoGrowth", "NonPreemptibleOverQuota", "OverLimit");
+  }
+
+  /** The kubelet lags, so that most resizes come on top of earlier ones. At each step, the pods could all get their specs. */
+  @Tag("slow")
+  @ParameterizedTest
+  @EnumSource(RequestRule.class)
+  void noSequenceOfResizesEndsAboveABound(RequestRule requestRule) {
+    EffectiveRequests rule = requestRule.requests(FeatureGates.defaults());
+    for (int seed = 0; seed < 20; seed++) {
+      var random = new Random(seed);
+      var cluster = new Store(rule, ledger(rule));
+      var ended = new Store(rule, LiveResizeAdmission.bestEffort(rule));
+      for (int step = 0; step < 200; step++) {
+        int index = random.nextInt(PODS);
+        Pod old = cluster.pods[index];
+        Pod next = switch (random.nextInt(10)) {
+          case 0 -> enacted(old);
+          case 1 -> allocated(old);
+          default -> resized(old, size(random), size(random));
+        };
+        if (next.getSpec().equals(old.getSpec()) || cluster.admission.review(old, next, false).allowed()) {
+          cluster.pods[index] = next;
+          cluster.admission.put(next);
+          ended.pods[index] = enacted(next);
+        }
+        assertThat(ended.withinBounds()).as("seed %d, step %d", seed, step).isTrue();
+      }
+    }
   }
 
   @Tag("slow")

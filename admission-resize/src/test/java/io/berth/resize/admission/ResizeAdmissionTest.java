@@ -1,5 +1,6 @@
 package io.berth.resize.admission;
 
+import static io.berth.resize.admission.ResizePods.allocated;
 import static io.berth.resize.admission.ResizePods.container;
 import static io.berth.resize.admission.ResizePods.pending;
 import static io.berth.resize.admission.ResizePods.resized;
@@ -7,6 +8,7 @@ import static io.berth.resize.admission.ResizePods.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
+import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
 import io.berth.resize.kai.KaiPodGroup;
@@ -17,6 +19,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -152,11 +155,79 @@ final class ResizeAdmissionTest {
 
     assertAllowedWithWarning(review(pod, moving), "until the kubelet has resized all containers");
     assertThat(resize(pod, "1", "4").message()).contains("delta 2000m", "A shrinking container counts at its old size");
-    assertAllowedWithWarning(resize(moving, "2", "3"), "already over");
+    assertThat(resize(moving, "2", "3").allowed()).isFalse();
 
     rule = EffectiveRequests.upstream();
     assertThat(review(pod, moving)).hasToString("allowed (NoGrowth)");
     assertThat(resize(moving, "2", "3").allowed()).isFalse();
+  }
+
+  @Test
+  void aSecondResizeCannotKeepWhatAMoveBetweenContainersIsAboutToGiveBack() {
+    given(LEAF.withLimit("cpu", 9000));
+    Pod moving = resized(running("a", "train", "4", "4"), "1", "7");
+
+    assertThat(resize(moving, "4", "7").message()).isEqualTo("resize refused for pod ns/a (PodGroup train): CPU of queue leaf: "
+        + "Allocated 8000m + delta 3000m = 11000m exceeds limit 9000m. The pod counts at the size that its previous resize asked for. "
+        + "For the whole pod, at most CPU 9000m passes");
+    assertThat(resize(moving, "5", "7").message()).endsWith("at most CPU 9000m passes");
+    assertThat(Stream.of(resize(moving, "2", "7"), resize(moving, "7", "1"), resize(moving, "4", "4"), resize(moving, "1", "6")))
+        .allMatch(ResizeDecision::allowed);
+  }
+
+  @Test
+  void aSecondResizeCannotPassTheQuotaOrStrictModeEither() {
+    given(LEAF.withQuota("cpu", 8000).withLimit("cpu", 99_000));
+    assertThat(resize(resized(running("a", "serve", "4", "4"), "1", "7"), "4", "7").reason()).isEqualTo("NonPreemptibleOverQuota");
+
+    policy = policy.withBlockUpsizeOnBoundedQueues(true);
+    Pod moving = resized(running("a", "train", "4", "4"), "1", "7");
+    assertThat(resize(moving, "4", "7").reason()).isEqualTo("BoundedQueue");
+    assertThat(resize(moving, "7", "1").allowed()).isTrue();
+  }
+
+  @Test
+  void aShrinkThatIsNotAppliedYetCanBeTakenBackUpToTheLimit() {
+    Pod shrinking = resized(running("a", "train", "4"), "2");
+
+    given(LEAF.withLimit("cpu", 4000));
+    assertThat(resize(shrinking, "4")).hasToString("allowed (NoGrowth)");
+    given(LEAF.withLimit("cpu", 3000));
+    assertThat(resize(shrinking, "4").allowed()).isFalse();
+    assertThat(resize(shrinking, "3").allowed()).isTrue();
+  }
+
+  @Test
+  void anInfeasibleResizeCanReturnToItsAllocationButNotKeepTheExcessOfAMove() {
+    given(LEAF.withLimit("cpu", 8000));
+    Pod moving = allocated(resized(running("a", "train", "4", "4"), "1", "7"));
+    Pod infeasible = pending(resized(moving, "1/999Gi", "1"), "Infeasible");
+
+    assertThat(resize(infeasible, "4", "7").allowed()).isFalse();
+    given(LEAF.withLimit("cpu", 1000));
+    assertThat(resize(infeasible, "1", "7").allowed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"extraNodeAllocatableResources\": [{\"containerName\": \"\", \"requests\": {\"cpu\": \"4\"}}]",
+    "\"nodeAllocatableResourceClaimStatuses\": [{\"mapping\": [{\"name\": \"cpu\", \"quantity\": \"4\"}]}]"})
+  void theCpusOfClaimsCountInBothFormsOfTheStatus(String claims) {
+    rule = RequestRule.PER_CONTAINER.requests(FeatureGates.defaults().with(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES, true));
+    given(LEAF.withLimit("cpu", 6000));
+    Pod pod = running("a", "train", "1");
+    pod.setStatus(ModelJson.shared().readValue("{" + claims + "}", PodStatus.class));
+
+    assertThat(resize(pod, "2").allowed()).isTrue();
+    assertThat(resize(pod, "5").message()).contains("Allocated 5000m + delta 4000m");
+  }
+
+  @Test
+  void anAddedContainerIsGrowth() {
+    given(LEAF.withLimit("cpu", 4000));
+    Pod pod = running("a", "train", "3");
+
+    assertThat(resize(pod, "3", "1").allowed()).isTrue();
+    assertThat(resize(pod, "3", "2").allowed()).isFalse();
   }
 
   @Test

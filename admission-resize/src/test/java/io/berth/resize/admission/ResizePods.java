@@ -44,6 +44,17 @@ final class ResizePods {
     return next;
   }
 
+  /** Returns the next version of the pod, after the kubelet has accepted its spec and before it has applied it. */
+  static Pod allocated(Pod pod) {
+    Pod next = nextVersion(pod);
+    next.getStatus().setConditions(List.of());
+    for (int i = 0; i < pod.getSpec().getContainers().size(); i++) {
+      next.getStatus().getContainerStatuses().get(i)
+          .setAllocatedResources(pod.getSpec().getContainers().get(i).getResources().getRequests());
+    }
+    return next;
+  }
+
   /** Returns the next version of the pod, after the kubelet has found its spec {@code Infeasible} or {@code Deferred}. */
   static Pod pending(Pod pod, String reason) {
     Pod next = nextVersion(pod);
