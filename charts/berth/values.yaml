@@ -64,7 +64,13 @@ webhook:
   port: 9443 # the firewall of a private GKE cluster admits 10250
   probePort: 8081 # plain HTTP, for probes and /metrics
   failurePolicy: Ignore # or Fail, which refuses resizes while the webhook is unreachable
-  ledger: false # keeps concurrent resizes within bounds, and runs one replica
+  ledger: true # keeps concurrent resizes within bounds, if one replica reviews them
+  # If both of these are null, the webhook follows KAI's object kai-config, or else takes the defaults.
+  validateQuota: null # by default true; false lets every resize pass
+  blockUpsizeOnBoundedQueues: null # by default false; true refuses all growth of a resource that has a limit or quota
+  # The secret end of the webhook's path, which keeps other callers out. If empty, Helm generates one and keeps it in upgrades.
+  # Where the chart is rendered without a cluster, each rendering has a new one. That interrupts nothing, but shows as a difference.
+  pathSecret: ""
   onlyNamespaces: [] # all if empty
   excludeNamespaces: [] # besides kube-system and the release's namespace
   resources:
@@ -84,8 +90,29 @@ webhook:
 
 # These apply if a profile enables QueueCapacity.
 queues:
-  ownerKinds: [] # custom kinds that own pods and may have the queue label, such as {apiGroup: kubeflow.org, resource: pytorchjobs}
-  policy: false # a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed
+  # Berth reads the queue label and the gang annotations of these custom workloads. A list in your own values replaces this one.
+  ownerKinds:
+    - {apiGroup: jobset.x-k8s.io, resource: jobsets}
+    - {apiGroup: leaderworkerset.x-k8s.io, resource: leaderworkersets}
+    - {apiGroup: ray.io, resource: rayclusters}
+    - {apiGroup: ray.io, resource: rayjobs}
+    - {apiGroup: ray.io, resource: rayservices}
+    - {apiGroup: kubeflow.org, resource: pytorchjobs}
+    - {apiGroup: kubeflow.org, resource: mpijobs}
+    - {apiGroup: kubeflow.org, resource: notebooks}
+    - {apiGroup: trainer.kubeflow.org, resource: trainjobs}
+    - {apiGroup: batch.volcano.sh, resource: jobs}
+    - {apiGroup: sparkoperator.k8s.io, resource: sparkapplications}
+    - {apiGroup: sparkoperator.k8s.io, resource: scheduledsparkapplications}
+    - {apiGroup: argoproj.io, resource: rollouts}
+    - {apiGroup: argoproj.io, resource: workflows}
+    - {apiGroup: argoproj.io, resource: cronworkflows}
+    - {apiGroup: serving.knative.dev, resource: services}
+    - {apiGroup: serving.knative.dev, resource: configurations}
+    - {apiGroup: serving.knative.dev, resource: revisions}
+    - {apiGroup: kubevirt.io, resource: virtualmachines}
+    - {apiGroup: kubevirt.io, resource: virtualmachineinstances}
+  policy: true # a ValidatingAdmissionPolicy that keeps the queue of a bound pod from being changed
   namespaces: {} # the namespaces that may use a queue, such as team-a: [research]; implies the policy
   requireScheduler: # refuses pods that would pass a limit through another scheduler or a nodeName; implies the policy
     enabled: false # pods and built-in workloads that name a queue

@@ -7,7 +7,7 @@ spec:
   failurePolicy: Fail
   matchConstraints:
     resourceRules:
-    - {apiGroups: [""], apiVersions: [v1], resources: [pods, replicationcontrollers], operations: [UPDATE]}
+    - {apiGroups: [""], apiVersions: [v1], resources: [pods, pods/dynamic, replicationcontrollers], operations: [UPDATE]}
     - {apiGroups: [apps], apiVersions: [v1], resources: [deployments, replicasets, statefulsets, daemonsets], operations: [UPDATE]}
     - {apiGroups: [batch], apiVersions: [v1], resources: [jobs, cronjobs], operations: [UPDATE]}
     - {apiGroups: [scheduling.run.ai], apiVersions: ["*"], resources: [podgroups], operations: [UPDATE]}
@@ -21,7 +21,6 @@ spec:
       && !request.userInfo.username.startsWith('system:serviceaccount:kube-system:')
   variables:
   - {name: queueLabel, expression: ${queueLabel}}
-  - {name: schedulers, expression: ${schedulers}}
   - {name: kind, expression: request.kind.kind}
   - {name: before, expression: dyn(oldObject)}
   - {name: after, expression: dyn(object)}
@@ -36,6 +35,7 @@ spec:
       variables.kind == 'Pod' ? variables.before.spec
       : variables.kind == 'CronJob' ? variables.before.spec.jobTemplate.spec.template.spec
       : variables.before.spec.template.spec
+  - {name: schedulers, expression: ${schedulers}}
   # A workload's status does not count its bound pods, so ready ones stand for them.
   - name: running
     expression: >-

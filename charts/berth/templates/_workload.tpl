@@ -1,6 +1,6 @@
 {{/*
-The account, Deployment and budget of a component. Takes a dictionary with root, component, replicas, strategy, args, ports,
-and probe (port and scheme).
+The account, Deployment and budget of a component. Takes a dictionary with root, component, replicas, args, ports, probe (port and
+scheme), and optionally files: the texts of further files beside config.yaml, by their names without ".yaml".
 */}}
 {{- define "berth.workload" -}}
 {{- $root := .root }}
@@ -25,12 +25,8 @@ kind: Deployment
 spec:
   replicas: {{ .replicas }}
   strategy:
-    {{- if eq .strategy "Recreate" }}
-    type: Recreate
-    {{- else }}
     type: RollingUpdate
     rollingUpdate: {maxSurge: 1, maxUnavailable: 0}
-    {{- end }}
   selector:
     matchLabels: {{ include "berth.selector" $id }}
   template:
@@ -42,6 +38,9 @@ spec:
         {{- end }}
         {{- if eq .component "scheduler" }}
         berth.io/rights: {{ include "berth.rights" $root | quote }}
+        {{- end }}
+        {{- range $file, $text := .files }}
+        berth.io/{{ $file }}: {{ quote $text }}
         {{- end }}
         {{- /* In the pod itself, so that an upgrade neither changes nor deletes the configuration of the old replicas. */}}
         berth.io/config: |
@@ -134,7 +133,10 @@ spec:
       volumes:
         - name: config
           downwardAPI:
-            items: [{path: config.yaml, fieldRef: {fieldPath: "metadata.annotations['berth.io/config']"}}]
+            items:
+              {{- range $file := prepend (.files | default dict | keys | sortAlpha) "config" }}
+              - {path: {{ $file }}.yaml, fieldRef: {fieldPath: "metadata.annotations['berth.io/{{ $file }}']"}}
+              {{- end }}
         - {name: tls, secret: {secretName: {{ include "berth.tlsSecret" $root }}}}
         - {name: tmp, emptyDir: {}}
         {{- range $own.extraVolumes }}
@@ -158,6 +160,9 @@ kind: Service
     app.kubernetes.io/component: {{ .component }}
 spec:
   selector: {{ include "berth.selector" $id }}
+  {{- if eq .component "webhook" }}
+  sessionAffinity: ClientIP # an API server's reviews meet in one replica's ledger
+  {{- end }}
   ports:
     {{- range $port, $number := .ports }}
     - {name: {{ $port }}, port: {{ $number }}, targetPort: {{ $port }}}

@@ -74,6 +74,15 @@ spec:
   issuerRef: {{ .Values.certificate.issuerRef | default (dict "kind" "Issuer" "name" (print $name "-ca")) | toJson }}
 {{- end }}
 {{- if include "berth.hasWebhook" . }}
+{{- /* The pods answer only at the path that they find in this object, so a new one needs no restart. */}}
+{{- $prefix := "/validate--v1-pod-resize/" }}
+{{- $path := print $prefix (.Values.webhook.pathSecret | default (randAlphaNum 40 | lower)) }}
+{{- if not .Values.webhook.pathSecret }}
+  {{- range (lookup "admissionregistration.k8s.io/v1" "ValidatingWebhookConfiguration" "" (print $name "-webhook")).webhooks }}
+    {{- $registered := dig "clientConfig" "service" "path" "" . }}
+    {{- if hasPrefix $prefix $registered }}{{ $path = $registered }}{{ end }}
+  {{- end }}
+{{- end }}
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingWebhookConfiguration
@@ -89,7 +98,7 @@ webhooks:
     failurePolicy: {{ .Values.webhook.failurePolicy }}
     timeoutSeconds: 10
     rules:
-      - {apiGroups: [""], apiVersions: [v1], resources: [pods/resize], operations: [UPDATE], scope: Namespaced}
+      - {apiGroups: [""], apiVersions: [v1], resources: [pods/resize, pods/dynamic], operations: [UPDATE], scope: Namespaced}
     matchConditions:
       - name: scheduler-name-match
         expression: {{ print "has(object.spec.schedulerName) && object.spec.schedulerName in " (include "berth.schedulerNames" .) | quote }}
@@ -100,7 +109,7 @@ webhooks:
         name: {{ $name }}-webhook
         namespace: {{ quote $namespace }}
         port: {{ .Values.webhook.port }}
-        path: /validate--v1-pod-resize
+        path: {{ $path }}
       {{- with $bundle }}
       caBundle: {{ . }}
       {{- end }}

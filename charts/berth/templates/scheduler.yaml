@@ -111,7 +111,7 @@ spec:
       nonResourceRules: [{nonResourceURLs: ["*"], verbs: ["*"]}]
 {{- end }}
 ---
-{{- $workload := dict "root" . "component" "scheduler" "replicas" $own.replicas "strategy" "RollingUpdate" }}
+{{- $workload := dict "root" . "component" "scheduler" "replicas" $own.replicas }}
 {{- $_ := set $workload "args" (list "run" (printf "--secure-port=%v" $own.port)) }}
 {{- $_ = set $workload "ports" (dict "metrics" $own.port) }}
 {{- $_ = set $workload "probe" "port: metrics, scheme: HTTPS" }}

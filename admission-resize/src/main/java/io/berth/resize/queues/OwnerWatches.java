@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.internal.state.StoredState;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,6 +64,16 @@ public final class OwnerWatches {
   /** Has a scheduler store the jobs whose owners its successor may be unable to read. */
   public void storeJobs(Handle handle) {
     new StoredJobs(accounting).addTo(StoredState.of(handle));
+  }
+
+  /**
+   * Returns the change that gives an accounting the jobs which a scheduler has {@linkplain #storeJobs stored}. Apply it when the accounting
+   * has all pods and owners.
+   *
+   * @throws IllegalArgumentException if the state is damaged, or has a later format
+   */
+  public static Consumer<QueueAccounting> jobsStoredIn(ConfigMap state) {
+    return StoredJobs.in(state);
   }
 
   /** Returns whether an owner is being waited for, other than those of a kind whose watch fails. */

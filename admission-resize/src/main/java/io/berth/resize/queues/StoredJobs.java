@@ -2,7 +2,9 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.framework.internal.state.ConfigMapStorage;
 import io.berth.framework.internal.state.StoredState;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The jobs that the next leader may be unable to derive, as a part of the {@link StoredState}: those of the pods that have lost the owner
@@ -17,6 +20,7 @@ import java.util.Set;
  * works. A stored job counts only where its owner cannot be read.
  */
 final class StoredJobs {
+  private static final String PART = "jobs";
   private static final Set<String> BUILT_IN = Set.of("v1", "apps/v1", "batch/v1");
 
   private final QueueAccounting accounting;
@@ -39,8 +43,14 @@ final class StoredJobs {
 
   /** Only a lost owner is stored at once. The pods of custom owners come and go too often, and {@link UnassignedPods} covers the latest. */
   void addTo(StoredState state) {
-    state.add("jobs", Stored.class, this::save, this::restore);
+    state.add(PART, Stored.class, this::save, this::restore);
     accounting.kept.onNewEntry(state::changed);
+  }
+
+  /** Parses a scheduler's state, and returns the change that gives its jobs to another accounting. */
+  static Consumer<QueueAccounting> in(ConfigMap state) {
+    List<Stored> entries = ConfigMapStorage.entriesIn(state, PART, Stored.class);
+    return entries.isEmpty() ? accounting -> {} : accounting -> new StoredJobs(accounting).restore(entries);
   }
 
   /** The kept jobs come last, so that they are the last to be left out. */

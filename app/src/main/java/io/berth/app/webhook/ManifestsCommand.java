@@ -8,6 +8,7 @@ import io.berth.app.OptionChecks;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.manifest.IoReason;
 import io.berth.app.manifest.Printable;
+import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.WebhookManifests;
 import io.berth.webhook.http.ServingCertificate;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Spec;
     header = "Prints the YAML that installs the webhook.",
     description = {
       "",
-      "Prints KAI's CRDs, RBAC, a Service, a Deployment and the ValidatingWebhookConfiguration. The options that "
+      "Prints RBAC, a Service, a Deployment and the ValidatingWebhookConfiguration. The options that "
           + "berth webhook also has are passed on to the Deployment, and their files are put into a ConfigMap.",
       ""
     },
@@ -67,9 +68,9 @@ final class ManifestsCommand implements Callable<Integer> {
   private boolean certManager;
 
   @Option(
-      names = "--no-crds",
-      description = "Leave out the CRDs, so that deleting the output keeps the Queues. Needed where KAI-Scheduler is installed.")
-  private boolean noCrds;
+      names = "--crds",
+      description = "Add the CRDs. The output then replaces KAI-Scheduler's, and deleting it deletes every Queue and PodGroup.")
+  private boolean crds;
 
   @Option(names = "--crds-only", description = "Print only the CRDs of Queue, PodGroup and Topology.")
   private boolean crdsOnly;
@@ -117,6 +118,10 @@ final class ManifestsCommand implements Callable<Integer> {
     if (settings == null) {
       return ExitCodes.UNUSABLE;
     }
+    if (settings.failurePolicy() == FailurePolicy.FAIL && settings.scope().schedulerNames().isEmpty()) {
+      throw new ParameterException(spec.commandLine(),
+          "--failure-policy Fail needs --config or --scheduler-name, or an outage would block the resizes of every scheduler's pods.");
+    }
     try {
       console.out().print(render(manifests(settings)));
       return ExitCodes.OK;
@@ -130,7 +135,10 @@ final class ManifestsCommand implements Callable<Integer> {
     var manifests = new WebhookManifests(namespace, settings.scope(), image)
         .failurePolicy(settings.failurePolicy())
         .ledger(settings.ledgerTimeout() != null)
-        .crds(!noCrds);
+        .crds(crds);
+    if (settings.storedState() != null) {
+      manifests.storedState(settings.storedState().name());
+    }
     if (queuePolicy || !queueNamespaces.isEmpty()) {
       manifests.queuePolicy(settings.jobRules());
     }
@@ -160,9 +168,9 @@ final class ManifestsCommand implements Callable<Integer> {
   }
 
   private String render(WebhookManifests manifests) throws IOException {
-    if (!noCrds) {
-      console.err().println("note: deleting this output deletes every Queue and PodGroup with their CRDs; see --crds-only and --no-crds");
-    }
+    console.err().println(crds
+        ? "note: deleting this output deletes every Queue and PodGroup with their CRDs; see --crds-only"
+        : "note: the output has no CRDs; see --crds-only. If an earlier output had them and you prune, add --crds to keep every Queue");
     if (certManager) {
       return manifests.renderForCertManager();
     }

@@ -21,11 +21,13 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The webhook's servers, watches and periodic checks. One thread starts, ticks and closes it. */
@@ -36,6 +38,7 @@ final class RunningWebhook implements AutoCloseable {
   private static final int TICKS_PER_REPORT = 10;
   private static final Duration STOP_GRACE = Duration.ofSeconds(5);
   private static final double[] LATENCY_BUCKETS = {0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 1};
+  private static final InstantSource MONOTONIC_CLOCK = () -> Instant.EPOCH.plusNanos(System.nanoTime());
 
   private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final SchedulerMetrics metrics = new MicrometerSchedulerMetrics(registry);
@@ -51,6 +54,8 @@ final class RunningWebhook implements AutoCloseable {
   private final ResizeInformers informers;
   private final QueueProblems queueProblems;
   private final RuleComparison rules;
+  private @Nullable RegisteredPaths paths;
+  private ClusterEvents.Watch pathsWatch = () -> {};
   private volatile boolean stopping;
   private long readyTicks;
 
@@ -62,7 +67,7 @@ final class RunningWebhook implements AutoCloseable {
     this.changes = new ChangeLog(log);
     this.admission = ledgerTimeout == null
         ? LiveResizeAdmission.bestEffort(settings.requests())
-        : LiveResizeAdmission.withLedger(settings.requests(), ledgerTimeout, () -> Instant.EPOCH.plusNanos(System.nanoTime()));
+        : LiveResizeAdmission.withLedger(settings.requests(), ledgerTimeout, MONOTONIC_CLOCK);
     admission.setRules(settings.jobRules());
     admission.setPolicy(settings.policy());
     this.informers = new ResizeInformers(admission, metrics, warning -> log.accept("warning: " + warning));
@@ -71,15 +76,27 @@ final class RunningWebhook implements AutoCloseable {
   }
 
   void start(ClusterEvents cluster, ServerOptions options, ServingCertificate certificate) throws UnusableException {
+    WebhookSettings.StateName state = settings.storedState();
+    if (state != null) {
+      informers.followStoredState(state.namespace(), state.name());
+    }
     informers.start(cluster, settings.followKaiConfig());
+    String registration = options.registration();
+    if (registration != null) {
+      paths = new RegisteredPaths(registration, MONOTONIC_CLOCK, changes);
+      pathsWatch = paths.start(cluster);
+    }
+    Predicate<String> isServed = paths == null ? ResizeReviewHandler.PATH::equals : paths::contains;
     expiry.set((double) certificate.notAfter().getEpochSecond());
-    WebServer.Builder reviews = options.reviewServer().tls(certificate).postJson(ResizeReviewHandler.PATH, timedHandler())
+    WebServer.Builder reviews = options.reviewServer().tls(certificate).postJson(isServed, timedHandler())
         .eventLoops(Math.min(Runtime.getRuntime().availableProcessors(), MAX_EVENT_LOOPS));
     String https = "https://" + listen(reviews, options.host(), "--port");
     Optional<WebServer.Builder> probes = options.probeServer();
     String probeUrl = probes.isEmpty() ? https : "http://" + listen(probes.get(), options.host(), "--probe-port");
-    log.accept("berth: reviewing resizes for " + String.join(", ", settings.scope().schedulerNames()) + " by the rule "
-        + settings.requests().name() + " on " + https + ResizeReviewHandler.PATH + "; " + probeUrl + "/metrics");
+    List<String> schedulers = settings.scope().schedulerNames();
+    log.accept("berth: reviewing resizes for " + (schedulers.isEmpty() ? "all schedulers" : String.join(", ", schedulers)) + " by the rule "
+        + settings.requests().name() + " on " + https + (registration == null ? ResizeReviewHandler.PATH : "/ at the registered path")
+        + "; " + probeUrl + "/metrics");
   }
 
   RequestListener requestListener() {
@@ -88,7 +105,11 @@ final class RunningWebhook implements AutoCloseable {
 
   /** Returns why the webhook can no longer work, if so. */
   Optional<String> problem() {
-    return informers.problem();
+    return informers.problem().or(() -> Optional.ofNullable(paths).flatMap(RegisteredPaths::problem));
+  }
+
+  private Optional<String> notReadyReason() {
+    return informers.notReadyReason().or(() -> Optional.ofNullable(paths).flatMap(RegisteredPaths::notReadyReason));
   }
 
   /** Reloads the certificate and reports changes. To be called once per {@link #TICK}. */
@@ -97,7 +118,7 @@ final class RunningWebhook implements AutoCloseable {
       reloadCertificate(certificateFiles);
     }
     reservations.set(admission.reservations());
-    if (informers.notReadyReason().isEmpty()) {
+    if (notReadyReason().isEmpty()) {
       changes.report("policy", "berth: ready; " + admission.policy());
       if (readyTicks++ % TICKS_PER_REPORT == 0) {
         queueProblems.report();
@@ -112,6 +133,7 @@ final class RunningWebhook implements AutoCloseable {
     stopping = true;
     servers.forEach(server -> server.stop(STOP_GRACE));
     informers.close();
+    pathsWatch.close();
     process.close();
   }
 
@@ -130,7 +152,7 @@ final class RunningWebhook implements AutoCloseable {
   private String listen(WebServer.Builder builder, String host, String portOption) throws UnusableException {
     builder.get("/healthz", request -> Reply.probe(problem()))
         .get("/livez", request -> Reply.probe(problem()))
-        .get("/readyz", request -> Reply.probe(stopping ? Optional.of("stopping") : problem().or(informers::notReadyReason)))
+        .get("/readyz", request -> Reply.probe(stopping ? Optional.of("stopping") : problem().or(this::notReadyReason)))
         .get("/metrics", request -> Reply.metrics(registry.scrape()));
     try {
       WebServer server = builder.start();

@@ -2,6 +2,7 @@ package io.berth.app.webhook;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.webhook.ResizeReviewHandler;
 import io.berth.webhook.http.CertificateFiles;
 import io.berth.webhook.http.ServingCertificate;
 import io.berth.webhook.http.WebServer;
@@ -45,6 +46,13 @@ final class ServerOptions {
           + "0 takes any free one, -1 none (default: ${DEFAULT-VALUE}).")
   private int probePort = 8081;
 
+  @Option(
+      names = "--registration",
+      paramLabel = "NAME",
+      description = "Answer reviews only at the paths in this ValidatingWebhookConfiguration, so that a secret path keeps other callers "
+          + "out (default: answer every caller at " + ResizeReviewHandler.PATH + ").")
+  private @Nullable String registration;
+
   @Option(names = "--max-body-bytes", paramLabel = "N", description = "The largest review (default: ${DEFAULT-VALUE}).")
   private int maxBodyBytes = 7 << 20;
 
@@ -73,6 +81,11 @@ final class ServerOptions {
 
   ServingCertificate selfSigned() throws IOException {
     return ServingCertificate.selfSigned(Stream.of(requireNonNull(selfSignedHost), "localhost", "127.0.0.1").distinct().toList());
+  }
+
+  /** Returns the name of the ValidatingWebhookConfiguration that has the paths, or {@code null} for the usual path. */
+  @Nullable String registration() {
+    return registration;
   }
 
   WebServer.Builder reviewServer() {

@@ -5,17 +5,23 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.resize.queues.JobRules;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class TrimmedWatches implements ClusterEvents {
   /** The annotations that are read hold an object name or a number. */
   private static final int MAX_ANNOTATION_LENGTH = 253;
+  private static final Set<String> RESIZABLE = Set.of("cpu", "memory");
+  /** A container that was removed from the spec counts while it runs. */
+  private static final ContainerState RUNNING = new ContainerStateBuilder().withNewRunning().endRunning().build();
 
   private final Fabric8Cluster cluster;
   private final JobRules rules;
@@ -92,7 +101,11 @@ final class TrimmedWatches implements ClusterEvents {
     status.setNominatedNodeName(whole.getNominatedNodeName());
     status.setConditions(stream(whole.getConditions()).filter(condition -> "PodResizePending".equals(condition.getType())).toList());
     status.setResources(requests(whole.getResources()));
-    status.setAllocatedResources(whole.getAllocatedResources());
+    status.setAllocatedResources(resizable(whole.getAllocatedResources()));
+    status.setNodeAllocatableResourceClaimStatuses(whole.getNodeAllocatableResourceClaimStatuses());
+    if (whole.getAdditionalProperties().containsKey(ExtraResources.FIELD)) {
+      status.setAdditionalProperty(ExtraResources.FIELD, whole.getAdditionalProperties().get(ExtraResources.FIELD));
+    }
     status.setContainerStatuses(stream(whole.getContainerStatuses()).map(TrimmedWatches::containerStatus).toList());
     status.setInitContainerStatuses(stream(whole.getInitContainerStatuses()).map(TrimmedWatches::containerStatus).toList());
     return status;
@@ -102,12 +115,23 @@ final class TrimmedWatches implements ClusterEvents {
     var status = new ContainerStatus();
     status.setName(whole.getName());
     status.setResources(requests(whole.getResources()));
-    status.setAllocatedResources(whole.getAllocatedResources());
+    status.setAllocatedResources(resizable(whole.getAllocatedResources()));
+    status.setState(whole.getState() != null && whole.getState().getRunning() != null ? RUNNING : null);
     return status;
   }
 
   private static @Nullable ResourceRequirements requests(@Nullable ResourceRequirements whole) {
-    return whole == null ? null : new ResourceRequirements(List.of(), Map.of(), whole.getRequests());
+    return whole == null ? null : new ResourceRequirements(List.of(), Map.of(), resizable(whole.getRequests()));
+  }
+
+  /** Thousands of sidecars with a resource of their own would otherwise stall the watch for seconds, while reviews see old figures. */
+  private static Map<String, Quantity> resizable(@Nullable Map<String, Quantity> amounts) {
+    if (amounts == null) {
+      return Map.of();
+    }
+    Map<String, Quantity> kept = new HashMap<>(amounts);
+    kept.keySet().retainAll(RESIZABLE);
+    return kept;
   }
 
   private static <E> Stream<E> stream(@Nullable List<E> list) {

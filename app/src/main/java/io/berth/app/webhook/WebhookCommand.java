@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
     header = "Refuses in-place pod resizes that would exceed a queue's limit or quota.",
     description = {
       "",
-      "Serves a validating admission webhook for pods/resize over HTTPS, and follows the cluster's Queues, PodGroups and pods, until "
-          + "SIGINT or SIGTERM.",
+      "Serves a validating admission webhook for pods/resize and pods/dynamic over HTTPS, and follows the cluster's Queues, PodGroups and "
+          + "pods, until SIGINT or SIGTERM.",
       ""
     },
     footer = {

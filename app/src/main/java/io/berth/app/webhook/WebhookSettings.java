@@ -19,4 +19,9 @@ record WebhookSettings(
     boolean followKaiConfig,
     FailurePolicy failurePolicy,
     @Nullable Duration ledgerTimeout,
-    List<URI> schedulerMetrics) {}
+    List<URI> schedulerMetrics,
+    @Nullable StateName storedState) {
+
+  /** The ConfigMap in which the scheduler stores its state. */
+  record StateName(String namespace, String name) {}
+}

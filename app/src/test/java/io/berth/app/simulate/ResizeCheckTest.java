@@ -64,6 +64,18 @@ class ResizeCheckTest {
     assertThat(ran.out()).contains("Allocated 3500m + delta 750m = 4250m exceeds limit 4000m");
   }
 
+  @Test
+  void theCpusOfAClaimCountWithTheirFeatureGate() throws IOException {
+    String pod = file("claim.yaml", POD.formatted("100m", "100m") + """
+        status: {phase: Running, extraNodeAllocatableResources: [{containerName: "", requests: {cpu: 500m}}]}
+        """);
+    String gate = "--feature-gates=DRANodeAllocatableResources=true";
+
+    assertThat(check(pod, "--pod=duo", "-c", "a", "--requests=cpu=400m", "--limits=cpu=400m", gate).status()).isZero();
+    assertThat(check(pod, "--pod=duo", "-c", "a", "--requests=cpu=500m", "--limits=cpu=500m", gate).out())
+        .contains("Allocated 3700m + delta 400m = 4100m exceeds limit 4000m");
+  }
+
   private String podLevel(String name, String resources) throws IOException {
     return file(name, POD.formatted("250m", "250m") + "  resources: " + resources);
   }

@@ -13,6 +13,7 @@ import io.berth.resize.queues.JobRules;
 import io.berth.testkit.FakeClusterEvents;
 import io.berth.testkit.Fixtures;
 import io.berth.webhook.FailurePolicy;
+import io.berth.webhook.ResizeReviewHandler;
 import io.berth.webhook.WebhookScope;
 import io.berth.webhook.http.Reply;
 import io.berth.webhook.http.ServingCertificate;
@@ -76,6 +77,29 @@ final class RunningWebhookTest {
     }
   }
 
+  @Tag("slow")
+  @Test
+  void withARegistrationOnlyItsPathIsServedAndTheLogDoesNotShowIt() throws Exception {
+    var certificate = ServingCertificate.selfSigned(List.of("127.0.0.1"));
+    HttpClient http = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
+    try (var webhook = new RunningWebhook(new WebhookSettings(WebhookScope.ofAllSchedulers(), EffectiveRequests.perContainer(),
+        JobRules.defaults(), ResizePolicy.defaults(), false, FailurePolicy.IGNORE, null, List.of(), null), null, log::add)) {
+      webhook.start(cluster, CommandLine.populateCommand(new ServerOptions(), "--port=0", "--probe-port=-1", "--registration=own"),
+          certificate);
+      URI server = URI.create(log.element().replaceFirst(".*; ", ""));
+      cluster.syncAll();
+      assertThat(get(http, server.resolve("/readyz"))).isEqualTo("503 waiting for the ValidatingWebhookConfiguration own");
+
+      cluster.of(RegisteredPaths.KIND.named("own")).add(RegisteredPathsTest.configuration(ResizeReviewHandler.PATH + "/secret"));
+      webhook.tick();
+
+      assertThat(get(http, server.resolve("/readyz"))).isEqualTo("200 ok");
+      assertThat(get(http, server.resolve(ResizeReviewHandler.PATH + "/secret"))).isEqualTo("405 use POST");
+      assertThat(get(http, server.resolve(ResizeReviewHandler.PATH))).isEqualTo("404 unknown path");
+      assertThat(log + get(http, server)).doesNotContain("/secret");
+    }
+  }
+
   @Test
   void aTerminatingPodCountsForTheAlarmAboutALimitButNotAboutAQuota() {
     var admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
@@ -98,7 +122,7 @@ final class RunningWebhookTest {
   private static WebhookSettings settings(WebServer scheduler) {
     return new WebhookSettings(WebhookScope.ofSchedulers(List.of("kai")), EffectiveRequests.perContainer(),
         JobRules.defaults().withNodePoolLabel("pool"), ResizePolicy.defaults(), true, FailurePolicy.IGNORE, null,
-        List.of(URI.create("http://127.0.0.1:" + scheduler.port() + "/metrics")));
+        List.of(URI.create("http://127.0.0.1:" + scheduler.port() + "/metrics")), null);
   }
 
   private static String get(HttpClient http, URI url) throws IOException, InterruptedException {

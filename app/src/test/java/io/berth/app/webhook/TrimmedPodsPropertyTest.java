@@ -15,6 +15,7 @@ import io.berth.webhook.ResizeReviewHandler;
 import io.berth.webhook.WebhookScope;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -37,13 +38,17 @@ final class TrimmedPodsPropertyTest {
        "status": {"phase": "PHASE", "allocatedResources": LIST, "resources": RESOURCES,
                   "conditions": [{"type": "Ready"}, {"type": "PodResizePending", "reason": "REASON"}],
                   "initContainerStatuses": [{"name": "s", "allocatedResources": LIST, "resources": RESOURCES}],
-                  "containerStatuses": [{"name": "c", "allocatedResources": LIST, "resources": RESOURCES}]}}""";
+                  "extraNodeAllocatableResources": [{"containerName": "CLAIMANT", "requests": LIST}],
+                  "nodeAllocatableResourceClaimStatuses": [{"containers": ["c"], "mapping": [{"name": "cpu", "quantity": "2"}],
+                                                            "overhead": [{"name": "memory", "perPod": "1Gi", "perContainer": "1Mi"}]}],
+                  "containerStatuses": [{"name": "c", "allocatedResources": LIST, "resources": RESOURCES},
+                                        {"name": "removed", "state": {"STATE": {}}, "allocatedResources": LIST}]}}""";
 
   @Tag("slow")
   @ParameterizedTest
   @EnumSource(RequestRule.class)
   void trimmedPodsCountAsWholePodsDo(RequestRule requestRule) {
-    EffectiveRequests rule = requestRule.requests(FeatureGates.defaults());
+    EffectiveRequests rule = requestRule.requests(FeatureGates.defaults().with(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES, true));
     var json = new KubernetesSerialization();
     Deque<Pod> reviewed = new ArrayDeque<>();
     var handler = new ResizeReviewHandler((old, proposed, dryRun) -> {
@@ -72,7 +77,19 @@ final class TrimmedPodsPropertyTest {
         .replaceAll(match -> random.nextInt(4) == 0 ? "{}"
             : "{\"cpu\": \"%dm\", \"memory\": \"%dMi\"}".formatted(random.nextInt(999), random.nextInt(999)))
         .replace("PHASE", random.nextInt(10) == 0 ? "Failed" : "Running")
+        .replace("CLAIMANT", random.nextBoolean() ? "" : "c")
+        .replace("STATE", random.nextBoolean() ? "running" : "terminated")
         .replace("REASON", random.nextBoolean() ? "Infeasible" : "Deferred");
+  }
+
+  @Test
+  void aWatchDropsTheResourcesThatCannotBeResized() {
+    Pod pod = new PodBuilder().withNewMetadata().endMetadata().withNewSpec().addNewInitContainer().withNewResources()
+        .addToRequests("cpu", new Quantity("1")).addToRequests("example.com/own", new Quantity("1")).endResources().endInitContainer()
+        .endSpec().build();
+
+    assertThat(TrimmedWatches.trim(pod, JobRules.defaults()).getSpec().getInitContainers().get(0).getResources().getRequests())
+        .containsOnlyKeys("cpu");
   }
 
   @Test

@@ -42,7 +42,7 @@ final class WebhookAlertsTest {
       throw new IllegalStateException("a fault in the rule for requests");
     };
     webhook = new RunningWebhook(new WebhookSettings(WebhookScope.ofSchedulers(List.of("berth")), requests,
-        JobRules.defaults(), ResizePolicy.defaults(), true, FailurePolicy.IGNORE, null, List.of()), null, log::add);
+        JobRules.defaults(), ResizePolicy.defaults(), true, FailurePolicy.IGNORE, null, List.of(), null), null, log::add);
     webhook.start(cluster, CommandLine.populateCommand(new ServerOptions(), "--port=0", "--probe-port=-1"), certificate);
     metrics = URI.create(log.get(0).replaceFirst(".*; ", ""));
     cluster.syncAll();

@@ -6,6 +6,7 @@ import io.berth.app.BerthCommand;
 import io.berth.app.Console;
 import io.berth.app.ExitCodes;
 import io.berth.app.config.PluginRegistry;
+import io.berth.app.webhook.WebhookSettings.StateName;
 import io.berth.framework.resource.Resources;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.QueueAccounting;
@@ -41,39 +42,67 @@ final class WebhookCommandTest {
 
   @Tag("slow")
   @Test
-  void defaultManifestsMatchOnlyResizesOfOwnPodsAndIgnoreFailures() {
+  void defaultManifestsHaveNoCrdsAndCheckAllSchedulersWithALedger() {
     List<HasMetadata> objects = manifests();
 
-    assertThat(objects).extracting(HasMetadata::getKind).containsExactly("CustomResourceDefinition", "CustomResourceDefinition",
-        "CustomResourceDefinition",
+    assertThat(objects).extracting(HasMetadata::getKind).containsExactly(
         "Namespace", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "PriorityClass",
         "PodDisruptionBudget", "Deployment", "ValidatingWebhookConfiguration");
     ValidatingWebhook webhook = only(objects, ValidatingWebhookConfiguration.class).getWebhooks().get(0);
-    assertThat(webhook.getRules().get(0).getResources()).containsExactly("pods/resize");
+    assertThat(webhook.getRules().get(0).getResources()).containsExactly("pods/resize", "pods/dynamic");
     assertThat(webhook.getRules().get(0).getOperations()).containsExactly("UPDATE");
-    assertThat(webhook.getMatchConditions().get(0).getExpression()).endsWith("object.spec.schedulerName in [\"kai-scheduler\"]");
+    assertThat(webhook.getMatchConditions().get(0).getExpression()).isEqualTo("true");
     assertThat(webhook.getNamespaceSelector().getMatchExpressions().get(0).getValues()).containsExactly("kube-system", "berth-system");
-    assertThat(webhook.getClientConfig().getService().getPath()).isEqualTo("/validate--v1-pod-resize");
+    assertThat(webhook.getClientConfig().getService().getPath()).matches("/validate--v1-pod-resize/[-0-9a-f]{36}");
     assertThat(webhook.getClientConfig().getCaBundle()).isEqualTo(only(objects, Secret.class).getData().get("tls.crt"));
-    assertThat(out.toString()).contains("failurePolicy: Ignore\n", "sideEffects: None\n", "replicas: 2\n");
+    assertThat(out.toString()).contains("failurePolicy: Ignore\n", "sideEffects: NoneOnDryRun\n", "replicas: 2\n",
+        "type: RollingUpdate\n", "sessionAffinity: ClientIP", "--registration=berth-webhook");
+    assertThat(err.toString()).contains("you prune, add --crds");
+  }
+
+  @Test
+  void aSecondRenderingChangesOnlyThePathThatThePodsReadFromTheConfiguration() {
+    List<HasMetadata> first = manifests("--cert-manager");
+    out.getBuffer().setLength(0);
+    List<HasMetadata> second = manifests("--cert-manager");
+
+    assertThat(second).filteredOn(object -> !first.contains(object)).singleElement().isInstanceOf(ValidatingWebhookConfiguration.class);
+  }
+
+  @Test
+  void theStoredStateIsNamedAfterTheLeaseAndMayBeRead() throws IOException {
+    String config = """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles: [{schedulerName: mine}]
+        """;
+
+    assertThat(settings().storedState()).isNull();
+    assertThat(settings("--config", file(config)).storedState()).isEqualTo(new StateName("kube-system", "mine-state"));
+    assertThat(settings("--config", file(config + "leaderElection: {resourceName: a, resourceNamespace: b}")).storedState())
+        .isEqualTo(new StateName("b", "a-state"));
+    assertThat(settings("--config", file(config), "--stored-state", "c/d").storedState()).isEqualTo(new StateName("c", "d"));
+    manifests("--cert-manager", "--config", file(config));
+    assertThat(out.toString()).contains("resources: [configmaps], resourceNames: [\"mine-state\"], verbs: [list, watch]");
   }
 
   @Test
   void theCrdsArePrintedAlone() {
     assertThat(manifests("--crds-only")).extracting(object -> object.getMetadata().getName())
         .containsExactly("queues.scheduling.run.ai", "podgroups.scheduling.run.ai", "topologies.kai.scheduler");
-    assertThat(refusal("manifests", "--crds-only", "--no-crds")).contains("takes no other option");
+    assertThat(refusal("manifests", "--crds-only", "--crds")).contains("takes no other option");
   }
 
   @Test
   void certManagerGetsANamedAuthorityAndInjectsTheBundle() {
-    List<HasMetadata> objects = manifests("--cert-manager", "--namespace=ops");
+    List<HasMetadata> objects = manifests("--cert-manager", "--namespace=ops", "--crds");
 
     var configuration = only(objects, ValidatingWebhookConfiguration.class);
     assertThat(configuration.getMetadata().getAnnotations()).containsEntry("cert-manager.io/inject-ca-from", "ops/berth-webhook-tls");
     assertThat(configuration.getWebhooks().get(0).getClientConfig().getCaBundle()).isNull();
     assertThat(out.toString()).contains("commonName: berth-webhook-ca", "dnsNames: [\"berth-webhook.ops.svc\"]")
         .doesNotContain("kind: Secret");
+    assertThat(objects).extracting(HasMetadata::getKind).startsWith("CustomResourceDefinition");
     assertThat(err.toString()).contains("deletes every Queue");
   }
 
@@ -90,26 +119,30 @@ final class WebhookCommandTest {
   @Tag("slow")
   @Test
   void theQueuePolicyHasTheLabelTheSchedulersAndTheNamespaces() {
-    assertThat(manifests("--queue-namespaces", "a=x,y", "--queue-namespaces", "a=z")).extracting(HasMetadata::getKind).endsWith(
-        "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding");
+    assertThat(manifests("--scheduler-name=kai-scheduler", "--queue-namespaces", "a=x,y", "--queue-namespaces", "a=z"))
+        .extracting(HasMetadata::getKind).endsWith(
+            "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingAdmissionPolicy",
+            "ValidatingAdmissionPolicyBinding");
     assertThat(out.toString().replace("\\\"", "'")).contains("'kai.scheduler/queue'", "['kai-scheduler']", "{'a':['x','y','z']}");
     assertThat(refusal("manifests", "--queue-namespaces", "a")).contains("QUEUE=NAMESPACE");
     assertThat(refusal("manifests", "--queue-namespaces", "a=")).contains("invalid namespace");
   }
 
   @Test
-  void theLedgerGetsOneReplicaAndOptionsReachTheDeployment() throws IOException {
+  void optionsReachTheDeployment() throws IOException {
     String settings = "# ${image} \"\\\nspec: {admission: {inPlacePodResize: {validateQuota: true}}}\n";
 
-    List<HasMetadata> objects = manifests("--ledger", "--failure-policy", "Fail", "--no-crds", "--namespace", "123",
+    List<HasMetadata> objects = manifests("--ledger=false", "--failure-policy", "Fail", "--namespace", "123",
         "--scheduler-name", "a", "--scheduler-name", "b", "--admission-config", file(settings),
         "--ca-bundle", file("-----BEGIN CERTIFICATE-----"));
 
-    assertThat(out.toString()).contains("failurePolicy: Fail\n", "sideEffects: NoneOnDryRun\n", "replicas: 1\n", "type: Recreate\n")
+    assertThat(out.toString()).contains("failurePolicy: Fail\n", "sideEffects: None\n")
         .doesNotContain("CustomResourceDefinition", "kind: Secret");
+    assertThat(only(objects, ValidatingWebhookConfiguration.class).getWebhooks().get(0).getMatchConditions().get(0).getExpression())
+        .endsWith("object.spec.schedulerName in [\"a\",\"b\"]");
     assertThat(only(objects, ConfigMap.class).getData()).containsEntry("admission-config.yaml", settings);
     List<String> arguments = only(objects, Deployment.class).getSpec().getTemplate().getSpec().getContainers().get(0).getArgs();
-    assertThat(arguments).contains("--ledger", "--failure-policy=Fail", "--scheduler-name=a", "--scheduler-name=b",
+    assertThat(arguments).contains("--ledger=false", "--failure-policy=Fail", "--scheduler-name=a", "--scheduler-name=b",
         "--admission-config=/etc/berth/config/admission-config.yaml");
     assertThat(WebhookCommand.create(console(), PluginRegistry.builtIn())
         .setCaseInsensitiveEnumValuesAllowed(true).parseArgs(arguments.stream().skip(1).toArray(String[]::new)).unmatched()).isEmpty();
@@ -158,7 +191,13 @@ final class WebhookCommandTest {
     assertThat(settings.policy()).hasToString("validateQuota=false, blockUpsizeOnBoundedQueues=true, deltaRule=KAI");
     assertThat(settings.followKaiConfig()).isFalse();
     assertThat(settings().followKaiConfig()).isTrue();
-    assertThat(settings().ledgerTimeout()).isNull();
+  }
+
+  @Test
+  void theLedgerIsOnUnlessItIsTurnedOff() {
+    assertThat(settings().ledgerTimeout()).hasSeconds(60);
+    assertThat(settings("--ledger", "--ledger-timeout=5").ledgerTimeout()).hasSeconds(5);
+    assertThat(settings("--ledger=false").ledgerTimeout()).isNull();
   }
 
   @Test
@@ -169,7 +208,9 @@ final class WebhookCommandTest {
     assertThat(refusal(absent, "--self-signed", "--port", "70000")).contains("between 0 and 65535");
     assertThat(refusal(absent, "--tls-cert-file", file("a"), "--tls-key-file", file("b"))).contains("cannot use the certificate");
     assertThat(refusal("--ledger", "manifests")).contains("after the word manifests");
-    assertThat(refusal("manifests", "--ledger-timeout", "5")).contains("--ledger");
+    assertThat(refusal("manifests", "--ledger=false", "--ledger-timeout", "5")).contains("has no effect");
+    assertThat(refusal("manifests", "--failure-policy=Fail")).contains("needs --config or --scheduler-name");
+    assertThat(refusal("manifests", "--stored-state=berth-state")).contains("NAMESPACE/NAME");
     assertThat(refusal("manifests", "--namespace", "a: b")).contains("invalid namespace");
     assertThat(refusal("manifests", "--namespace=ml", "--only-namespace=ml")).contains("no pod would be checked");
     assertThat(refusal("manifests", "--ca-bundle", file("text"))).contains("PEM");

@@ -24,6 +24,7 @@ final class WebhookProcess implements AutoCloseable {
         Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx512m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError",
         "-Xms512m", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", "-XX:FreqInlineSize=100",
         "-cp", System.getProperty("java.class.path"), "io.berth.app.Main", "webhook", "--port=0", "--probe-port=-1",
+        "--ledger=false", // no resize is ever stored, so reservations would fill the queues
         "--kubeconfig=" + Files.writeString(folder.resolve("kubeconfig"), kubeconfig),
         "--tls-cert-file=" + Files.writeString(folder.resolve("tls.crt"), certificate.certificatePem()),
         "--tls-key-file=" + Files.writeString(folder.resolve("tls.key"), certificate.keyPem()))

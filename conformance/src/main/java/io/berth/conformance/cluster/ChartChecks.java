@@ -53,6 +53,7 @@ public final class ChartChecks {
   private final ChartRelease release;
   private final ChartWorkloads workloads;
   private final ChartOwners owners;
+  private final ChartResizes resizes;
   private final Path adminKubeconfig;
   private final String chart;
 
@@ -62,6 +63,7 @@ public final class ChartChecks {
     this.release = release;
     this.workloads = new ChartWorkloads(world);
     this.owners = new ChartOwners(world);
+    this.resizes = new ChartResizes(world);
     this.adminKubeconfig = adminKubeconfig;
     this.chart = chart;
   }
@@ -93,6 +95,8 @@ public final class ChartChecks {
     if (checks.failed() == failed) {
       checks.check("the pod of a queue's Job is bound, and the queue's status is written", workloads::fillQueue);
       checks.check("a resize beyond the queue's limit is refused", this::refusesResize);
+      checks.check("20 resizes at once, ten times, fill the queue and never pass its limit", this::resizesTogether);
+      checks.check("the webhook answers only at the registered path, and follows a new one without a restart", this::keepsCallersOut);
       checks.check("a plan moves a pod", workloads::movePod);
       checks.check("the policy refuses the pods and workloads that would pass a limit, and no others", this::requiresScheduler);
       checks.check("an upgrade renews a due certificate without a restart or an unchecked resize", this::renew);
@@ -105,6 +109,7 @@ public final class ChartChecks {
     checks.check("with these values, the label of each custom workload of the manual gives the queue", owners::readsCustomWorkloads);
     checks.check("a relabelled pod is released and replaced, stays charged, and gets a warning", this::releasesPod);
     checks.check("a Deployment can be deleted without its ReplicaSet, whose pods stay charged", owners::orphansDeployment);
+    checks.check("a restarted webhook still checks those pods", this::checksOrphans);
     checks.check("a finished Job can be deleted without options", owners::deletesFinishedJob);
     checks.check("no request of the service accounts was denied, those of the controllers included",
         () -> release.expectNothingDenied("berth-scheduler", "berth-webhook", "analyst"));
@@ -190,15 +195,49 @@ public final class ChartChecks {
     Checks.await(ChartPod.TIMEOUT, "a refusal; first answer: " + workloads.tryResize(), () -> workloads.tryResize().contains("queue team"));
   }
 
+  private void resizesTogether() throws InterruptedException {
+    release.requireRoute();
+    resizes.create();
+    resizes.growTogether();
+    resizes.delete();
+  }
+
+  /** A GET tells the two cases apart: the path of reviews asks for a POST, and any other is unknown. */
+  private void keepsCallersOut() throws IOException, InterruptedException {
+    ChartPod webhook = release.pods("webhook").get(0);
+    String path = release.webhookPath();
+    expectEquals("405 use POST", webhook.get("https", "https", path, ""), "the registered path");
+    expectEquals("404 unknown path", webhook.get("https", "https", "/validate--v1-pod-resize", ""), "the usual path");
+    expect(!webhook.log().contains(path), "the log has the path");
+
+    release.helm("upgrade", chart, "--values", chart + "/examples/all-features.yaml", "--set", "webhook.pathSecret=" + "a1".repeat(10));
+    release.roll();
+
+    expect(!path.equals(release.webhookPath()) && release.pods("webhook").contains(webhook), "the path is the same, or the pod is not");
+    expectEquals("405 use POST", webhook.get("https", "https", release.webhookPath(), ""), "the new path");
+    release.requireRoute();
+    expect(workloads.tryResize().contains("queue team"), "a resize passed after the change of the path");
+  }
+
+  private void checksOrphans() throws IOException, InterruptedException {
+    release.stop("webhook");
+    release.roll();
+    release.route(release.pods("webhook").get(0));
+    release.requireRoute();
+    owners.awaitRefusedResizeOfOrphan();
+  }
+
   private void renew() throws IOException, InterruptedException {
     Secret due = certificate();
     due.getMetadata().getAnnotations().put("berth.io/renew-after", "2000-01-01");
     due.getMetadata().setManagedFields(null);
     client.resource(due).fieldManager("helm").forceConflicts().serverSideApply();
     List<ChartPod> webhooks = release.pods("webhook");
+    String path = release.webhookPath();
 
     upgradeToAllFeatures();
 
+    expectEquals(path, release.webhookPath(), "the path");
     expect(!Objects.equals(due.getData().get("tls.crt"), certificate().getData().get("tls.crt")), "the certificate was not renewed");
     expectEquals(requireNonNull(due.getData().get("ca.crt")), client.admissionRegistration().v1().validatingWebhookConfigurations()
         .withName("berth-webhook").require().getWebhooks().get(0).getClientConfig().getCaBundle(), "the bundle");
@@ -392,7 +431,7 @@ public final class ChartChecks {
   }
 
   private void upgradeToGpuCluster() throws IOException, InterruptedException {
-    release.helm("upgrade", chart, "--values", chart + "/examples/gpu-cluster.yaml", "--set", "queues.policy=true");
+    release.helmKeepingQueues("upgrade", chart, "--values", chart + "/examples/gpu-cluster.yaml");
     release.roll();
   }
 
@@ -417,7 +456,7 @@ public final class ChartChecks {
 
   private void uninstall() throws IOException, InterruptedException {
     release.stop("scheduler");
-    release.helm("uninstall");
+    release.helmKeepingQueues("uninstall");
     for (String kind : List.of("api/v1/secrets", "api/v1/configmaps", "apis/apps/v1/deployments",
         "apis/rbac.authorization.k8s.io/v1/clusterroles", "apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations")) {
       JsonNode list = JsonMapper.shared().readTree(client.raw("/" + kind + "?labelSelector=app.kubernetes.io/instance=berth"));

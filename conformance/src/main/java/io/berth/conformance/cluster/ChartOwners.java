@@ -6,6 +6,7 @@ import static io.berth.conformance.cluster.Checks.expectEquals;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -117,6 +118,23 @@ final class ChartOwners {
     for (Pod pod : pods("web")) {
       awaitEvent(pod.getMetadata().getName(), "OwnerLost", "no longer belongs to Deployment web");
     }
+  }
+
+  /** Only the scheduler's stored state has the queue of the orphaned Deployment's pods. */
+  void awaitRefusedResizeOfOrphan() throws InterruptedException {
+    Pod larger = pods("web").stream().filter(ChartOwners::isBound).findFirst().orElseThrow().edit().editMetadata()
+        .withResourceVersion(null).endMetadata().editSpec().editFirstContainer().editResources().addToRequests("cpu", new Quantity("2"))
+        .endResources().endContainer().endSpec().build();
+    String path = "/api/v1/namespaces/" + NAMESPACE + "/pods/" + larger.getMetadata().getName() + "/resize?dryRun=All";
+    await("the refusal of a resize", () -> {
+      try {
+        client.raw(path, "PUT", larger);
+        return false;
+      } catch (KubernetesClientException refused) {
+        expect(String.valueOf(refused.getMessage()).contains("CPU of queue two-pods: Allocated 2000m"), refused.toString());
+        return true;
+      }
+    });
   }
 
   /** A deletion without options orphans the pods of a Job. */

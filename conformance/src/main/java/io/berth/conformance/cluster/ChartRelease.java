@@ -2,6 +2,7 @@ package io.berth.conformance.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -96,6 +97,25 @@ final class ChartRelease implements AutoCloseable {
   void requireRoute() {
     Checks.expectEquals("ExternalName", client.services().inNamespace(NAMESPACE).withName("berth-webhook").require().getSpec().getType(),
         "the type of the webhook's Service");
+  }
+
+  /** Returns the path at which the API server calls the webhook. */
+  String webhookPath() {
+    return client.admissionRegistration().v1().validatingWebhookConfigurations().withName("berth-webhook").require().getWebhooks().get(0)
+        .getClientConfig().getService().getPath();
+  }
+
+  /** Runs a command of Helm, and fails unless there are Queues and it leaves each as it is. */
+  void helmKeepingQueues(String verb, String... options) throws IOException, InterruptedException {
+    List<String> before = queues();
+    Checks.expect(!before.isEmpty(), "there is no Queue to keep");
+    helm(verb, options);
+    Checks.expectEquals(before, queues(), "the Queues after helm " + verb);
+  }
+
+  private List<String> queues() {
+    return client.resources(KaiQueue.class).list().getItems().stream()
+        .map(queue -> queue.getMetadata().getUid() + client.getKubernetesSerialization().asJson(queue.getSpec())).toList();
   }
 
   /** Fails unless the audit log has requests of these service accounts, and no denial. */

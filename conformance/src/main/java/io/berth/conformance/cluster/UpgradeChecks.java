@@ -65,7 +65,8 @@ public final class UpgradeChecks {
     world.namespace(NAMESPACE);
     custom.apply(JOB_SETS);
     if (earlier != null) {
-      configure(earlier + "/charts/berth", "20m");
+      checks.check("an upgrade with the earlier release's own values keeps every Queue, and its webhook keeps the limit",
+          () -> upgradeFrom(Path.of(earlier)));
     }
     configure(chart, "20m");
     release.roll();
@@ -87,6 +88,35 @@ public final class UpgradeChecks {
     if (earlier != null) {
       checks.check("after a rollback, the earlier release schedules", () -> rollBack(Path.of(earlier)));
     }
+  }
+
+  private void upgradeFrom(Path clone) throws IOException, InterruptedException {
+    YamlFile values = YamlFile.read(clone.resolve("charts/berth/examples/gpu-cluster.yaml"));
+    values.root().withObjectProperty("config").set("leaderElection", YamlFile.parse(ControlledCluster.PATIENT_ELECTION));
+    Path file = values.writeTo(berth.folder().resolve("earlier-values.yaml"));
+    var resizes = new ChartResizes(world);
+    try (ChartRelease earlier = releaseOf(clone, "installed")) {
+      earlier.helm("install", clone.resolve("charts/berth").toString(), "--values", file.toString());
+      earlier.roll();
+      earlier.route(earlier.pods("webhook").get(0));
+      earlier.requireRoute();
+      resizes.create();
+      resizes.awaitRefusal();
+      release.helmKeepingQueues("upgrade", chart, "--values", file.toString());
+      earlier.stop("webhook");
+      earlier.stop("scheduler");
+    }
+    release.roll();
+    leader();
+    release.route(release.pods("webhook").get(0));
+    release.requireRoute();
+    resizes.growTogether();
+    resizes.delete();
+  }
+
+  private ChartRelease releaseOf(Path clone, String folder) throws IOException {
+    Path own = Files.createDirectory(berth.folder().resolve(folder));
+    return new ChartRelease(world.client(), new BerthProcess.Command(clone.resolve("berth"), berth.kubeconfig(), own), kubeconfig);
   }
 
   /** Installs or upgrades the release. Only the times differ from the chart's example. */
@@ -162,10 +192,8 @@ public final class UpgradeChecks {
 
   private void rollBack(Path clone) throws IOException, InterruptedException {
     release.helm("rollback", "1");
-    var command =
-        new BerthProcess.Command(clone.resolve("berth"), berth.kubeconfig(), Files.createDirectory(berth.folder().resolve("earlier")));
     release.stop("scheduler");
-    try (var earlier = new ChartRelease(world.client(), command, kubeconfig)) {
+    try (ChartRelease earlier = releaseOf(clone, "earlier")) {
       earlier.roll();
       custom.remove(custom.pod("set"));
       custom.awaitRunning("second");

@@ -8,12 +8,16 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.Fixtures;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.RequestConfigBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.http.HttpClient;
 import io.fabric8.kubernetes.client.http.HttpRequest;
 import java.io.IOException;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The command behind {@code conformance/webhook}. There is no kubelet: the checks write the status of pods themselves. */
 public final class WebhookChecks {
@@ -83,6 +88,9 @@ public final class WebhookChecks {
       expectAnswer("b", 5, "200", "");
       awaitAnswer("a", 3, "403", "Allocated 7000m");
     });
+    checks.check("a pod of any scheduler is checked if it has a queue", this::checksEveryScheduler);
+    checks.check("a move between containers passes in a full queue, and a second resize cannot keep its excess", this::refusesSecondResize);
+    checks.checkSince(38, world, "a resize and a new container through pods/dynamic are checked", this::checksDynamic);
     checks.check("a pod without a PodGroup passes, and the client gets the warning", () -> expectAnswer("loose", 9, "200", "no PodGroup"));
     checks.check("after an API server restart, a lowered limit is reported and a downsize passes", () -> {
       world.restartApiServer();
@@ -107,13 +115,13 @@ public final class WebhookChecks {
       awaitAnswer("b", 9, "200", "");
     });
     checks.check("with the policy Fail, an outage blocks own resizes, while other pods are created and resized", () -> {
-      webhook.register("--failure-policy=Fail");
+      webhook.register("--failure-policy=Fail", "--scheduler-name=" + KAI);
       awaitAnswer("b", 9, "500", "failed calling webhook");
       createRunning("foreign", "default-scheduler", "");
       expectAnswer("foreign", 9, "200", "");
     });
     checks.check("the webhook warns of a scheduler with another rule", () -> warnsOfAnotherRule(berth));
-    checks.check("with the ledger, one of eight concurrent resizes takes the last room, and dry runs take none", this::ledgerAdmitsOne);
+    checks.check("by default, one of eight concurrent resizes takes the last room, and dry runs take none", this::ledgerAdmitsOne);
     try {
       create(KaiConfig.KIND, KaiConfig.of(new KaiConfig.InPlacePodResize(null, null)));
       new WorkloadChecks(world, webhook, (pod, cpu) -> resize(pod, cpu, DRY_RUN).join()).run(checks, berth);
@@ -123,7 +131,7 @@ public final class WebhookChecks {
   }
 
   private void install() throws InterruptedException {
-    webhook.apply();
+    webhook.apply("--crds");
     // The Service has no endpoints here; later steps register the process by its URL.
     client.admissionRegistration().v1().validatingWebhookConfigurations().withName("berth-webhook").delete();
     client.resource(Fixtures.node("n1").cpu("64").memory("64Gi").label("kubernetes.io/os", "linux").obj()).create();
@@ -133,6 +141,31 @@ public final class WebhookChecks {
     createRunning("a", KAI, "job");
     createRunning("b", KAI, "job");
     createRunning("loose", KAI, "");
+  }
+
+  private void checksEveryScheduler() throws InterruptedException {
+    create(KaiQueue.KIND, KaiQueue.of("small", "").withLimit("cpu", 3000));
+    create(KaiPodGroup.KIND, KaiPodGroup.of("default", "small", "small"));
+    createRunning("any", "default-scheduler", "small");
+    awaitAnswer("any", 4, "403", "CPU of queue small");
+  }
+
+  private void refusesSecondResize() throws InterruptedException {
+    create(KaiQueue.KIND, KaiQueue.of("full", "").withLimit("cpu", 4000));
+    create(KaiPodGroup.KIND, KaiPodGroup.of("default", "full", "full"));
+    createRunning("duo", KAI, "full", "c", "d");
+    awaitAnswer("duo", 3, "403", "Allocated 4000m");
+
+    expectAnswer(patch("duo/resize", container("c", 1) + "," + container("d", 3)).join(), "200", "");
+    expectAnswer("duo", 2, "403", "Allocated 4000m + delta 1000m");
+  }
+
+  private void checksDynamic() {
+    client.nodes().withName("n1").subresource("status")
+        .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\": {\"declaredFeatures\": [\"DynamicContainers\"]}}");
+    expectAnswer(patch("any/dynamic", container("c", 4)).join(), "403", "CPU of queue small");
+    expectAnswer(patch("any/dynamic", container("added", 2)).join(), "403", "CPU of queue small");
+    expectAnswer(patch("any/dynamic", container("added", 1)).join(), "200", "");
   }
 
   private void followsKaiConfig() throws InterruptedException {
@@ -159,7 +192,7 @@ public final class WebhookChecks {
       while (scheduler.isAlive() && !scheduler.said().contains("/metrics")) {
         Checks.pause();
       }
-      webhook.start("--ledger", scheduler.said().replaceFirst("(?s).*(http://\\S+/metrics).*", "--scheduler-metrics=$1"));
+      webhook.start(scheduler.said().replaceFirst("(?s).*(http://\\S+/metrics).*", "--scheduler-metrics=$1"));
       webhook.awaitLog("by the rule upstream, and this webhook by perContainer");
     }
   }
@@ -186,15 +219,22 @@ public final class WebhookChecks {
   }
 
   private void createRunning(String name, String scheduler, String group) {
+    createRunning(name, scheduler, group, "c");
+  }
+
+  private void createRunning(String name, String scheduler, String group, String... containers) {
     Map<String, Quantity> requests = Map.of("cpu", new Quantity("2"));
     Pod pod = client.resource(new PodBuilder()
         .withNewMetadata().withNamespace("default").withName(name).addToAnnotations(KaiPodGroup.ANNOTATION, group).endMetadata()
         .withNewSpec().withSchedulerName(scheduler).withNodeName("n1")
-        .addNewContainer().withName("c").withImage("web").withNewResources().withRequests(requests).endResources().endContainer()
+        .withContainers(Stream.of(containers).map(container -> new ContainerBuilder().withName(container).withImage("web")
+            .withNewResources().withRequests(requests).endResources().build()).toList())
         .endSpec().build()).create();
     client.resource(pod.edit().editStatus().withPhase("Running")
-        .addNewContainerStatus().withName("c").withAllocatedResources(requests).withNewResources().withRequests(requests).endResources()
-        .endContainerStatus().endStatus().build()).updateStatus();
+        .addNewCondition().withType("Initialized").withStatus("True").endCondition()
+        .withContainerStatuses(Stream.of(containers).map(container -> new ContainerStatusBuilder().withName(container)
+            .withAllocatedResources(requests).withNewResources().withRequests(requests).endResources().build()).toList())
+        .endStatus().build()).updateStatus();
   }
 
   private long storedCpu(String pod) {
@@ -203,7 +243,10 @@ public final class WebhookChecks {
   }
 
   private void expectAnswer(String pod, int cpu, String status, String text) {
-    String answer = resize(pod, cpu, "").join();
+    expectAnswer(resize(pod, cpu, "").join(), status, text);
+  }
+
+  private static void expectAnswer(String answer, String status, String text) {
     Checks.expect(answer.startsWith(status) && answer.contains(text), "expected " + status + " " + text + ", was " + answer);
   }
 
@@ -215,12 +258,19 @@ public final class WebhookChecks {
     });
   }
 
-  /** Returns the HTTP status, and the warnings of a success or the body of a failure. */
   private CompletableFuture<String> resize(String pod, int cpu, String query) {
+    return patch(pod + "/resize" + query, container("c", cpu));
+  }
+
+  private static String container(String name, int cpu) {
+    return "{\"name\":\"" + name + "\",\"image\":\"web\",\"resources\":{\"requests\":{\"cpu\":\"" + cpu + "\"}}}";
+  }
+
+  /** Returns the HTTP status, and the warnings of a success or the body of a failure. */
+  private CompletableFuture<String> patch(String subresource, String containers) {
     HttpRequest request = http.newHttpRequestBuilder()
-        .uri(client.getMasterUrl() + "api/v1/namespaces/default/pods/" + pod + "/resize" + query)
-        .patch("application/strategic-merge-patch+json",
-            "{\"spec\":{\"containers\":[{\"name\":\"c\",\"resources\":{\"requests\":{\"cpu\":\"" + cpu + "\"}}}]}}")
+        .uri(client.getMasterUrl() + "api/v1/namespaces/default/pods/" + subresource)
+        .patch("application/strategic-merge-patch+json", "{\"spec\":{\"containers\":[" + containers + "]}}")
         .build();
     return http.sendAsync(request, String.class)
         .thenApply(response -> response.code() + " " + (response.isSuccessful() ? response.headers("Warning") : response.body()));

@@ -64,6 +64,8 @@ final class WorkloadChecks {
           () -> Checks.expect(scheduler.said().contains("appears to be installed"), scheduler.said()));
       webhook.register("--queue-namespaces=team=default,ml");
       checks.check("the policy refuses to remove the label of a bound pod, or to detach it from its owner", this::boundPodKeepsItsQueue);
+      checks.checkSince(38, world, "the policy refuses the same through pods/dynamic", () -> expectRefusal(
+          patch(client.pods().inNamespace("default").withName("labelled").subresource("dynamic"), label("null")), "cannot be changed"));
       checks.check("the policy refuses another queue for a running Deployment or a PodGroup, and lets it scale", this::ownerKeepsItsQueue);
       checks.check("the policy keeps a queue to its namespaces", this::namespaces);
       checks.check("the held pods of a deleted Deployment are not placed while they await the garbage collector", () -> {

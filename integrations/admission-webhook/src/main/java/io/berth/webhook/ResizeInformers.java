@@ -14,6 +14,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.OwnerWatches;
 import io.berth.resize.queues.QueueAccounting;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.List;
@@ -25,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches that keep a {@link LiveResizeAdmission} current: queues, PodGroups, priority classes, pods, their owners and
- * KAI's Config. Thread-safe.
+ * The watches that keep a {@link LiveResizeAdmission} current: queues, PodGroups, priority classes, pods, their owners,
+ * KAI's Config and the scheduler's stored state. Thread-safe.
  */
 public final class ResizeInformers implements AutoCloseable {
   private final LiveResizeAdmission admission;
@@ -38,6 +39,8 @@ public final class ResizeInformers implements AutoCloseable {
   /** An outage interrupts all watches with the same message, which is reported once. */
   private final AtomicReference<String> lastFailure = new AtomicReference<>("");
   private volatile @Nullable OwnerWatches owners;
+  /** The stored jobs that are not in the accounting yet. */
+  private final AtomicReference<@Nullable Consumer<QueueAccounting>> storedJobs = new AtomicReference<>();
   private volatile boolean accountingComplete;
   private volatile boolean closed;
   private volatile @Nullable String problem;
@@ -49,6 +52,19 @@ public final class ResizeInformers implements AutoCloseable {
     this.up = metrics.gauge("berth_webhook_watch_up", "1 while the changes of a kind arrive, else 0.", "kind");
     this.accounted = List.of(feed(KaiQueue.KIND), feed(KaiPodGroup.KIND), feed(QueueAccounting.PRIORITY_CLASSES), feed(ResourceKind.PODS));
     feeds.addAll(accounted);
+  }
+
+  /**
+   * Also follows the ConfigMap in which the scheduler stores its state. Only that state has the queue of a pod that lost its owner before
+   * this webhook started. Call it before {@link #start}. It needs {@code list} and {@code watch}; without them, it warns and goes on.
+   */
+  public void followStoredState(String namespace, String name) {
+    feeds.add(new Feed<>(ResourceKind.of(ConfigMap.class).named(name).inNamespace(namespace), state -> {
+      storedJobs.set(OwnerWatches.jobsStoredIn(state));
+      if (accountingComplete) {
+        restoreJobs();
+      }
+    }, deleted -> {}));
   }
 
   /**
@@ -101,8 +117,17 @@ public final class ResizeInformers implements AutoCloseable {
     OwnerWatches started = owners;
     if (!accountingComplete && started != null && accounted.stream().allMatch(feed -> feed.waitingFor == null)
         && !admission.read(accounting -> started.isBusy())) {
+      restoreJobs();
       admission.podsSynced();
       accountingComplete = true;
+      restoreJobs(); // those that have arrived meanwhile
+    }
+  }
+
+  private void restoreJobs() {
+    Consumer<QueueAccounting> restore = storedJobs.getAndSet(null);
+    if (restore != null) {
+      admission.write(restore);
     }
   }
 

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.core.JacksonException;
 
 /**
- * Answers AdmissionReview v1 requests for {@code pods/resize}. Requests outside of the scope are allowed without calling the reviewer.
- * Thread-safe if the reviewer is.
+ * Answers AdmissionReview v1 requests for {@code pods/resize} and {@code pods/dynamic}. Requests outside of the scope are allowed without
+ * calling the reviewer. Thread-safe if the reviewer is.
  */
 public final class ResizeReviewHandler {
   /** The URL path of the webhook, the same as KAI-Scheduler's. */
@@ -34,7 +34,7 @@ public final class ResizeReviewHandler {
   /** The decision behind the webhook. */
   @FunctionalInterface
   public interface Reviewer {
-    /** Decides without blocking. The pods have only their metadata, placement, and CPU and memory requests. */
+    /** Decides without blocking. The pods have only their metadata, placement, and the CPU and memory of their requests and claims. */
     ResizeDecision review(Pod old, Pod proposed, boolean dryRun);
   }
 
@@ -72,8 +72,8 @@ public final class ResizeReviewHandler {
     if (resource == null || isEmpty(resource.getResource()) || isEmpty(request.operation())) {
       return invalid("request.resource or request.operation is missing");
     }
-    if (!isEmpty(resource.getGroup()) || !resource.getResource().equals("pods")
-        || !"resize".equals(request.subResource()) || !"UPDATE".equals(request.operation())) {
+    boolean canResize = "resize".equals(request.subResource()) || "dynamic".equals(request.subResource());
+    if (!isEmpty(resource.getGroup()) || !resource.getResource().equals("pods") || !canResize || !"UPDATE".equals(request.operation())) {
       return allow("OtherResource");
     }
     String namespace = request.namespace();

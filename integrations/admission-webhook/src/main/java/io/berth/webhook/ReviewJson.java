@@ -1,12 +1,19 @@
 package io.berth.webhook;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.fasterxml.jackson.annotation.JsonIncludeProperties;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
+import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.GroupVersionResource;
+import io.fabric8.kubernetes.api.model.NodeAllocatableMappedResources;
+import io.fabric8.kubernetes.api.model.NodeAllocatableOverheadResources;
+import io.fabric8.kubernetes.api.model.NodeAllocatableResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodStatus;
@@ -40,6 +47,8 @@ final class ReviewJson {
   private static final Pattern AMOUNT =
       Pattern.compile("\\+?(\\d{1,40}(\\.\\d{0,40})?|\\.\\d{1,40})([KMGTPE]i|[numkMGTPE]|[eE][-+]?\\d\\d?)?");
 
+  private static final List<String> RESIZABLE = List.of("cpu", "memory");
+
   private static final JsonMapper MAPPER = ModelJson.builder()
       .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -50,8 +59,11 @@ final class ReviewJson {
       .addMixIn(PodSpec.class, SpecFields.class)
       .addMixIn(PodStatus.class, StatusFields.class)
       .addMixIn(Container.class, ContainerFields.class)
-      .addMixIn(ContainerStatus.class, ContainerFields.class)
+      .addMixIn(ContainerStatus.class, ContainerStatusFields.class)
+      .addMixIn(ContainerState.class, StateFields.class)
       .addMixIn(ResourceRequirements.class, RequirementFields.class)
+      .addMixIn(NodeAllocatableMappedResources.class, ClaimAmountFields.class)
+      .addMixIn(NodeAllocatableOverheadResources.class, ClaimAmountFields.class)
       .build();
 
   record Review(@Nullable String apiVersion, @Nullable String kind, @Nullable Request request) {
@@ -65,6 +77,14 @@ final class ReviewJson {
   record Request(@Nullable String uid, @Nullable GroupVersionResource resource, @Nullable String subResource, @Nullable String namespace,
       @Nullable String operation, @Nullable Boolean dryRun, @Nullable JsonNode object, @Nullable JsonNode oldObject) {}
 
+  record ClaimTotal(@Nullable String containerName, @JsonDeserialize(using = CpuAndMemory.class) @Nullable Map<String, Quantity> requests) {
+    Map<String, Object> toJson() {
+      Map<String, String> amounts = new HashMap<>(4);
+      requireNonNullElse(requests, Map.<String, Quantity>of()).forEach((name, amount) -> amounts.put(name, amount.getAmount()));
+      return Map.of("containerName", requireNonNullElse(containerName, ""), "requests", amounts);
+    }
+  }
+
   private ReviewJson() {}
 
   static @Nullable Review read(byte[] body) {
@@ -72,7 +92,27 @@ final class ReviewJson {
   }
 
   static @Nullable Pod pod(@Nullable JsonNode object) {
-    return object == null ? null : MAPPER.treeToValue(object, Pod.class);
+    Pod pod = object == null ? null : MAPPER.treeToValue(object, Pod.class);
+    if (object != null && pod != null && pod.getStatus() != null) {
+      readClaims(object.path("status"), pod.getStatus());
+    }
+    return pod;
+  }
+
+  /** Copies the CPUs and memory that claims take. Kubernetes 1.38 has their totals, and earlier versions list them by claim. */
+  private static void readClaims(JsonNode from, PodStatus to) {
+    if (from.hasNonNull(ExtraResources.FIELD)) {
+      List<ClaimTotal> totals = MAPPER.readerForListOf(ClaimTotal.class).readValue(from.get(ExtraResources.FIELD));
+      ExtraResources.setIn(to, totals.stream().map(ClaimTotal::toJson).toList());
+    }
+    for (NodeAllocatableResourceClaimStatus claim : to.getNodeAllocatableResourceClaimStatuses()) {
+      claim.getMapping().removeIf(mapped -> !isResizable(mapped.getName()));
+      claim.getOverhead().removeIf(overhead -> !isResizable(overhead.getName()));
+    }
+  }
+
+  private static boolean isResizable(@Nullable String resource) {
+    return resource != null && RESIZABLE.contains(resource);
   }
 
   static String write(AdmissionResponse response) {
@@ -88,14 +128,22 @@ final class ReviewJson {
     void setOverhead(Map<String, Quantity> amounts);
   }
 
-  @JsonIncludeProperties({"phase", "conditions", "containerStatuses", "initContainerStatuses", "resources", "allocatedResources"})
+  @JsonIncludeProperties({"phase", "conditions", "containerStatuses", "initContainerStatuses", "resources", "allocatedResources",
+    "nodeAllocatableResourceClaimStatuses"})
   interface StatusFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setAllocatedResources(Map<String, Quantity> amounts);
   }
 
-  @JsonIncludeProperties({"name", "restartPolicy", "resources", "allocatedResources"})
-  interface ContainerFields {
+  @JsonIncludeProperties({"name", "restartPolicy", "resources"})
+  interface ContainerFields {}
+
+  /** A container that was removed from the spec counts while it runs. */
+  @JsonIncludeProperties("running")
+  interface StateFields {}
+
+  @JsonIncludeProperties({"name", "state", "resources", "allocatedResources"})
+  interface ContainerStatusFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setAllocatedResources(Map<String, Quantity> amounts);
   }
@@ -104,6 +152,33 @@ final class ReviewJson {
   interface RequirementFields {
     @JsonDeserialize(using = CpuAndMemory.class)
     void setRequests(Map<String, Quantity> amounts);
+  }
+
+  interface ClaimAmountFields {
+    @JsonDeserialize(using = Amount.class)
+    void setQuantity(Quantity amount);
+
+    @JsonDeserialize(using = Amount.class)
+    void setPerPod(Quantity amount);
+
+    @JsonDeserialize(using = Amount.class)
+    void setPerContainer(Quantity amount);
+  }
+
+  /** Reads one amount of a claim. */
+  static final class Amount extends ValueDeserializer<Quantity> {
+    @Override
+    public Quantity deserialize(JsonParser parser, DeserializationContext context) {
+      return quantity("the amount of a claim", context.readTree(parser), context);
+    }
+  }
+
+  private static Quantity quantity(String name, JsonNode value, DeserializationContext context) {
+    String amount = value.asString("");
+    if (!AMOUNT.matcher(amount).matches()) {
+      return context.reportInputMismatch(Quantity.class, "%s is negative, too large or not a quantity such as 500m or 2Gi", name);
+    }
+    return new Quantity(amount, "");
   }
 
   /** Reads the resizable part of a resource list. Resource names are interned for good, so a caller must not be able to add any. */
@@ -115,13 +190,9 @@ final class ReviewJson {
         return context.reportInputMismatch(this, "a list of resources must be an object");
       }
       Map<String, Quantity> amounts = new HashMap<>(4);
-      for (String name : List.of("cpu", "memory")) {
+      for (String name : RESIZABLE) {
         if (list.has(name)) {
-          String amount = list.get(name).asString("");
-          if (!AMOUNT.matcher(amount).matches()) {
-            return context.reportInputMismatch(this, "%s is negative, too large or not a quantity such as 500m or 2Gi", name);
-          }
-          amounts.put(name, new Quantity(amount, ""));
+          amounts.put(name, quantity(name, list.get(name), context));
         }
       }
       return amounts;

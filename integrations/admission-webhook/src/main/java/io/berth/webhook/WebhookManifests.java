@@ -23,23 +23,30 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A builder of the YAML that installs the webhook: CRDs, RBAC, Service, Deployment and ValidatingWebhookConfiguration.
+ * A builder of the YAML that installs the webhook: RBAC, Service, Deployment and ValidatingWebhookConfiguration.
+ *
+ * <p>Each rendering has a new secret path. Only the configuration has it, and the pods read it there, so they need not be replaced.
  *
  * @hidden not API
  */
 @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
 public final class WebhookManifests {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)}");
+  /** The policy's CEL for "every scheduler that may have queues". Of kube-scheduler's pods, it covers those that name a queue. */
+  private static final String CUSTOM_SCHEDULERS =
+      "[variables.podSpec.?schedulerName.orValue('default-scheduler')].filter(name, name != 'default-scheduler')";
 
   private final String namespace;
   private final WebhookScope scope;
   private final String image;
   private final List<String> arguments = new ArrayList<>(List.of(
-      "webhook", "--address=0.0.0.0", "--tls-cert-file=/etc/berth/tls/tls.crt", "--tls-key-file=/etc/berth/tls/tls.key"));
+      "webhook", "--address=0.0.0.0", "--registration=berth-webhook",
+      "--tls-cert-file=/etc/berth/tls/tls.crt", "--tls-key-file=/etc/berth/tls/tls.key"));
   private final Map<String, String> files = new TreeMap<>();
   private FailurePolicy failurePolicy = FailurePolicy.IGNORE;
   private boolean ledger;
-  private boolean crds = true;
+  private boolean crds;
+  private @Nullable String stateName;
   private final Map<String, List<String>> namespacesByQueue = new TreeMap<>();
   private @Nullable String policyLabel;
   private @Nullable URI url;
@@ -66,15 +73,21 @@ public final class WebhookManifests {
     return this;
   }
 
-  /** Declares that the webhook keeps a ledger: it has side effects, and only one replica may run, also during an update. */
+  /** Declares that the webhook keeps a ledger, which is a side effect of a review. */
   public WebhookManifests ledger(boolean kept) {
     this.ledger = kept;
     return this;
   }
 
-  /** Sets whether the definitions of Queue, PodGroup and Topology are included, as they are by default. */
+  /** Sets whether the definitions of Queue, PodGroup and Topology are included. By default they are not. */
   public WebhookManifests crds(boolean included) {
     this.crds = included;
+    return this;
+  }
+
+  /** Lets the webhook read the ConfigMap in which the scheduler stores its state. */
+  public WebhookManifests storedState(String name) {
+    this.stateName = name;
     return this;
   }
 
@@ -147,7 +160,9 @@ public final class WebhookManifests {
   }
 
   private String renderAll(String caBundlePem, String secret) {
-    return (crds ? renderCrds() : "") + fill("rbac.yaml", Map.of("namespace", namespace)) + secret
+    var stateRule = new Keyword(stateName == null ? "# reads no stored state"
+        : "- {apiGroups: [\"\"], resources: [configmaps], resourceNames: [" + json(stateName) + "], verbs: [list, watch]}");
+    return (crds ? renderCrds() : "") + fill("rbac.yaml", Map.of("namespace", namespace, "stateRule", stateRule)) + secret
         + (url == null ? workload(caBundlePem) : "") + configuration(caBundlePem) + policies();
   }
 
@@ -158,8 +173,8 @@ public final class WebhookManifests {
     // JSON is CEL too. The expressions are then quoted once more, for YAML.
     String label = json(requireNonNullElse(policyLabel, JobRules.DEFAULT_QUEUE_LABEL));
     List<Object> everywhereElse = List.of(namespaceName("NotIn", List.of("kube-system")));
-    return fill("queue-policy.yaml",
-        Map.of("queueLabel", label, "schedulers", json(scope.schedulerNames()), "namespaceMatch", namespaceMatch()))
+    String schedulers = scope.schedulerNames().isEmpty() ? CUSTOM_SCHEDULERS : json(scope.schedulerNames());
+    return fill("queue-policy.yaml", Map.of("queueLabel", label, "schedulers", schedulers, "namespaceMatch", namespaceMatch()))
         + (namespacesByQueue.isEmpty() ? "" : fill("queue-namespaces.yaml",
             Map.of("queueLabel", label, "allowed", json(namespacesByQueue), "namespaceMatch", everywhereElse)));
   }
@@ -178,19 +193,20 @@ public final class WebhookManifests {
         "namespace", namespace,
         "files", files,
         "checksum", UUID.nameUUIDFromBytes((json(files) + caBundlePem).getBytes(UTF_8)),
-        "replicas", ledger ? 1 : 2,
-        "strategy", new Keyword(ledger ? "Recreate" : "RollingUpdate"),
         "image", image,
         "arguments", arguments));
   }
 
   private String configuration(String caBundlePem) {
-    var service = new TreeMap<>(Map.of("name", "berth-webhook", "namespace", namespace, "path", ResizeReviewHandler.PATH));
+    String path = ResizeReviewHandler.PATH + "/" + UUID.randomUUID(); // from a SecureRandom
+    var service = new TreeMap<>(Map.of("name", "berth-webhook", "namespace", namespace, "path", path));
     return fill("configuration.yaml", Map.of(
         "webhookName", "podresize." + serviceHost(),
         "sideEffects", new Keyword(ledger ? "NoneOnDryRun" : "None"),
         "failurePolicy", new Keyword(failurePolicy.toString()),
-        "schedulerMatch", "has(object.spec.schedulerName) && object.spec.schedulerName in " + json(scope.schedulerNames()),
+        "schedulerMatch", scope.schedulerNames().isEmpty()
+            ? "true"
+            : "has(object.spec.schedulerName) && object.spec.schedulerName in " + json(scope.schedulerNames()),
         "namespaceMatch", namespaceMatch(),
         "targetKind", new Keyword(url == null ? "service" : "url"),
         "target", url == null ? service : url,

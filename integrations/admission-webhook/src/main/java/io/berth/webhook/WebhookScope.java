@@ -29,6 +29,11 @@ public final class WebhookScope {
     return new WebhookScope(names, List.of(), List.of());
   }
 
+  /** Returns the pods of all schedulers, in all namespaces. */
+  public static WebhookScope ofAllSchedulers() {
+    return new WebhookScope(List.of(), List.of(), List.of());
+  }
+
   /** Returns a copy that is restricted to these namespaces; an empty list means all. */
   public WebhookScope onlyIn(List<String> only) {
     return new WebhookScope(schedulerNames, only, excludedNamespaces);
@@ -39,7 +44,7 @@ public final class WebhookScope {
     return new WebhookScope(schedulerNames, namespaces, Stream.concat(excludedNamespaces.stream(), excluded.stream()).toList());
   }
 
-  /** Returns the names of the schedulers whose pods are checked. */
+  /** Returns the names of the schedulers whose pods are checked; an empty list means all. */
   public List<String> schedulerNames() {
     return schedulerNames;
   }
@@ -57,7 +62,7 @@ public final class WebhookScope {
   }
 
   boolean coversScheduler(@Nullable String name) {
-    return schedulerNames.contains(name == null || name.isEmpty() ? Profile.DEFAULT_SCHEDULER_NAME : name);
+    return schedulerNames.isEmpty() || schedulerNames.contains(name == null || name.isEmpty() ? Profile.DEFAULT_SCHEDULER_NAME : name);
   }
 
   static String requireNamespace(String name) {

@@ -11,7 +11,7 @@ webhooks:
   failurePolicy: ${failurePolicy}
   timeoutSeconds: 10
   rules:
-  - {apiGroups: [""], apiVersions: [v1], resources: [pods/resize], operations: [UPDATE], scope: Namespaced}
+  - {apiGroups: [""], apiVersions: [v1], resources: [pods/resize, pods/dynamic], operations: [UPDATE], scope: Namespaced}
   matchConditions:
   - name: scheduler-name-match
     expression: ${schedulerMatch}

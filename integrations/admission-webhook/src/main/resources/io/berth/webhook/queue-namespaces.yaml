@@ -9,6 +9,7 @@ spec:
     resourceRules:
     # An object of any kind can own pods.
     - {apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], operations: [CREATE, UPDATE], scope: Namespaced}
+    - {apiGroups: [""], apiVersions: [v1], resources: [pods/dynamic], operations: [UPDATE]}
   variables:
   - {name: queueLabel, expression: ${queueLabel}}
   - {name: allowed, expression: ${allowed}}

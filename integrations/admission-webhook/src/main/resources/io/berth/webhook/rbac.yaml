@@ -22,6 +22,8 @@ rules:
 - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [get, list, watch]}
 - {apiGroups: [scheduling.run.ai], resources: [queues, podgroups], verbs: [get, list, watch]}
 - {apiGroups: [kai.scheduler], resources: [configs], resourceNames: [kai-config], verbs: [get, list, watch]}
+- {apiGroups: [admissionregistration.k8s.io], resources: [validatingwebhookconfigurations], resourceNames: [berth-webhook], verbs: [list, watch]}
+${stateRule}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -13,6 +13,7 @@ metadata:
   namespace: ${namespace}
 spec:
   selector: {app.kubernetes.io/name: berth-webhook}
+  sessionAffinity: ClientIP # an API server's reviews meet in one replica's ledger
   ports:
   - {name: https, port: 443, targetPort: https}
   - {name: metrics, port: 8081, targetPort: probes}
@@ -40,9 +41,9 @@ metadata:
   name: berth-webhook
   namespace: ${namespace}
 spec:
-  replicas: ${replicas}
+  replicas: 2
   strategy:
-    type: ${strategy}
+    type: RollingUpdate
   selector:
     matchLabels: {app.kubernetes.io/name: berth-webhook}
   template:

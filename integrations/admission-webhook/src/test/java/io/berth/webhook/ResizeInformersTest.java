@@ -1,11 +1,13 @@
 package io.berth.webhook;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.LiveResizeAdmission;
@@ -16,18 +18,28 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.testkit.FakeClusterEvents;
 import io.berth.testkit.FakeWatch;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 final class ResizeInformersTest {
+  private static final WatchScope<ConfigMap> STATE = ResourceKind.of(ConfigMap.class).named("berth-state").inNamespace("ops");
+
   private final LiveResizeAdmission admission = LiveResizeAdmission.bestEffort(EffectiveRequests.perContainer());
   private final List<String> warnings = new ArrayList<>();
   private final ResizeInformers informers = new ResizeInformers(admission, SchedulerMetrics.NONE, warnings::add);
@@ -84,6 +96,57 @@ final class ResizeInformersTest {
         .endContainer().endSpec().build();
     assertThat(informers.notReadyReason()).isEmpty();
     assertThat(admission.review(pod, larger, false).reason()).isEqualTo("OverLimit");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aPodThatLostItsOwnerBeforeTheStartGetsItsQueueFromTheStoredState(boolean stateComesFirst) throws IOException {
+    informers.followStoredState("ops", "berth-state");
+    informers.start(cluster, false);
+    Pod orphan = new PodBuilder().withNewMetadata().withNamespace("ns").withName("p").withUid("u").endMetadata().withNewSpec()
+        .withNodeName("n").addNewContainer().withName("c").withNewResources().addToRequests("cpu", new Quantity("1")).endResources()
+        .endContainer().endSpec().build();
+    ConfigMap state = stateOf("""
+        {"version": 1, "parts": {"jobs": [{"pods": ["u"], "job": {"queue": "q", "priority": 0, "preemptible": true,
+          "owner": {"apiVersion": "batch/v1", "kind": "Job", "namespace": "ns", "name": "j", "uid": "gone"}}}]}}""");
+    if (stateComesFirst) {
+      cluster.of(STATE).add(state);
+    }
+    cluster.of(KaiQueue.KIND).add(KaiQueue.of("q", "").withLimit("cpu", 1000));
+    cluster.of(ResourceKind.PODS).add(orphan);
+    List.of(KaiQueue.KIND, KaiPodGroup.KIND, QueueAccounting.PRIORITY_CLASSES, ResourceKind.PODS).forEach(kind -> cluster.of(kind).sync());
+    assertThat(informers.notReadyReason()).contains("waiting for the first list of configmaps");
+    if (!stateComesFirst) {
+      cluster.of(STATE).add(state);
+    }
+    cluster.of(STATE).sync();
+
+    Pod larger = orphan.edit().editSpec().editFirstContainer().editResources().addToRequests("cpu", new Quantity("2")).endResources()
+        .endContainer().endSpec().build();
+    assertThat(warnings).isEmpty();
+    assertThat(informers.notReadyReason()).isEmpty();
+    assertThat(admission.review(orphan, larger, false).reason()).isEqualTo("OverLimit");
+  }
+
+  @Test
+  void aStoredStateOfALaterFormatGivesAWarningAndNoDelay() throws IOException {
+    informers.followStoredState("ops", "berth-state");
+    informers.start(cluster, false);
+
+    cluster.of(STATE).add(stateOf("{\"version\": 99}"));
+    cluster.syncAll();
+
+    assertThat(informers.notReadyReason()).isEmpty();
+    assertThat(warnings).singleElement().asString().contains("berth-state", "version 99");
+  }
+
+  private static ConfigMap stateOf(String json) throws IOException {
+    var bytes = new ByteArrayOutputStream();
+    try (var packed = new GZIPOutputStream(bytes)) {
+      packed.write(json.getBytes(UTF_8));
+    }
+    return new ConfigMapBuilder().withNewMetadata().withNamespace("ops").withName("berth-state").endMetadata()
+        .addToBinaryData("state.json.gz", Base64.getEncoder().encodeToString(bytes.toByteArray())).build();
   }
 
   @Test

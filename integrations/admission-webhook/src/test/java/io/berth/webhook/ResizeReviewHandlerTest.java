@@ -57,6 +57,20 @@ final class ResizeReviewHandlerTest {
   }
 
   @Test
+  void checksTheSubresourceDynamicToo() {
+    assertThat(refusal(resizeTo("99").replace("resize", "dynamic"))).contains("delta 97000m");
+    assertThat(allows(resizeTo("4").replace("resize", "dynamic"))).isTrue();
+  }
+
+  @Test
+  void theScopeOfAllSchedulersChecksEachPodThatHasAQueue() {
+    handler = new ResizeReviewHandler(this::decide, WebhookScope.ofAllSchedulers(), FailurePolicy.IGNORE, metrics);
+
+    assertThat(refusal(resizeTo("99").replace("kai", "default-scheduler"))).contains("exceeds limit");
+    assertThat(allows(resizeTo("99").replace("pod-group-name", "other"))).isTrue();
+  }
+
+  @Test
   void passesOnDryRunAndWarnings() {
     assertThat(allows(resizeTo("4").replace("false", "true"))).isTrue();
     assertThat(admission.reservations()).isZero();
@@ -105,11 +119,26 @@ final class ResizeReviewHandlerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"{\"allocatedResources\": %s}", "{\"resources\": {\"requests\": %s}}",
-    "{\"containerStatuses\": [{\"allocatedResources\": %s}]}", "{\"initContainerStatuses\": [{\"resources\": {\"requests\": %s}}]}"})
+    "{\"containerStatuses\": [{\"allocatedResources\": %s}]}", "{\"initContainerStatuses\": [{\"resources\": {\"requests\": %s}}]}",
+    "{\"extraNodeAllocatableResources\": [{\"requests\": %s}]}"})
   void checksTheAmountsInThePodsStatus(String status) {
     String withStatus = "\"status\": " + status.formatted("{\"memory\": \"1e999999999\"}") + ", \"spec\"";
 
     assertThat(refusal(resizeTo("3").replace("\"spec\"", withStatus))).contains("memory is negative, too large");
+  }
+
+  @Test
+  void passesOnOnlyValidCpusAndMemoryOfClaims() {
+    String review = resizeTo("3").replace("\"spec\"", """
+        "status": {"extraNodeAllocatableResources": [{"requests": {"cpu": "4", "example.com/new": "1"}}],
+          "nodeAllocatableResourceClaimStatuses": [{"mapping": [{"name": "example.com/new", "quantity": "1"}],
+            "overhead": [{"name": "memory", "perPod": "1Gi"}]}]}, "spec"\
+        """);
+
+    assertThat(allows(review)).isTrue();
+    assertThat(reviewed.get(0).getStatus().toString()).contains("cpu=4", "1Gi").doesNotContain("example.com");
+    assertThat(refusal(review.replace("1Gi", "1e999999999"))).contains("not a quantity");
+    assertThat(refusal(review.replace("[{\"requests", "[null, {\"requests"))).contains("cannot be read");
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.berth.app.internal.resize;
 
 import io.berth.app.Console;
 import io.berth.app.ExitCodes;
+import io.berth.app.config.FeatureGatesOption;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.internal.FilenameOption;
@@ -66,6 +67,8 @@ final class CheckCommand implements Callable<Integer> {
 
   @Mixin private ResizePolicyOptions policyOptions = new ResizePolicyOptions();
 
+  @Mixin private FeatureGatesOption featureGates = new FeatureGatesOption();
+
   @Mixin private Output output = new Output();
 
   @Option(names = "--html", paramLabel = "FILE", description = "Write a page that draws quota, use and limit of each queue.")
@@ -93,7 +96,7 @@ final class CheckCommand implements Callable<Integer> {
   private int check() {
     CheckInput input = CheckInput.read(Sources.of(inputs, console.in(), problems), problems);
     SchedulerConfiguration scheduler = config == null ? null : SchedulerConfiguration.read(config, plugins, problems);
-    var rules = ResizeReview.Rules.of(scheduler, String.valueOf(config), problems);
+    var rules = ResizeReview.Rules.of(scheduler, featureGates.gates(), String.valueOf(config), problems);
     ResizePolicy policy = policy(input);
     ResizeReview review = problems.hasErrors()
         ? null

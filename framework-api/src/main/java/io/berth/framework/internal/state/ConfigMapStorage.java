@@ -11,6 +11,7 @@ import io.berth.framework.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
@@ -54,11 +55,21 @@ public final class ConfigMapStorage implements StateStorage {
 
   private WriteOutcome<byte[]> content(WriteOutcome<ConfigMap> outcome) {
     if (outcome instanceof WriteOutcome.Done<ConfigMap> done) {
-      Map<String, String> data = requireNonNullElse(done.object().getBinaryData(), Map.of());
-      return new WriteOutcome.Done<>(Base64.getDecoder().decode(requireNonNullElse(data.get(KEY), "")));
+      return new WriteOutcome.Done<>(bytesIn(done.object()));
     }
     String advice = StoredState.isForbidden(outcome) ? ". Create the ConfigMap if it is missing, and grant get and update on it" : "";
     return new WriteOutcome.Failed<>(outcome.describe() + advice, null);
+  }
+
+  /** Returns one part of a state for a program that only reads it, or throws IllegalArgumentException with the reason. */
+  public static <T> List<T> entriesIn(ConfigMap stored, String part, Class<T> type) {
+    byte[] bytes = bytesIn(stored);
+    return bytes.length == 0 ? List.of() : StateFormat.read(bytes).entries(part, type);
+  }
+
+  private static byte[] bytesIn(ConfigMap stored) {
+    Map<String, String> data = requireNonNullElse(stored.getBinaryData(), Map.of());
+    return Base64.getDecoder().decode(requireNonNullElse(data.get(KEY), ""));
   }
 
   @Override

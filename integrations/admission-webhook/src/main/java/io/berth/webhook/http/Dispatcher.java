@@ -8,6 +8,7 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,24 +32,27 @@ final class Dispatcher {
   private final Vertx vertx;
   private final Limits limits;
   private final Map<String, Function<Request, Reply>> getRoutes;
-  private final Map<String, Function<byte[], Reply>> postRoutes;
+  private final List<PostRoute> postRoutes;
   private final Map<String, Semaphore> idleWorkers = new ConcurrentHashMap<>();
   private final AtomicInteger uploads = new AtomicInteger();
   private final AtomicLong bufferedBytes = new AtomicLong();
 
-  Dispatcher(Vertx vertx, Limits limits, Map<String, Function<Request, Reply>> getRoutes, Map<String, Function<byte[], Reply>> postRoutes) {
+  record PostRoute(Predicate<String> paths, Function<byte[], Reply> handler) {}
+
+  Dispatcher(Vertx vertx, Limits limits, Map<String, Function<Request, Reply>> getRoutes, List<PostRoute> postRoutes) {
     this.vertx = vertx;
     this.limits = limits;
     this.getRoutes = Map.copyOf(getRoutes);
-    this.postRoutes = Map.copyOf(postRoutes);
+    this.postRoutes = List.copyOf(postRoutes);
   }
 
   void dispatch(HttpServerRequest request) {
     String path = Objects.requireNonNullElse(request.path(), "");
-    Function<byte[], Reply> postHandler = postRoutes.get(path);
-    if (postHandler != null) {
-      post(request, postHandler);
-      return;
+    for (PostRoute route : postRoutes) {
+      if (route.paths().test(path)) {
+        post(request, route.handler());
+        return;
+      }
     }
     getRoutes.entrySet().stream()
         .filter(route -> path.equals(route.getKey()) || path.startsWith(route.getKey() + "/"))

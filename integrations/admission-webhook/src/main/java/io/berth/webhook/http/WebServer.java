@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +115,7 @@ public final class WebServer implements AutoCloseable {
   public static final class Builder {
     private final InetSocketAddress address;
     private final Map<String, Function<Request, Reply>> getRoutes = new HashMap<>();
-    private final Map<String, Function<byte[], Reply>> postRoutes = new HashMap<>();
+    private final List<Dispatcher.PostRoute> postRoutes = new ArrayList<>();
     private @Nullable ServingCertificate certificate;
     private int maxBodyBytes = 7 << 20;
     private Duration requestTimeout = Duration.ofSeconds(10);
@@ -132,7 +134,12 @@ public final class WebServer implements AutoCloseable {
 
     /** Accepts JSON bodies at exactly this path. The handler runs on the connection's event loop and must not block. */
     public Builder postJson(String path, Function<byte[], Reply> handler) {
-      postRoutes.put(path, handler);
+      return postJson(path::equals, handler);
+    }
+
+    /** Accepts JSON bodies at the paths that pass the test, which runs for each request and must not block either. */
+    public Builder postJson(Predicate<String> paths, Function<byte[], Reply> handler) {
+      postRoutes.add(0, new Dispatcher.PostRoute(paths, handler)); // a later route comes first
       return this;
     }
 

@@ -5,6 +5,7 @@ import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
 import io.berth.app.resize.internal.ResizeReview;
+import io.berth.framework.FeatureGates;
 import io.berth.app.script.Script;
 import io.berth.app.script.ScriptReader;
 import io.berth.app.timeline.TimeText;
@@ -238,8 +239,10 @@ public final class Session {
 
   /** Judges a resize. The default profile counts only if it has been given queues, since without any the rules are KAI's. */
   public Optional<ResizeCheck> checkResize(ResizeQuestion question) {
-    SchedulerConfiguration scheduler = configuration().filter(read -> setup.configured || ResizeReview.hasQueues(read)).orElse(null);
+    Optional<SchedulerConfiguration> configuration = configuration();
+    SchedulerConfiguration scheduler = configuration.filter(read -> setup.configured || ResizeReview.hasQueues(read)).orElse(null);
+    FeatureGates gates = configuration.map(SchedulerConfiguration::gates).orElseGet(FeatureGates::defaults);
     List<Source> sources = setup.input.stream().flatMap(input -> input.sources(problems).stream()).toList();
-    return question.answer(sources, ResizeReview.Rules.of(scheduler, setup.configurationName, problems), problems, renderer);
+    return question.answer(sources, ResizeReview.Rules.of(scheduler, gates, setup.configurationName, problems), problems, renderer);
   }
 }

@@ -4,7 +4,9 @@ import io.berth.app.config.SchedulerConfiguration;
 import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.framework.resource.RequestRule;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.JobRules;
@@ -27,8 +29,8 @@ public record ResizeReview(QueueReport queues, @Nullable Verdict verdict) {
   /** The rules by which the scheduler counts pods, which the webhook must follow. */
   public record Rules(EffectiveRequests requests, JobRules jobs) {
     /** Returns the rules of a configuration, or those of KAI without one. Reports arguments that do not go together. */
-    public static Rules of(@Nullable SchedulerConfiguration scheduler, String name, Problems problems) {
-      EffectiveRequests requests = scheduler == null ? EffectiveRequests.perContainer() : scheduler.effectiveRequests();
+    public static Rules of(@Nullable SchedulerConfiguration scheduler, FeatureGates gates, String name, Problems problems) {
+      EffectiveRequests requests = (scheduler == null ? RequestRule.PER_CONTAINER : scheduler.requestRule()).requests(gates);
       try {
         JobRules jobs = scheduler != null && hasQueues(scheduler) ? QueueCapacity.jobRules(scheduler.profiles()) : JobRules.defaults();
         return new Rules(requests, jobs);
