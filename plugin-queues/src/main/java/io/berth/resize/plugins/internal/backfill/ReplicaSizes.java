@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  */
 final class ReplicaSizes {
   private static final BigDecimal UNKNOWN_SIZE = BigDecimal.valueOf(Long.MAX_VALUE);
+  private static final int MOST_POSITIONS_TO_LIST = 10_000;
 
   private final Handle handle;
   private final SchedulerQueues queues;
@@ -86,7 +87,7 @@ final class ReplicaSizes {
 
   private Tally newTally(Vacancy old, long wanted) {
     var tally = new Tally(wanted);
-    podsBeside(old).forEach(pod -> count(pod, tally));
+    podsBeside(old, wanted).forEach(pod -> count(pod, tally));
     return tally;
   }
 
@@ -136,9 +137,17 @@ final class ReplicaSizes {
     return pod.pod().getSpec().getResourceClaims();
   }
 
-  private Stream<PodInfo> podsBeside(Vacancy old) {
-    return controllers.wantedBeside(old.replica, old.pod()).distinct().flatMap(position -> pods.charges(position).stream())
-        .map(Charge::pod);
+  /** A service may want far more pods than exist, and then the positions that have pods are searched instead. */
+  private Stream<PodInfo> podsBeside(Vacancy old, long wanted) {
+    if (wanted <= MOST_POSITIONS_TO_LIST) {
+      return controllers.wantedBeside(old.replica, old.pod()).distinct().flatMap(this::podsIn);
+    }
+    return pods.keys().stream().filter(position -> position.service().equals(old.replica.service()))
+        .flatMap(position -> podsIn(position).filter(pod -> controllers.wantedIn(position, pod) > 0));
+  }
+
+  private Stream<PodInfo> podsIn(Replica position) {
+    return pods.charges(position).stream().map(Charge::pod);
   }
 
   /** Returns whether the open places are enough for a new pod and all later ones. Without a new template, those have its size. */
