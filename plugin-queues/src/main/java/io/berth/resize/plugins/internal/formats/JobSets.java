@@ -63,6 +63,9 @@ public final class JobSets {
       return new PodGroupSource.Resolution.Blocked(
           "waiting for Job " + job + " of " + set + "; the scheduler needs list and watch on Jobs");
     }
+    if (!built.containsKey(key)) {
+      invalidate(key); // the succeeded pods of other Jobs may have been read before the JobSet was known
+    }
     Subgroups subgroups = built.computeIfAbsent(key, unused -> build(parts, constrain));
     boolean allExist = parts.size() >= GroupObjects.number(requireNonNull(parts.get(job)).labels, PREFIX + "global-replicas", 0);
     root.children(subgroups.replicated, allExist ? Math.min(needed, subgroups.replicated.size()) : needed);
