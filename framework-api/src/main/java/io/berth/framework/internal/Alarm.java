@@ -39,6 +39,11 @@ public final class Alarm {
     }
   }
 
+  /** Returns whether a run is requested for this time or an earlier one. */
+  public boolean ringsBy(Instant time) {
+    return !due.isAfter(time);
+  }
+
   public void cancel() {
     due = Instant.MAX;
     if (timer != null) {

@@ -89,6 +89,6 @@ final class BackgroundTrigger implements Trigger {
 
   @Override
   public boolean isDue() {
-    return ticking && launcher.hasWork();
+    return (ticking && launcher.hasWork()) || launcher.retriesSoon();
   }
 }

@@ -232,6 +232,6 @@ final class FailureTrigger implements Trigger {
 
   @Override
   public boolean isDue() {
-    return (owesRun || !young.isEmpty() || !postponed.isEmpty()) && launcher.hasWork();
+    return ((owesRun || !young.isEmpty() || !postponed.isEmpty()) && launcher.hasWork()) || launcher.retriesSoon();
   }
 }

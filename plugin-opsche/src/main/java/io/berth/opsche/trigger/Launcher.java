@@ -43,6 +43,7 @@ final class Launcher {
   private static final int PERSISTENT_FAILURES = 3;
   /** A longer protection sets no timer; the periodic retry of the pod finds its end in time. */
   private static final Duration FORESIGHT = Duration.ofDays(1);
+  private static final Duration SOON = Duration.ofMinutes(5);
   /** On a busy cluster some protection is always about to end. */
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(30);
 
@@ -109,6 +110,11 @@ final class Launcher {
 
   private void retryFrom(Instant time) {
     protectionEnd.ringBy(time.isBefore(nextRetry) ? nextRetry : time);
+  }
+
+  /** Returns whether a short protection, such as the default minimum run time, is about to end while pods wait. */
+  boolean retriesSoon() {
+    return protectionEnd.ringsBy(timers.now().plus(SOON)) && !reader.pending().isEmpty();
   }
 
   /**
