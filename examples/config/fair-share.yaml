@@ -8,9 +8,3 @@ profiles:
         enabled:
           - name: QueueCapacity
           - name: FairShare
-        disabled:
-          - name: PrioritySort # FairShare orders the pods
-    pluginConfig:
-      - name: QueueCapacity
-        args:
-          preemptAtLimit: true # a pod at a limit preempts lower priorities of its queue

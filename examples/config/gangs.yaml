@@ -6,8 +6,5 @@ profiles:
     plugins:
       multiPoint:
         enabled:
-          - name: QueueCapacity
+          - name: QueueCapacity # places the gangs of KAI's format
           - name: FairShare
-          - name: KaiPodGroups
-        disabled:
-          - name: PrioritySort

@@ -7,24 +7,15 @@ profiles:
     plugins:
       multiPoint:
         enabled:
-          - name: QueueCapacity
-          - name: FairShare
-          - name: KaiPodGroups
-          - name: Backfill
-          - name: StaleGangEviction
-          - name: GpuPacking
-        disabled:
-          - name: PrioritySort # FairShare orders the pods
+          - name: GpuCluster
     pluginConfig:
       - name: QueueCapacity
         args:
           defaultQueue: default-queue # as in KAI; without it, a pod that has no PodGroup yet would pass all limits
-          preemptAtLimit: true
-          nodePoolLabel: kai.scheduler/node-pool
           writeQueueStatus: false # KAI's queue controller writes it
       - name: FairShare
         args:
-          reclaimPolicy: leastLostWork # or kai, for KAI's own choice of victims
+          reclaimPolicy: leastLostWork # the default; or kai, for KAI's own choice of victims
       - name: KaiPodGroups
         args:
           waitForPodGrouper: true # the pods of custom workloads wait for their PodGroups

@@ -7,5 +7,4 @@ profiles:
       multiPoint:
         enabled:
           - name: QueueCapacity
-          - name: KaiPodGroups
           - name: GpuPacking

@@ -8,7 +8,6 @@ profiles:
       multiPoint:
         enabled:
           - name: QueueCapacity
-          - name: KaiPodGroups
     pluginConfig:
       - name: KaiPodGroups
         args: {waitForPodGrouper: true}

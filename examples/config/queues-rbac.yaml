@@ -4,6 +4,7 @@ kind: ClusterRole
 metadata: {name: berth-queues}
 rules:
   - {apiGroups: [scheduling.run.ai], resources: [queues, podgroups], verbs: [list, watch]}
+  - {apiGroups: [kai.scheduler], resources: [topologies], verbs: [list, watch]}
   - {apiGroups: [scheduling.k8s.io], resources: [priorityclasses], verbs: [list, watch]}
   # The owners of pods, for their labels. Add your custom kinds, such as pytorchjobs, here and to the role berth-webhook.
   - {apiGroups: [""], resources: [replicationcontrollers], verbs: [list, watch]}
@@ -11,7 +12,7 @@ rules:
   - {apiGroups: [batch], resources: [jobs, cronjobs], verbs: [list, watch]}
   # To see whether KAI's scheduler is installed:
   - {apiGroups: [kai.scheduler], resources: [configs], resourceNames: [kai-config], verbs: [get]}
-  # Only for writeQueueStatus:
+  # Only for writeQueueStatus, which GpuCluster turns on:
   - {apiGroups: [scheduling.run.ai], resources: [queues], verbs: [get]}
   - {apiGroups: [scheduling.run.ai], resources: [queues/status], verbs: [update]}
 ---

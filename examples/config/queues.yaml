@@ -8,8 +8,3 @@ profiles:
       multiPoint:
         enabled:
           - name: QueueCapacity
-    pluginConfig:
-      - name: QueueCapacity
-        args:
-          preemptAtLimit: true # a pod at a limit preempts lower priorities of its queue
-          writeQueueStatus: false # true only where KAI's queue controller does not run

@@ -3,6 +3,7 @@ import copy
 import threading
 
 import live.bench
+import profiles
 from live import installer
 from live.plane import free_port
 from machines import REGISTER, ROOM, ZONE, Machines
@@ -33,8 +34,7 @@ class Bench(live.bench.Bench):
         """Returns gpu-autoscaled.yaml with its own durations, and a copy of its profile that has the plugin of opsche.yaml too."""
         config, plans = self.example("config/gpu-autoscaled"), self.example("config/opsche")["profiles"][0]
         profile = {**copy.deepcopy(config["profiles"][0]), "schedulerName": PLANS}
-        profile["plugins"]["multiPoint"]["enabled"] += plans["plugins"]["multiPoint"]["enabled"]
-        profile["pluginConfig"] += plans["pluginConfig"]
+        profiles.join(profile, plans)
         config["profiles"].append(profile)
         return config
 

@@ -2,6 +2,7 @@
 import threading
 
 import live.bench
+import profiles
 from live import installer
 from live.bench import AT_ONCE
 from play import Play
@@ -9,10 +10,10 @@ from stories import STORIES
 
 # The examples that each configuration combines. All but "shipped" have a sixth of their durations.
 EXAMPLES = {"gpu": ["gpu-cluster"], "shipped": ["gpu-cluster"], "lws": ["gpu-cluster"], "opsche": ["opsche"], "both": ["gpu-cluster", "opsche"]}
-SHORTER = {"FairShare": {"defaultReclaimMinRuntime": "20s", "defaultPreemptMinRuntime": "20s"},
-           "Backfill": {"replicaHold": "20s", "holdAfter": "50s", "lostMemberHold": "20s"},
-           "StaleGangEviction": {"stalenessGracePeriod": "50s"},
-           "OPSche": {"minPendingTime": "10s", "periodicInterval": "2s"}}
+SHORTER = {"gpu-cluster": {"FairShare": {"defaultReclaimMinRuntime": "20s", "defaultPreemptMinRuntime": "20s"},
+                           "Backfill": {"replicaHold": "20s", "holdAfter": "50s", "lostMemberHold": "20s"},
+                           "StaleGangEviction": {"stalenessGracePeriod": "50s"}},
+           "opsche": {"OPSche": {"minPendingTime": "10s", "periodicInterval": "2s"}}}
 INTERRUPTIONS = ["handover", "restart", "crash"]
 GROUPS = ["gpu", *INTERRUPTIONS, "opsche", "both", "lws", "shipped"]
 
@@ -21,14 +22,13 @@ class Bench(live.bench.Bench):
     def configuration(self, user):
         config, *others = (self.example("config/" + name) for name in EXAMPLES[user])
         profile = config["profiles"][0]
-        for other in (each["profiles"][0] for each in others):
-            profile["plugins"]["multiPoint"]["enabled"] += other["plugins"]["multiPoint"]["enabled"]
-            profile["pluginConfig"] += other["pluginConfig"]
+        for other in others:
+            profiles.join(profile, other["profiles"][0])
         if user == "lws":
             profile["plugins"]["multiPoint"]["enabled"].append({"name": "VolcanoPodGroups"})
         if user != "shipped":
-            for plugin in profile["pluginConfig"]:
-                plugin["args"].update(SHORTER.get(plugin["name"], {}))
+            for name in EXAMPLES[user]:
+                profiles.set_args(profile, SHORTER[name])
         return config
 
     def prepare(self, name):

@@ -15,6 +15,6 @@ profiles:
         disabled: [{name: PrioritySort}]
     pluginConfig:
       - {name: QueueCapacity, args: {preemptAtLimit: true, nodePoolLabel: pool}}
-      - {name: FairShare, args: {reclaimForResizes: true}}
+      - {name: FairShare, args: {reclaimPolicy: kai, defaultReclaimMinRuntime: 0s, defaultPreemptMinRuntime: 0s}}
       - {name: Backfill, args: {holdAfter: 30s}}
       - {name: StaleGangEviction, args: {stalenessGracePeriod: 20s}}

@@ -5,6 +5,7 @@ import threading
 import live.bench
 import operators
 from live import installer
+import profiles
 from live.bench import AT_ONCE
 from play import RACKS, Play
 from stories import STORIES
@@ -19,13 +20,10 @@ class Bench(live.bench.Bench):
         """Returns gpu-cluster.yaml with shorter durations, and a copy of its profile with what each profile of operators.yaml adds."""
         config = self.example("config/gpu-cluster")
         base = config["profiles"][0]
-        for plugin in base["pluginConfig"]:
-            plugin["args"].update(SHORTER.get(plugin["name"], {}))
+        profiles.set_args(base, SHORTER)
         for other in self.example("config/operators")["profiles"]:
             profile = {**copy.deepcopy(base), "schedulerName": other["schedulerName"]}
-            enabled = profile["plugins"]["multiPoint"]["enabled"]
-            enabled += [each for each in other["plugins"]["multiPoint"]["enabled"] if each not in enabled]
-            profile["pluginConfig"] += other.get("pluginConfig", [])
+            profiles.join(profile, other)
             config["profiles"].append(profile)
         return config
 

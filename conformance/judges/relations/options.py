@@ -1,4 +1,4 @@
-"""D. Each option earns its place: the outcomes of a working day, with each argument of gpu-cluster.yaml left out in turn."""
+"""D. Each option earns its place: the outcomes of a working day, with each default of GpuCluster turned off in turn."""
 import random
 import statistics
 from dataclasses import replace
@@ -9,8 +9,10 @@ from figures import FIGURES, figures_of
 from world import RUSH, RUSH_END, Workload
 
 UNTIL = RUSH_END + 600
-# These worlds have no pools or resizes, nothing reads statuses or events, and the last has its default value. So they share one run.
-IDLE = ('nodePoolLabel', 'resizesCountNominatedPods', 'writeQueueStatus', 'queueStatusInterval', 'foldReports', 'stalenessGracePeriod')
+# The values that turn a default off. These worlds have no pools or resizes, and nothing reads statuses or events.
+OFF = (('QueueCapacity', 'preemptAtLimit', False), ('FairShare', 'reclaimPolicy', 'kai'), ('FairShare', 'defaultReclaimMinRuntime', '0s'),
+       ('FairShare', 'defaultPreemptMinRuntime', '0s'), ('FairShare', 'serversOverrideProtection', False), ('Backfill', 'replicaHold', '0s'),
+       ('Backfill', 'newNodeHold', '0s'), ('GpuPacking', 'keepServersTogether', False))
 
 
 def with_preemptible_service(world):
@@ -35,13 +37,13 @@ def working_day(r, world):
 class Table:
     """Each row but the first has the differences from the shipped configuration in the same worlds."""
 
-    def __init__(self, arguments):
-        self.rows = {without: [] for without in [(), *((name,) for name in arguments if name not in IDLE), IDLE]}
+    def __init__(self):
+        self.rows = {without: [] for without in [(), *((setting,) for setting in OFF)]}
 
     def add(self, seed, world, play):
         world = with_preemptible_service(world)
         steps, nodes = working_day(random.Random(f'D{seed}'), world)
-        results = {without: figures_of(play(world, '-'.join(['without', *without[:1]]), UNTIL, steps, without=without), nodes) for without in self.rows}
+        results = {without: figures_of(play(world, '-'.join(['without', *(name for _, name, _ in without)]), UNTIL, steps, without=without), nodes) for without in self.rows}
         for without, result in results.items():
             self.rows[without].append([a - b for a, b in zip(result, results[()])] if without else result)
 
@@ -51,6 +53,6 @@ class Table:
             return f'{statistics.mean(values):{sign}.1f} ± {error:.1f}' if any(values) else '0'
         lines = [['mean per world', 'worlds that differ', *FIGURES], ['---'] * (2 + len(FIGURES))]
         for without, rows in self.rows.items():
-            title = [f'without {", ".join(without)}', str(sum(map(any, rows)))] if without else ['as shipped', '']
+            title = [f'{without[0][1]}: {without[0][2]}', str(sum(map(any, rows)))] if without else ['as shipped', '']
             lines.append(title + [cell(values, '+' if without else '') for values in zip(*rows)])
         return '\n'.join(f'| {" | ".join(line)} |' for line in lines)

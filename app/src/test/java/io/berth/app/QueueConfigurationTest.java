@@ -89,18 +89,19 @@ final class QueueConfigurationTest {
   }
 
   @Test
-  void aSimulationWarnsOfOrphansAndGangSettings() throws IOException {
-    String cluster = CLUSTER.replace("futureField: 1", "parentQueue: lost").replace("minMember: 1", "minMember: 3, minSubGroup: 1");
+  void aSimulationWarnsOfOrphans() throws IOException {
+    String cluster = CLUSTER.replace("futureField: 1", "parentQueue: lost");
 
     assertThat(withExampleConfig("perContainer", "upstream").with("cluster.yaml", cluster).run(Berth.command(), SIMULATE).out())
-        .contains("warning: queue team is an orphan", "minSubGroup is ignored", "minMember is 3, but only 1 of its 2 pods");
+        .contains("warning: queue team is an orphan");
   }
 
   @Test
   void anUnknownRuleOrArgumentIsRefused() throws IOException {
     assertThat(withExampleConfig("perContainer", "kai").run(Berth.command(), SIMULATE).refused())
         .contains("effectiveRequests: unknown rule \"kai\"; use one of [upstream, perContainer]");
-    assertThat(withExampleConfig("writeQueueStatus", "status").run(Berth.command(), SIMULATE).refused())
+    assertThat(withExampleConfig("    plugins:", "    pluginConfig: [{name: QueueCapacity, args: {status: true}}]\n    plugins:")
+        .run(Berth.command(), SIMULATE).refused())
         .contains("status: unknown field", "writeQueueStatus");
   }
 }

@@ -2,18 +2,10 @@ package io.berth.conformance;
 
 import static java.time.Duration.ofMinutes;
 
-import io.berth.dynamicresources.GpuPacking;
-import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.Backfill;
-import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.KaiPodGroups;
-import io.berth.resize.plugins.QueueCapacity;
-import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 
 /** Fixtures for scenarios with the profile of {@code examples/config/gpu-cluster.yaml}. */
@@ -31,14 +23,8 @@ public final class GpuCluster {
 
   /** Gives a scenario the plugins and kubelets of that cluster. */
   public static Scenario withPlugins(Scenario scenario) {
-    return scenario.without(PrioritySort.NAME)
-        .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)).withRunTime(pod -> Optional.empty()))
-        .using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true)))
-        .using(FairShare.NAME, FairShare.factory(Map.of("defaultReclaimMinRuntime", "2m", "defaultPreemptMinRuntime", "2m")))
-        .using(KaiPodGroups.NAME, KaiPodGroups.factory())
-        .using(Backfill.NAME, Backfill.factory())
-        .using(StaleGangEviction.NAME, StaleGangEviction.factory(Map.of("stalenessGracePeriod", "5m")))
-        .using(GpuPacking.NAME, GpuPacking.factory());
+    return scenario.kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)).withRunTime(pod -> Optional.empty()))
+        .using(io.berth.app.config.GpuCluster.NAME, io.berth.app.config.GpuCluster.factory());
   }
 
   /** Returns a root queue with a quota of GPUs. */

@@ -90,7 +90,7 @@ public final class FeatureGates {
   /** A limit on the time of a search for devices on one node. */
   public static final Feature DRA_SCHEDULER_FILTER_TIMEOUT = Feature.beta("DRASchedulerFilterTimeout", true);
 
-  /** Preemption for devices (KEP-5690). */
+  /** Preemption for devices (KEP-5690). Off by default, except with {@linkplain Profile#featureGates some profiles}. */
   public static final Feature DRA_PREEMPTION = Feature.alpha("DRAPreemption");
 
   /** PodGroups of {@code scheduling.k8s.io}, whose pods are placed together (KEP-4671). */
@@ -203,5 +203,10 @@ public final class FeatureGates {
     Map<Feature, Boolean> changed = new LinkedHashMap<>(set);
     changed.put(feature, enabled);
     return new FeatureGates(changed);
+  }
+
+  /** Returns these gates with a feature on, unless it has been set. */
+  FeatureGates onByDefault(Feature feature) {
+    return set.containsKey(feature) ? this : with(feature, true);
   }
 }

@@ -10,6 +10,9 @@ import java.util.List;
  * <p>A group's key is cached until the group gains or loses a pod, or until {@link QueueOrder#groupChanged} names the group or a subgroup.
  * All methods are called on the scheduler's thread. Has no counterpart upstream.
  *
+ * <p>It takes the place of {@code PrioritySort}, which need not be disabled. All profiles share one queue, so that holds for the other
+ * profiles too.
+ *
  * <p>The rules and the kit of {@link QueueSortPlugin} apply. Here equal keys make namespaces take turns:
  *
  * <pre>{@code

@@ -37,11 +37,13 @@ public final class Profile {
   private final Map<ExtensionPoint, List<String>> first;
   private final @Nullable Integer percentageOfNodesToScore;
   private final @Nullable RequestRule requestRule;
+  private final Companions companions = new Companions();
 
   private Profile(Builder builder) {
     this.requestRule = builder.requestRule;
     this.schedulerName = builder.schedulerName;
-    this.plugins = List.copyOf(builder.plugins.values());
+    this.plugins = builder.companions.inOrder(builder.plugins);
+    this.companions.addAll(builder.companions);
     this.disabled = Map.copyOf(builder.disabled);
     this.disabledForPodGroups = Set.copyOf(builder.disabledForPodGroups);
     this.first = Map.copyOf(builder.first);
@@ -83,6 +85,7 @@ public final class Profile {
     first.forEach((point, names) -> builder.first.put(point, new ArrayList<>(names)));
     builder.percentageOfNodesToScore = percentageOfNodesToScore;
     builder.requestRule = requestRule;
+    builder.companions.addAll(companions);
     return builder;
   }
 
@@ -103,6 +106,16 @@ public final class Profile {
           + "; set the same requestRule in each profile");
     }
     return rules.isEmpty() ? RequestRule.UPSTREAM : rules.get(0);
+  }
+
+  /**
+   * Returns the gates of a scheduler with these profiles. If any profile has queues, Berth's gangs, backfill or plans, then
+   * {@code DRAPreemption} and {@code PreemptionWaitsForTerminatingPods} are on unless the given gates turn them off.
+   */
+  public static FeatureGates featureGates(Collection<Profile> profiles, FeatureGates given) {
+    return profiles.stream().anyMatch(profile -> profile.companions.hasFeatures())
+        ? given.onByDefault(FeatureGates.DRA_PREEMPTION).onByDefault(FeatureGates.PREEMPTION_WAITS_FOR_TERMINATING_PODS)
+        : given;
   }
 
   /** The scheduler name that pods ask for. */
@@ -144,6 +157,7 @@ public final class Profile {
     private final Map<ExtensionPoint, List<String>> first = new EnumMap<>(ExtensionPoint.class);
     /** Names that were not enabled when they were passed to {@link #disableAt}. */
     private final Set<String> unmatched = new LinkedHashSet<>();
+    private final Companions companions = new Companions();
     private @Nullable Integer percentageOfNodesToScore;
     private @Nullable RequestRule requestRule;
 
@@ -153,7 +167,8 @@ public final class Profile {
 
     /**
      * Enables a plugin with weight 1, after those enabled before. A plugin of the same name is replaced in its position, with a warning in
-     * the log; {@link #replace} does that without one.
+     * the log; {@link #replace} does that without one. Some of Berth's plugins bring others, as {@code QueueCapacity} brings those for
+     * gangs. Enable such a plugin by name to give it arguments, or disable it.
      */
     public Builder enable(String name, PluginFactory factory) {
       return enable(name, factory, 1);
@@ -168,6 +183,7 @@ public final class Profile {
     public Builder enable(EnabledPlugin plugin) {
       warnIfTaken(plugin);
       plugins.put(plugin.name(), plugin);
+      companions.enabled(plugin, plugins);
       return this;
     }
 
@@ -181,6 +197,7 @@ public final class Profile {
         warnIfRulesAreDropped(name);
       }
       plugins.put(name, new EnabledPlugin(name, factory, enabled(name).weight()));
+      companions.replaced(enabled(name), plugins);
       return this;
     }
 
@@ -209,6 +226,7 @@ public final class Profile {
             }
             plugins.put(name, enabled);
           });
+      companions.enabled(plugin, plugins);
       return this;
     }
 
@@ -219,6 +237,7 @@ public final class Profile {
       if (plugins.remove(name) == null && !others) {
         warnNotEnabled("disable", name);
       }
+      companions.disabled(name, plugins);
       return this;
     }
 
@@ -292,7 +311,7 @@ public final class Profile {
 
     private void warnIfTaken(EnabledPlugin plugin) {
       EnabledPlugin taken = plugins.get(plugin.name());
-      if (taken != null && !taken.factory().equals(plugin.factory())) {
+      if (taken != null && !companions.isBrought(plugin.name()) && !taken.factory().equals(plugin.factory())) {
         LOG.warn(
             "Profile {}: a plugin named {} is already enabled and is replaced. Choose another name, or call replace if this is intended.",
             schedulerName,

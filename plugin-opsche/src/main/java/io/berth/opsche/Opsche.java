@@ -34,6 +34,7 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.FeatureFactory;
 import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.NeedlessCycles;
 import io.berth.framework.internal.RejectionKind;
@@ -157,7 +158,7 @@ public final class Opsche
   private static PluginFactory factoryOf(OpscheArgs args, Solver solver, PlanObserver observer) {
     Objects.requireNonNull(solver, "solver");
     Objects.requireNonNull(observer, "observer");
-    return handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));
+    return (FeatureFactory) handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));
   }
 
   private static Solver solver(String name) {

@@ -1,8 +1,5 @@
 package io.berth.resize.queues;
 
-import static java.util.Objects.requireNonNullElse;
-
-import io.berth.resize.kai.KaiPodGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,10 +17,6 @@ final class GroupFindings {
   static List<Finding> of(PodGroups.Group group, List<QueuePod> pods, QueueAccounting accounting) {
     var checks = new GroupFindings(group);
     checks.queue(accounting.tree());
-    if (!accounting.placesGangsWhole()) {
-      checks.ignoredFields();
-      checks.minMember(pods);
-    }
     checks.preemptibility(pods, accounting);
     checks.infeasibleResizes(pods);
     return checks.findings;
@@ -33,30 +26,6 @@ final class GroupFindings {
     String problem = group.queue().isEmpty() ? "spec.queue is empty; set it to a leaf queue" : tree.whyUnusable(group.queue());
     if (problem != null) {
       add(tree.defect(group.queue()) == null ? "QueueNotLeaf" : "QueueDoesNotExist", problem);
-    }
-  }
-
-  private void ignoredFields() {
-    KaiPodGroup.Spec spec = group.spec();
-    if (spec.minSubGroup() != null) {
-      add("IgnoredField", "spec.minSubGroup is ignored, because pods are placed one by one");
-    }
-    if (spec.subGroups() != null && !spec.subGroups().isEmpty()) {
-      add("IgnoredField", "spec.subGroups is ignored with its minimums and topology constraints, because pods are placed one by one");
-    }
-    if (spec.topologyConstraint() != null && !spec.topologyConstraint().isEmpty()) {
-      add("IgnoredField", "spec.topologyConstraint is ignored; use pod affinity to keep the pods together");
-    }
-  }
-
-  /** A group without pods has finished or not started, and a single pending pod has its own reason. */
-  private void minMember(List<QueuePod> pods) {
-    int min = requireNonNullElse(group.spec().minMember(), 0);
-    long placed = pods.stream().filter(QueuePod::placed).count();
-    if (min > 1 && !pods.isEmpty() && placed < min) {
-      add("BelowMinMember", "minMember is " + min + ", but only " + placed + " of its " + pods.size() + " pods are placed; pods are placed"
-          + " one by one and keep their room, so " + (pods.size() < min ? "create the missing pods" : "make room for the pending pods")
-          + " or delete the job. The plugin KaiPodGroups places a gang whole");
     }
   }
 

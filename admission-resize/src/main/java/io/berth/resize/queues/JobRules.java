@@ -23,6 +23,9 @@ public final class JobRules {
   /** KAI's key of the queue label. */
   public static final String DEFAULT_QUEUE_LABEL = "kai.scheduler/queue";
 
+  /** KAI's key of the label that names a node pool. */
+  public static final String DEFAULT_NODE_POOL_LABEL = "kai.scheduler/node-pool";
+
   private static final String NAME = "[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?";
   private static final String DOMAIN = "[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?";
   private static final Pattern LABEL_KEY = Pattern.compile("(" + DOMAIN + "/)?" + NAME);
@@ -62,7 +65,7 @@ public final class JobRules {
     this.otherSchedulers = otherSchedulers;
   }
 
-  /** Returns rules that cover all schedulers, with KAI's label and no default queue. */
+  /** Returns rules that cover all schedulers, with KAI's labels and no default queue. */
   public static JobRules defaults() {
     return of(DEFAULT_QUEUE_LABEL, "", false);
   }
@@ -83,7 +86,7 @@ public final class JobRules {
     if (!QUEUE_NAME.matcher(defaultQueue).matches()) {
       throw new IllegalArgumentException("invalid queue name " + Finding.quote(defaultQueue) + "; use the metadata.name of a Queue");
     }
-    return new JobRules(new Shared(queueLabel, GpuNames.USUAL, "", false), Map.of(),
+    return new JobRules(new Shared(queueLabel, GpuNames.USUAL, DEFAULT_NODE_POOL_LABEL, true), Map.of(),
         new Unlabelled(defaultQueue, requireQueue, Set.of()));
   }
 

@@ -27,7 +27,6 @@ public final class NodePools {
   /** The name of the pool that no label names. */
   public static final String DEFAULT = "";
 
-  private static final String KAI_LABEL = "kai.scheduler/node-pool";
   private static final int GPU_DECIMALS = 6;
 
   private final QueueTree tree;
@@ -38,7 +37,7 @@ public final class NodePools {
   private final Map<String, QueueTree> treesByPool = new HashMap<>();
   private long leavesVersion = -1;
   private Set<String> named = Set.of();
-  private String label = "";
+  private String label = JobRules.DEFAULT_NODE_POOL_LABEL;
 
   NodePools(QueueTree tree) {
     this.tree = tree;
@@ -175,13 +174,6 @@ public final class NodePools {
 
   /** Returns the queue's warning about pools, or {@code null}. Each problem is reported on the first queue that has it. */
   @Nullable Finding findingOf(QueueInfo queue) {
-    if (label.isEmpty()) {
-      List<QueueInfo> labelled = queue.label(KAI_LABEL).isEmpty() ? List.of()
-          : tree.queues().stream().filter(each -> !each.label(KAI_LABEL).isEmpty()).toList();
-      return labelled.indexOf(queue) != 0 ? null
-          : new Finding(queue.ref(), "NodePoolIgnored", "queue " + queue + " has the label " + KAI_LABEL
-              + ", but node pools are off, so its pods run on any node; set the argument nodePoolLabel of QueueCapacity to that key");
-    }
     String pool = ofQueue(queue.name());
     if (named.isEmpty() || nodesByValue.keySet().stream().anyMatch(value -> ofValue(value).equals(pool))) {
       return null;

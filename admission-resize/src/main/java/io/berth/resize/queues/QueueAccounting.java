@@ -71,7 +71,6 @@ public final class QueueAccounting {
   private final PodIndex terminatingByQueue = new PodIndex();
   private final ClaimPayers payers = new ClaimPayers();
   private int placedFractions;
-  private boolean gangsWhole;
   private JobRules rules = JobRules.defaults();
 
   private record Charge(QueuePod pod, PodJob job, QueueUsage usage, Inputs inputs) {
@@ -195,16 +194,6 @@ public final class QueueAccounting {
   /** As {@link QueueAmounts#of(Resources)}, with the {@linkplain JobRules#withExtraResources extra resources} as GPUs. */
   public QueueAmounts amountsOf(Resources resources) {
     return QueueAmounts.of(resources, rules.gpuNames().count(resources));
-  }
-
-  /** Records that the scheduler places gangs whole, which changes the findings about PodGroups. */
-  public void placeGangsWhole() {
-    gangsWhole = true;
-  }
-
-  /** Returns whether {@link #placeGangsWhole} was called. */
-  public boolean placesGangsWhole() {
-    return gangsWhole;
   }
 
   /**

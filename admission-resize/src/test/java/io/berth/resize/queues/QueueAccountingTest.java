@@ -253,16 +253,6 @@ final class QueueAccountingTest {
     assertThat(accounting.tree().defect("q0")).endsWith("q8 -> q9 -> ... -> q0); change spec.parentQueue of queue q0");
   }
 
-  @Test
-  void gangSettingsAreReportedAndDoNotHoldPods() {
-    put(Q, member("a").on("n").obj(), member("b").obj(),
-        JOB.withSpec(new KaiPodGroup.Spec("q", null, null, 3, 1, null, Map.of("topology", "racks"))));
-
-    assertThat(String.join("\n", findings()))
-        .contains("spec.minSubGroup is ignored", "spec.topologyConstraint is ignored", "minMember is 3, but only 1 of its 2 pods");
-    assertThat(hold(member("b"))).isEqualTo("fits");
-  }
-
   @Tag("slow")
   @Test
   void queuesAndGroupsCountAlsoAsFabric8ParsesThem() {

@@ -136,7 +136,7 @@ public final class DumpCommand implements Callable<Integer> {
 
   /** Returns what a simulation reads with all feature gates, queues and every format of gangs. */
   private static List<WatchScope<?>> ofBuiltInPlugins() {
-    PluginRegistry all = QueuesQuestion.likeKai(PluginRegistry.builtIn())
+    PluginRegistry all = QueuesQuestion.withQueues(PluginRegistry.builtIn())
         .enabled(VolcanoPodGroups.NAME).enabled(SchedulerPluginsPodGroups.NAME);
     FeatureGates gates = FeatureGates.defaults();
     for (var feature : FeatureGates.known()) {

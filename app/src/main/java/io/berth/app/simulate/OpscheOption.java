@@ -2,7 +2,6 @@ package io.berth.app.simulate;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.framework.FeatureGates;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.Mode;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,7 @@ final class OpscheOption {
       names = "--opsche",
       paramLabel = "MODE",
       converter = WordReaders.OfOpsche.class,
-      description = "Move running pods to place pending ones: scheduling-failure, periodic or stable-queue. Turns DRAPreemption on.")
+      description = "Move running pods to place pending ones: scheduling-failure, periodic or stable-queue.")
   private @Nullable Mode mode;
 
   PluginRegistry applyTo(PluginRegistry plugins) {
@@ -30,6 +29,6 @@ final class OpscheOption {
     if (given.profiles().stream().flatMap(profile -> profile.plugins().stream()).noneMatch(plugin -> plugin.name().equals(Opsche.NAME))) {
       throw new ParameterException(command.commandLine(), "--opsche is given, but --config disables OPSche; enable it under multiPoint.");
     }
-    return given.withGates(given.gates().with(FeatureGates.DRA_PREEMPTION, true));
+    return given;
   }
 }

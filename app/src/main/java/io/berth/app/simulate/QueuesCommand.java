@@ -80,7 +80,7 @@ public final class QueuesCommand implements Callable<Integer> {
       throw new ParameterException(spec.commandLine(), "Missing required parameter: 'FILE|DIR|-'");
     }
     var problems = new Problems();
-    PluginRegistry defaults = profiles.file() == null ? QueuesQuestion.likeKai(plugins) : QueuesQuestion.withQueues(plugins);
+    PluginRegistry defaults = QueuesQuestion.withQueues(plugins);
     Setup setup = profiles.setup(cluster.kubeconfig(), inputs, defaults, console, problems);
     setup.plugins = plugins;
     Optional<QueueShares> shares = new Session(setup, problems).queues();

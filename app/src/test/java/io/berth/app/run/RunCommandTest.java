@@ -59,7 +59,7 @@ final class RunCommandTest {
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {
       "profiles: [{pluginConfig: [{name: FairShare, args: {usageWindow: 7y}}], plugins: {multiPoint: {enabled: [{name: FairShare}]}}}] | 7y",
-      "profiles: [{plugins: {multiPoint: {enabled: [{name: KaiPodGroups}]}}}] | enable QueueCapacity before KaiPodGroups",
+      "profiles: [{plugins: {multiPoint: {enabled: [{name: KaiPodGroups}]}}}] | KaiPodGroups needs QueueCapacity",
       "leaderElection: {leaderElect: true, leaseDuration: 5s, renewDeadline: 10s} | leaderElection"})
   void checkFindsWhatWouldStopAScheduler(String setting, String fault, @TempDir Path folder) throws IOException {
     Path config = Files.writeString(folder.resolve("config.yaml"),

@@ -147,7 +147,7 @@ class AffordableAlternativesScenarioTest {
   void aJobReclaimsForTheAlternativeThatItsQuotaCoversAlsoAcrossARestart(int members, int quota, int limit, String policy,
       int gpus) throws IOException {
     GpuStory story = choosing("count: 4", "count: 1").node(8, "").queue("a", quota, limit, "")
-        .withConfig("reclaimPolicy: leastLostWork", "reclaimPolicy: " + policy).at("0s", job("victim", "b", 8)).at("1h", me(members));
+        .withArg("FairShare", "reclaimPolicy: " + policy).at("0s", job("victim", "b", 8)).at("1h", me(members));
 
     assertThat(usage(GpuOutcome.of(story, "61m", folder))).isEqualTo(gpus);
     assertThat(usage(GpuOutcome.withRestart(Duration.ofSeconds(3610), story, "61m", folder))).isEqualTo(gpus);

@@ -20,12 +20,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A cluster that can grow, as {@code gpu-autoscaled.yaml} declares it. */
 class AutoscaledScenarioTest {
   private static final String ARGUMENT = "nodeProvisionTime: 3m";
-  private static final String LAST_ARGUMENT = "resizesCountNominatedPods: true";
 
   @TempDir private Path folder;
 
   private static GpuStory growing(int nodes) {
-    return GpuStory.nodes(nodes).withConfig(LAST_ARGUMENT, ARGUMENT + "\n          " + LAST_ARGUMENT);
+    return GpuStory.nodes(nodes).withArg("QueueCapacity", ARGUMENT);
   }
 
   private static GpuStory besideBorrower() {
@@ -111,7 +110,7 @@ class AutoscaledScenarioTest {
   @Tag("slow")
   @Test
   void aBrokenGangIsNotEvictedWhileItWaits() throws IOException {
-    GpuStory story = GpuStory.nodes(3).withConfig(LAST_ARGUMENT, "nodeProvisionTime: 8m\n          " + LAST_ARGUMENT)
+    GpuStory story = GpuStory.nodes(3).withArg("QueueCapacity", "nodeProvisionTime: 8m")
         .queue("research", 16).queue("students", 0).at("0s", job("gang", "research", 8).gang(2)).at("1m", job("guest", "students", 8))
         .step("3h", "delete: node/n0");
     GpuOutcome outcome = play(story, "200m");

@@ -153,7 +153,7 @@ class CapacityAnswersTest {
           spec: {schedulerName: kai-scheduler, containers: [{name: c, image: i}]}}
         """, "--config", "../examples/config/queues.yaml");
 
-    assertThat(ran.out()).contains("PodGroup \"shop/g\" does not exist (there is one in namespace default)");
+    assertThat(ran.out()).contains("PodGroup shop/g does not exist (there is one in namespace default)");
   }
 
   @Test

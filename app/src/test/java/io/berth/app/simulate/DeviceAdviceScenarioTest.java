@@ -28,7 +28,7 @@ final class DeviceAdviceScenarioTest {
   void theGateIsNamedIfAReclaimWouldFreeTheDevices(int holdersQuota, int askersQuota, boolean named) {
     GpuInput input = oneGpu().queue("a", "limit: -1, quota: " + holdersQuota).queue("b", "limit: -1, quota: " + askersQuota)
         .holding("a-0", "n0", "d0", "", "").claiming("b-0", "", "");
-    String out = input.run("--config=" + GpuInput.GPU_CLUSTER, "--explain=b-0").out();
+    String out = input.run("--config=" + GpuInput.GPU_CLUSTER, "--feature-gates=DRAPreemption=false", "--explain=b-0").out();
 
     assertThat(out.contains("DRAPreemption")).as(out).isEqualTo(named);
   }

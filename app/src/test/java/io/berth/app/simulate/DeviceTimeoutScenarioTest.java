@@ -121,7 +121,7 @@ final class DeviceTimeoutScenarioTest {
       input.pod("a-mate", "cpu: 1", spec).add("{apiVersion: scheduling.k8s.io/v1beta1, kind: PodGroup, metadata: {name: g},"
           + " spec: {schedulingPolicy: {gang: {minCount: 2}}, %s}}", remedy.isReclaim() ? "" : "priorityClassName: high");
     }
-    String profile = remedy.hasQueues() ? Files.readString(GpuInput.GPU_CLUSTER)
+    String profile = remedy.hasQueues() ? Files.readString(GpuInput.GPU_CLUSTER) + "    pluginConfig:\n"
         : "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles:\n  - pluginConfig:\n";
     Path config = Files.writeString(folder.resolve(remedy.name().toLowerCase(Locale.ROOT) + ".yaml"),
         profile + "      - {name: DynamicResources, args: {filterTimeout: 200ms}}\n");

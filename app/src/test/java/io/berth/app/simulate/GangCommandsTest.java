@@ -120,10 +120,9 @@ final class GangCommandsTest {
         """;
     String input = node("n1", "a", 4) + job.replace("NAME", "one") + job.replace("NAME", "two")
         + "{apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: q}, spec: {resources: {cpu: {quota: -1, limit: -1}}}}";
-    JsonNode whole = simulate(input, "--config", config("berth", "QueueCapacity", "KaiPodGroups"));
+    JsonNode whole = simulate(input, "--config", config("berth", "QueueCapacity"));
     assertThat(placed(whole)).isEqualTo(3);
     assertThat(whole.toString()).doesNotContain("one by one");
-    assertThat(simulate(input, "--config", config("berth", "QueueCapacity")).get("warnings").toString()).contains("is a gang");
   }
 
   @ParameterizedTest
@@ -313,7 +312,7 @@ final class GangCommandsTest {
     String gang = gang(2, 2, true).replace("key: topology.kubernetes.io/zone", "key: rak")
         .replace("{labels: {app: t}}", "{labels: {app: t, kai.scheduler/queue: q}}");
     assertThat(Ran.withStdin(node("n1", "a", 2) + gang + QUEUE, "simulate", "-", GATES, "--config", config, "--timeline").out())
-        .contains("no node has the label rak. pod group preemption: ", "placement, plan: ", "reclaim: its gang cannot reach its minimum")
+        .contains("no node has the label rak. pod group preemption: ", "preemptor, plan: ", "reclaim: its gang cannot reach its minimum")
         .doesNotContain("., ", "minMember");
   }
 

@@ -134,7 +134,7 @@ final class GpuMeasureScenarioTest {
     assertThat(input.simulateQueues().queueWarnings()).singleElement().asString().contains("google.com/tpu", "extraResources");
 
     Path config = Files.writeString(folder.resolve("config.yaml"),
-        Files.readString(GpuInput.GPU_CLUSTER).replace("preemptAtLimit: true", "extraResources: [google.com/tpu]"));
+        Files.readString(GpuInput.GPU_CLUSTER) + "    pluginConfig: [{name: QueueCapacity, args: {extraResources: [google.com/tpu]}}]\n");
     GpuInput.Outcome named = input.simulateQueues(config);
     assertThat(named.nodesOf("q-")).hasSize(2);
     assertThat(named.gpuShares().get("q")).isEqualByComparingTo("2");

@@ -148,7 +148,7 @@ class GpuServicesScenarioTest {
   @CsvSource({"false, -1, 2m, 20", "true, -1, 2m, 20", "false, 8, 2m, 25", "false, -1, 0s, 25"})
   void onlyReplacementsPassTheQuotaOfTerminatingPodsAndNonePassesALimit(boolean claims, int limit, String hold, int start)
       throws IOException {
-    GpuOutcome outcome = play(oneNode(claims, 8, limit).node(16, "", "unschedulable: true").withConfig("Hold: 2m", "Hold: " + hold)
+    GpuOutcome outcome = play(oneNode(claims, 8, limit).node(16, "", "unschedulable: true").withArg("Backfill", "replicaHold: " + hold)
         .at("0s", service("llm", Style.SURGE, 300).pods(1), service("web", Style.SURGE, 300).pods(1)).step("1m", "uncordon: n1")
         .at("2m", notebook("book", "serving", 1)).step("20m", "drain: n0").step("21m", "scale: deployment/llm, replicas: 2"));
 
@@ -162,7 +162,7 @@ class GpuServicesScenarioTest {
   @CsvSource({"false, 1", "true, 1", "false, 2", "true, 2"})
   void aBorrowersReservationYieldsToAJobWithinItsQuota(boolean claims, int members) throws IOException {
     GpuOutcome outcome = play(oneNode(claims, 8, -1).node(8, "").queue("research", 0).at("0s", llm(Style.SURGE).on("n0"))
-        .withConfig("replicaHold: 2m", "replicaHold: 0s").at("0s", job("long", "research", 8).on("n1"))
+        .withArg("Backfill", "replicaHold: 0s").at("0s", job("long", "research", 8).on("n1"))
         .at("18m", job("guest", "students", 4))
         .step("20m", "scale: deployment/llm, replicas: " + (2 - members)).at("1210s", job("owner", "serving", 4).gang(members)));
 
@@ -193,7 +193,7 @@ class GpuServicesScenarioTest {
   @Test
   void onlyANonPreemptibleServerEvictsAProtectedBorrowerAfterItsMinimumRunTime() throws IOException {
     assertThat(play(besideProtectedGuest(llm(Style.SURGE))).starts("llm")).containsOnly(20);
-    assertThat(play(besideProtectedGuest(llm(Style.SURGE)).withConfig("Protection: true", "Protection: false")).starts("llm"))
+    assertThat(play(besideProtectedGuest(llm(Style.SURGE)).withArg("FairShare", "serversOverrideProtection: false")).starts("llm"))
         .containsOnly(26);
     for (Work other : List.of(llm(Style.SURGE).priority("train"), notebook("llm", "serving", 4),
         job("llm", "serving", 4).priority("build"))) {
@@ -248,7 +248,7 @@ class GpuServicesScenarioTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void growthLeavesAPreemptorItsPartOfTheLimitOnlyWithTheArgument(boolean counts) throws IOException {
-    GpuOutcome outcome = play(oneNode(false, 0, -1).withConfig("NominatedPods: true", "NominatedPods: " + counts).add("""
+    GpuOutcome outcome = play(oneNode(false, 0, -1).withArg("QueueCapacity", "resizesCountNominatedPods: " + counts).add("""
         {apiVersion: scheduling.run.ai/v2, kind: Queue, metadata: {name: team}, spec: {resources: {
           cpu: {quota: -1, limit: 2000}, memory: {quota: -1, limit: -1}, gpu: {quota: 8, limit: -1}}}}""")
         .at("0s", statefulSet("web", "team", 0), job("guest", "students", 8)).at("20m", job("owner", "team", 8))
@@ -348,7 +348,7 @@ class GpuServicesScenarioTest {
   @CsvSource({"1000, 1", "1, 0"})
   void aBorrowersReservationYieldsUnlessTheLimitRefusesTheEvictions(int limit, int yields) throws IOException {
     GpuOutcome outcome = play(oneNode(false, 8, -1).node(8, "", "unschedulable: true").queue("research", 0)
-        .withFairShareArg("maxEvictionsPerMinute: " + limit).step("1m", "uncordon: n1")
+        .withArg("FairShare", "maxEvictionsPerMinute: " + limit).step("1m", "uncordon: n1")
         .at("0s", service("llm", Style.SURGE, 300).pods(1), job("long", "research", 2).pods(2))
         .at("1m", job("far", "research", 8)).at("18m", job("guest", "students", 4).on("n0"))
         .step("20m", "scale: deployment/llm, replicas: 0").at("1210s", job("owner", "serving", 8).on("n0")));

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -17,8 +18,9 @@ final class GpuStory {
   private final Sample objects = new Sample();
   private final StringBuilder script = new StringBuilder();
   private final List<String> options = new ArrayList<>();
-  private String fairShareArg = "";
-  private UnaryOperator<String> editOfConfig = text -> text;
+  private final Map<String, String> argsByPlugin = new TreeMap<>();
+  private String plugins = "GpuCluster";
+  private String disabled = "";
   private boolean claims;
   private boolean extendedResource;
   private int nodes;
@@ -155,19 +157,25 @@ final class GpuStory {
     return step(time, "apply: " + changed.yaml(claims && !extendedResource));
   }
 
-  /** Replaces a part of the shipped configuration. */
-  GpuStory withConfig(String shipped, String instead) {
-    editOfConfig = text -> text.replace(shipped, instead);
+  /** Adds an argument, such as {@code replicaHold: 0s}, to the shipped configuration. */
+  GpuStory withArg(String plugin, String arg) {
+    argsByPlugin.merge(plugin, arg, (earlier, later) -> earlier + ", " + later);
+    return this;
+  }
+
+  /** Enables these plugins in the place of {@code GpuCluster}. */
+  GpuStory withOnly(String... names) {
+    plugins = String.join("\n          - name: ", names);
+    return this;
+  }
+
+  GpuStory without(String plugin) {
+    disabled = "        disabled: [{name: " + plugin + "}]\n";
     return this;
   }
 
   GpuStory withPlans() {
     options.addAll(List.of("--opsche", "scheduling-failure"));
-    return this;
-  }
-
-  GpuStory withFairShareArg(String arg) {
-    fairShareArg = arg;
     return this;
   }
 
@@ -182,10 +190,12 @@ final class GpuStory {
 
   /** Runs a command with the files {@code config.yaml} and {@code script.yaml}, which it writes to the folder. */
   String run(String command, Path folder, String... more) throws IOException {
-    String shipped = editOfConfig.apply(Files.readString(Path.of("../examples/config/gpu-cluster.yaml")));
-    Path config = Files.writeString(folder.resolve("config.yaml"), shipped.replaceFirst("( +)reclaimPolicy", "$1" + fairShareArg + "\n$0"));
+    String entries = argsByPlugin.entrySet().stream().map(entry -> "{name: " + entry.getKey() + ", args: {" + entry.getValue() + "}}")
+        .collect(Collectors.joining(", ", "    pluginConfig: [", "]\n"));
+    String shipped = Files.readString(GpuInput.GPU_CLUSTER).replace("name: GpuCluster", "name: " + plugins);
+    Path config = Files.writeString(folder.resolve("config.yaml"), shipped + disabled + entries);
     Path steps = Files.writeString(folder.resolve("script.yaml"), script);
-    List<String> files = List.of("--config", config.toString(), "--script", steps.toString(), "--feature-gates=DRAPreemption=true");
+    List<String> files = List.of("--config", config.toString(), "--script", steps.toString());
     Ran ran = objects.run(command, Stream.of(files, options, List.of(more)).flatMap(List::stream).toArray(String[]::new));
     assertThat(ran.status()).as(ran.err()).isZero();
     return ran.out();

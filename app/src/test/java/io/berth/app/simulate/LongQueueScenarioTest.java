@@ -65,7 +65,7 @@ class LongQueueScenarioTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void followersAreToldOfTheirFirstAnswerWithoutACycle(boolean folded) throws IOException {
-    GpuStory story = cluster(1, false).queue("a", 8).withConfig("foldReports: true", "foldReports: " + folded).at("0s", job("x", "a", 8))
+    GpuStory story = cluster(1, false).queue("a", 8).withArg("QueueCapacity", "foldReports: " + folded).at("0s", job("x", "a", 8))
         .at("20s", job("earlier", "a", 8).pods(MANY)).at("30s", job("w", "a", 8).pods(5));
     GpuOutcome outcome = GpuOutcome.of(story, "33s", folder);
     assertThat(outcome.minutes("cycle", "w")).hasSize(5);
@@ -77,7 +77,7 @@ class LongQueueScenarioTest {
   @Tag("slow")
   @Test
   void aJobThatFreedRoomWakesInVainIsToldOfItsAnswer() throws IOException {
-    GpuStory story = cluster(1, false).queue("a", 8).withConfig("foldReports: true", "foldReports: false")
+    GpuStory story = cluster(1, false).queue("a", 8).withArg("QueueCapacity", "foldReports: false")
         .at("0s", job("x", "a", 4), job("z", "a", 4).runs("61s")).at("30s", different(8)).at("60s", job("earlier", "a", 8))
         .at("60500ms", IntStream.range(0, 5).mapToObj(i -> job("new-" + i, "a", 8).cpus(2 + i)).toArray(Work[]::new));
     GpuOutcome outcome = GpuOutcome.of(story, "70s", folder);

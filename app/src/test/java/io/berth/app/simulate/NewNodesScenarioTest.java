@@ -70,7 +70,7 @@ class NewNodesScenarioTest {
 
   @Test
   void withoutTheArgumentNoNodeIsKept() throws IOException {
-    assertThat(play(besideSmallJob(gang(2), "").withConfig("newNodeHold: 5m", "")).starts("small")).containsExactly(4);
+    assertThat(play(besideSmallJob(gang(2), "").withArg("Backfill", "newNodeHold: 0s")).starts("small")).containsExactly(4);
   }
 
   @Test
@@ -166,7 +166,7 @@ class NewNodesScenarioTest {
   @ParameterizedTest
   @CsvSource({"research, 5m, 11", "research, 0s, 6", "students, 5m, 6"})
   void aBrokenGangWaitsOnlyWithinItsQuotaAndForTheLengthOfTheHold(String queue, String hold, int evicted) throws IOException {
-    GpuStory story = replacingLostNode(queue).registers("10m", "b", "").withConfig("newNodeHold: 5m", "newNodeHold: " + hold);
+    GpuStory story = replacingLostNode(queue).registers("10m", "b", "").withArg("Backfill", "newNodeHold: " + hold);
 
     assertThat(play(story).minutes("preempted", "gang")).containsExactly(evicted);
   }
@@ -205,7 +205,7 @@ class NewNodesScenarioTest {
         besideVictim(false, "students", "7m", job("asker", "research", 8)),
         besideVictim(false, "students", "0s", job("asker", "research", 8).on("n0")),
         besideVictim(false, "students", "0s", GpuStory.deployment("asker", "research", 8)),
-        besideVictim(false, "students", "0s", job("asker", "research", 8)).withConfig("newNodeHold: 5m", "")))
+        besideVictim(false, "students", "0s", job("asker", "research", 8)).withArg("Backfill", "newNodeHold: 0s")))
         .allSatisfy(story -> assertThat(play(story).minutes("preempted", "victim")).containsExactly(10));
   }
 

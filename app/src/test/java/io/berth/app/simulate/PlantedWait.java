@@ -93,7 +93,8 @@ record PlantedWait(long seed, Set<Cause> causes) {
   }
 
   private GpuStory cluster(int size, SplittableRandom random) {
-    GpuStory story = (random.nextBoolean() ? GpuStory.withClaims() : new GpuStory()).withFairShareArg("respectBudgets: true").add(BUDGET);
+    GpuStory story =
+        (random.nextBoolean() ? GpuStory.withClaims() : new GpuStory()).withArg("FairShare", "respectBudgets: true").add(BUDGET);
     for (int i = 0; i < size; i++) {
       story.node(8, "rack: r0", (i == 0 && has(Cause.TAINT) ? "taints: [{key: gpu, effect: NoSchedule}], " : "")
           + "unschedulable: " + (i == size - 1 && has(Cause.CORDON)));

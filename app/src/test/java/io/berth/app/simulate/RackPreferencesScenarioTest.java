@@ -65,7 +65,7 @@ class RackPreferencesScenarioTest {
 
   @Test
   void aProfileWithoutPackingIgnoresThePreferencesAsUpstreamDoes() throws IOException {
-    assertThat(nodesOf(gang(2), racks(1, TAINTED).withConfig("          - name: GpuPacking\n", ""))).containsExactlyInAnyOrder("n4", "n5");
+    assertThat(nodesOf(gang(2), racks(1, TAINTED).without("GpuPacking"))).containsExactlyInAnyOrder("n4", "n5");
   }
 
   @Test

@@ -164,11 +164,13 @@ class ResizeCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"gpu-cluster, + nominated pods 500m + delta 1000m", "queues, resize allowed"})
-  void theConfigurationDecidesWhetherNominatedPodsCount(String config, String message) throws IOException {
+  @CsvSource({"'', + nominated pods 500m + delta 1000m", "'resizesCountNominatedPods: false', resize allowed"})
+  void theConfigurationDecidesWhetherNominatedPodsCount(String args, String message) throws IOException {
+    String config =
+        Files.readString(Path.of("../examples/config/queues.yaml")) + "    pluginConfig: [{name: QueueCapacity, args: {" + args + "}}]\n";
     String nominee = POD.formatted("250m", "250m").replace("  nodeName: elsewhere\n", "") + "status: {nominatedNodeName: ml-1}";
 
-    Ran ran = check(file("nominee.yaml", nominee), "--config=../examples/config/" + config + ".yaml", "--pod=train", "--requests=cpu=4");
+    Ran ran = check(file("nominee.yaml", nominee), "--config=" + file("config.yaml", config), "--pod=train", "--requests=cpu=4");
 
     assertThat(ran.out() + ran.err()).contains(message);
   }

@@ -20,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The argument {@code keepServersTogether}. In each story, four replicas run on {@code n0}, and a pod {@code new} arrives at 3h. */
 @ExtendWith(CheckedShortcuts.class)
 class ServersTogetherScenarioTest {
-  private static final String ARGUMENT = "keepServersTogether: true";
   private static final String SPREAD = "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname,"
       + " whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: old}}}]";
 
@@ -74,8 +73,8 @@ class ServersTogetherScenarioTest {
 
   @Test
   void withoutTheArgumentTheFullestNodeAndTheCheapestVictimAreTaken() throws IOException {
-    assertThat(nodesOf(server("new"), besideJobs(false, 7).withConfig(ARGUMENT, "{}"))).containsExactly("n1");
-    assertThat(nodesOf(server("new"), full().withConfig(ARGUMENT, "{}"))).containsExactly("n1");
+    assertThat(nodesOf(server("new"), besideJobs(false, 7).withArg("GpuPacking", "keepServersTogether: false"))).containsExactly("n1");
+    assertThat(nodesOf(server("new"), full().withArg("GpuPacking", "keepServersTogether: false"))).containsExactly("n1");
   }
 
   @Tag("slow")

@@ -134,7 +134,7 @@ class ServiceControllersScenarioTest {
 
   @Test
   void aRunWithoutAnEndAwaitsTheNextAttemptAtAClaim() throws IOException {
-    String report = withRefusedClaim().withConfig("replicaHold: 2m", "replicaHold: 0s").step("601s", "cordon: n*")
+    String report = withRefusedClaim().withArg("Backfill", "replicaHold: 0s").step("601s", "cordon: n*")
         .step("14m", "uncordon: n*").step("14m", "finish: pod/guest-*").step("14m", "delete: statefulset/book")
         .simulate(folder, "--timeline");
 
@@ -297,7 +297,7 @@ class ServiceControllersScenarioTest {
   @ValueSource(booleans = {true, false})
   void gpusThatAreLentWhileRecreateWaitsMustBeReclaimed(boolean isHeld) throws IOException {
     GpuStory story = GpuStory.nodes(1).queue("serving", 8).queue("students", 0)
-        .withConfig("replicaHold: 2m", isHeld ? "replicaHold: 2m" : "")
+        .withArg("Backfill", isHeld ? "replicaHold: 2m" : "replicaHold: 0s")
         .at("0s", llm(Style.RECREATE, 2, 4, 300).podAnnotated("berth.io/simulated-stop-time: '1s,240s'"))
         .at("1m", job("guest", "students", 4)).apply("10m", llm(Style.RECREATE, 2, 4, 300));
 

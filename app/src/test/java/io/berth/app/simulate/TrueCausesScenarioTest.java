@@ -75,7 +75,7 @@ class TrueCausesScenarioTest {
                 .at("0s", job("x", "b", 8).on("n0"), job("v", "b", 1).pods(6).on("n1"), job("z", "b", 1).pods(6).on("n2"))
                 .at("28m", me(0).claim("t"))),
         Arguments.of("The job needs 8 GPUs, but its nodes have 4 GPUs free",
-            nodes(1).queue("a", 8).at("0s", job("x", "", 4)).at("28m", me(8))),
+            nodes(1).queue("a", 8).at("0s", job("x", "", 4).priority("build")).at("28m", me(8))),
         Arguments.of("The job needs 1 GPU, but", full(nodes(1)).at("28m", me(1).annotated("kai.scheduler/preemption-delay: 1h"))),
         Arguments.of("The job needs 2 GPUs, but", full(nodes(1)).at("28m", me(2).priority("polite"))),
         Arguments.of("The job is rejected by InterPodAffinity",

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.simulate.GpuStory.Work;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -113,7 +112,7 @@ class WaitReasonsScenarioTest {
             nodes(2).queue("a", 8, 8, "preemptMinRuntime: 1h").at("0s", job("x", "a", 8)).at("1m", me(8).priority("urgent"))
                 .until("3m")),
         situation("budget", "DisruptionBudget", "disruption budgets allow no eviction",
-            lent(deployment("x", "b", 4).pods(2)).add(BUDGET).withFairShareArg("respectBudgets: true").at("20m", me(4))
+            lent(deployment("x", "b", 4).pods(2)).add(BUDGET).withArg("FairShare", "respectBudgets: true").at("20m", me(4))
                 .until("22m")),
         situation("loan", "OnlyALoan", "would get 8 GPUs only as a loan",
             nodes(2).queue("a", 0).queue("b", 0).at("0s", job("x", "b", 8), job("z", "b", 8)).at("60m", me(8)).until("62m")),
@@ -292,7 +291,8 @@ class WaitReasonsScenarioTest {
 
   @Test
   void aDeferredResizeNamesWhatItsNodeLacks() throws IOException {
-    GpuStory story = lent(job("x", "b", 1).cpus(60)).at("0s", notebook("me", "a", 1)).step("20m", "resize: pod/me-0, requests: {cpu: 16}");
+    GpuStory story = lent(job("x", "b", 1).cpus(60)).at("0s", notebook("me", "a", 1)).step("20m", "resize: pod/me-0, requests: {cpu: 16}")
+        .withArg("FairShare", "reclaimForResizes: false");
 
     assertThat(report(story.until("22m")).at("/explanations/0/refusals/0/message").asString())
         .startsWith("The resize to 16 CPUs is deferred, because the other pods on node n0 leave only 4");

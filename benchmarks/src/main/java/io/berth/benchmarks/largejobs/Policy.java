@@ -1,5 +1,6 @@
 package io.berth.benchmarks.largejobs;
 
+import io.berth.app.config.GpuCluster;
 import io.berth.dynamicresources.GpuPacking;
 import io.berth.framework.Profile;
 import io.berth.profile.DefaultProfile;
@@ -15,7 +16,7 @@ enum Policy {
   HELD("held room, no deadlines"),
   BACKFILL("held room and backfill");
 
-  private static final Set<String> QUEUES_AND_GANGS = Set.of(QueueCapacity.NAME, FairShare.NAME, KaiPodGroups.NAME);
+  private static final Set<String> QUEUES_AND_GANGS = Set.of(GpuCluster.NAME, QueueCapacity.NAME, FairShare.NAME, KaiPodGroups.NAME);
 
   private final String title;
 

@@ -54,7 +54,7 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
   }
 
   /**
-   * Starts a scheduler with queues, reclaim and claim nomination, and with plans if they are asked for.
+   * Starts a scheduler with queues that reclaim at once, and with plans if they are asked for.
    *
    * @param election the value of {@code leaderElection}
    */
@@ -65,10 +65,11 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
         leaderElection: %s
         profiles:
           - schedulerName: %s
-            plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}%s], disabled: [{name: PrioritySort}]}}
-            pluginConfig: [{name: QueueCapacity, args: {writeQueueStatus: true}}%s]
+            plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}%s]}}
+            pluginConfig: [{name: QueueCapacity, args: {writeQueueStatus: true, queueStatusInterval: 0s}},
+              {name: FairShare, args: {defaultReclaimMinRuntime: 0s, defaultPreemptMinRuntime: 0s}}%s]
         """.formatted(election, SharedCluster.SCHEDULER, plans ? ", {name: OPSche}" : "",
         plans ? ", {name: OPSche, args: {mode: periodic, maxMoves: 10}}" : ""));
-    return command.launch(log, "run", "--config", config.toString(), "--port", "0", "--feature-gates", "DRAPreemption=true");
+    return command.launch(log, "run", "--config", config.toString(), "--port", "0");
   }
 }

@@ -32,8 +32,8 @@ public final class GangChecks {
       "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: %s}, value: %d, preemptionPolicy: %s}";
 
   private static final String GATES = "GenericWorkload: true, TopologyAwareWorkloadScheduling: true, CompositePodGroup: true";
-  private static final String QUEUES =
-      "enabled: [{name: QueueCapacity}, {name: FairShare}, {name: KaiPodGroups}], disabled: [{name: PrioritySort}]";
+  private static final String QUEUES = "enabled: [{name: QueueCapacity}, {name: FairShare}]";
+  private static final String EVICT_AT_ONCE = "{name: FairShare, args: {defaultReclaimMinRuntime: 0s, defaultPreemptMinRuntime: 0s}}";
 
   /** The gangs' queue, whose quota covers all its pods. */
   private static final String OWNER = "owner";
@@ -142,8 +142,8 @@ public final class GangChecks {
         featureGates: {DRAPreemption: true, %s}
         config:
           leaderElection: %s
-          profiles: [{schedulerName: berth, plugins: {multiPoint: {%s}}}]
-        """.formatted(gates, ControlledCluster.PATIENT_ELECTION, plugins));
+          profiles: [{schedulerName: berth, plugins: {multiPoint: {%s}}, pluginConfig: [%s]}]
+        """.formatted(gates, ControlledCluster.PATIENT_ELECTION, plugins, plugins.equals(QUEUES) ? EVICT_AT_ONCE : ""));
     release.stop("scheduler");
     release.helm(verb, System.getenv().getOrDefault("CHART", "charts/berth"), "--values", values.toString());
     release.roll();

@@ -64,8 +64,7 @@ public final class TurnChecks {
           - schedulerName: berth
             plugins:
               multiPoint:
-                enabled: [{name: QueueCapacity}, {name: FairShare}, {name: KaiPodGroups}, {name: Backfill}]
-                disabled: [{name: PrioritySort}]
+                enabled: [{name: QueueCapacity}, {name: FairShare}, {name: Backfill}]
             pluginConfig: [{name: Backfill, args: {holdAfter: 20s}}]
         """);
     return stage.berth().launch(log, "run", "--config", config.toString(), "--port", "0");

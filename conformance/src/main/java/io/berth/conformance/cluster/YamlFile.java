@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -23,10 +24,11 @@ record YamlFile(ObjectNode root) {
     return JsonMapper.shared().valueToTree(new KubernetesSerialization().unmarshal("---\n" + yaml, Map.class));
   }
 
-  /** Returns the arguments of a plugin in the first profile, and fails if the file does not configure that plugin. */
+  /** Returns the arguments of a plugin in the first profile, which it adds if the file has none. */
   ObjectNode argsOf(String plugin) {
-    JsonNode entry = root.findPath("pluginConfig").valueStream().filter(each -> each.path("name").asString("").equals(plugin)).findFirst()
-        .orElseThrow(() -> new IllegalStateException("the file has no pluginConfig for " + plugin));
+    ArrayNode entries = root.findPath("profiles").get(0).withArrayProperty("pluginConfig");
+    JsonNode entry = entries.valueStream().filter(each -> each.path("name").asString("").equals(plugin)).findFirst()
+        .orElseGet(() -> entries.addObject().put("name", plugin));
     return entry.withObjectProperty("args");
   }
 

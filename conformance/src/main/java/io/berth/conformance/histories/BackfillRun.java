@@ -44,7 +44,12 @@ import org.jspecify.annotations.Nullable;
  * only pods that end, no pod that it applies to takes its room, and its job starts when the awaited pods have ended.
  */
 final class BackfillRun implements ThemeRun, WorldObserver {
-  private static final Map<String, String> ARGS = Map.of("holdAfter", "2s", "progressDeadline", "40s", "lostMemberHold", "8s");
+  /** The independent evaluation has no model of the holds for replicas, which {@code judges/living/services} checks. */
+  private static final Map<String, String> ARGS =
+      Map.of("holdAfter", "2s", "progressDeadline", "40s", "lostMemberHold", "8s", "replicaHold", "0s", "newNodeHold", "0s");
+  /** For the histories with queues and without these checks. Only the arguments of this plugin turn the holds of queues off. */
+  static final Map<String, String> NO_HOLDS =
+      Map.of("holdAfter", "1000h", "lostMemberHold", "0s", "replicaHold", "0s", "newNodeHold", "0s");
   /** On a few nodes, a hold is chosen anew at most this long after a change. */
   private static final Duration REVIEW = Duration.ofMillis(100);
   /** The time for a review, the release of devices and a backoff. */
@@ -75,6 +80,10 @@ final class BackfillRun implements ThemeRun, WorldObserver {
   @Override
   public void configure(long seed) {
     enabled = BackfillTheme.isEnabled(seed);
+  }
+
+  boolean isEnabled() {
+    return enabled;
   }
 
   @Override

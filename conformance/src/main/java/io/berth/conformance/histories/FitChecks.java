@@ -13,6 +13,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.JobRules;
 import io.berth.scenario.World;
@@ -250,7 +251,7 @@ final class FitChecks implements ThemeRun {
     Profile.Builder profile = DefaultProfile.builder(original.schedulerName()).build().toBuilder();
     DefaultProfile.names().stream().filter(name -> profile.isEnabled(name) && !enabled.isEnabled(name)).forEach(profile::disable);
     if (enabled.isEnabled(QueueCapacity.NAME)) {
-      profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("nodePoolLabel", poolLabel)));
+      profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("nodePoolLabel", poolLabel))).disable(KaiPodGroups.NAME);
     }
     if (enabled.isEnabled(FairShare.NAME)) {
       profile.enable(FairShare.NAME, FairShare.factory());

@@ -70,6 +70,8 @@ final class GroupsRun implements ThemeRun, WorldObserver {
     if (evictsStaleGangs()) {
       profile.enable(StaleGangEviction.NAME,
           StaleGangEviction.factory(Map.of("stalenessGracePeriod", StaleGangChecks.GRACE_PERIOD.toSeconds() + "s")));
+    } else {
+      profile.disable(StaleGangEviction.NAME);
     }
     if (kai && profile.isEnabled(QueueCapacity.NAME)) {
       profile.enable(KaiPodGroups.NAME, KaiPodGroups.factory());

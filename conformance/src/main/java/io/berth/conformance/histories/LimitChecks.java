@@ -74,7 +74,7 @@ final class LimitChecks implements WorldObserver {
     EffectiveRequests requests =
         RequestRule.PER_CONTAINER.requests(FeatureGates.defaults().with(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES, true));
     var accounting = new QueueAccounting();
-    accounting.setRules(JobRules.defaults().onlyFor(world.profiles().stream()
+    accounting.setRules(JobRules.defaults().withResizesCountNominatedPods(false).onlyFor(world.profiles().stream()
         .filter(profile -> profile.toBuilder().isEnabled(QueueCapacity.NAME)).map(Profile::schedulerName).toList()));
     Stream
         .of(QueueReader.OWNER_KINDS,

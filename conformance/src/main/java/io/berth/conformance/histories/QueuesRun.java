@@ -8,10 +8,11 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
-import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
@@ -176,12 +177,17 @@ final class QueuesRun implements ThemeRun, WorldObserver {
   @Override
   public void enable(Profile.Builder profile) {
     profile.enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true, "preemptAtLimit", preemptsAtLimit,
-        "nodePoolLabel", nodePools ? NodeSpec.DISK : "", "foldReports", foldsReports)));
+        "nodePoolLabel", nodePools ? NodeSpec.DISK : "", "foldReports", foldsReports, "queueStatusInterval", "0s",
+        "resizesCountNominatedPods", false)));
+    if (others.stream().noneMatch(theme -> theme instanceof BackfillRun backfill && backfill.isEnabled())) {
+      profile.enable(Backfill.NAME, Backfill.factory(BackfillRun.NO_HOLDS));
+    }
+    profile.disable(KaiPodGroups.NAME); // only GroupsRun can judge gangs, so it enables the plugin
     if (fairShare) {
-      PluginFactory factory =
-          FairShare.factory(Map.of("reclaimForResizes", reclaimsForResizes, "reclaimPolicy", savesWork ? "leastLostWork" : "kai"));
-      profile.disable(PrioritySort.NAME)
-          .enable(FairShare.NAME, handle -> ((FairShare) factory.create(handle)).observedBy(requireNonNull(reclaims)));
+      // A history lasts for seconds, so only its queues set minimum run times.
+      PluginFactory factory = FairShare.factory(Map.of("reclaimForResizes", reclaimsForResizes,
+          "reclaimPolicy", savesWork ? "leastLostWork" : "kai", "defaultReclaimMinRuntime", "0s", "defaultPreemptMinRuntime", "0s"));
+      profile.enable(FairShare.NAME, handle -> ((FairShare) factory.create(handle)).observedBy(requireNonNull(reclaims)));
     }
   }
 

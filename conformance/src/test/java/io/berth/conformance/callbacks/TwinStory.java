@@ -131,7 +131,8 @@ final class TwinStory {
         .replace(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules, code.as(PreemptionObserver.class)))
         .enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME,
-            given -> ((FairShare) FairShare.factory(Map.of()).create(given)).observedBy(code.as(FairShareObserver.class)))
+            given -> ((FairShare) FairShare.factory(Map.of("defaultReclaimMinRuntime", "0s")).create(given))
+                .observedBy(code.as(FairShareObserver.class)))
         .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "10s")))
         .enable(StaleGangEviction.NAME, StaleGangEviction.factory(Map.of("stalenessGracePeriod", "10s")))
         .enable(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT, code.as(Solver.class), code.as(PlanObserver.class)));

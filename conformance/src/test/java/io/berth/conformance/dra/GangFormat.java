@@ -32,8 +32,7 @@ enum GangFormat {
   SCHEDULER_PLUGINS;
 
   static final int PRIORITY = 50;
-  /** The policy of {@code gpu-cluster.yaml}. With the other one, no job reclaims whose alternatives differ in their shares of a GPU. */
-  private static final Map<String, String> RECLAIM = Map.of("reclaimPolicy", "leastLostWork");
+  private static final Map<String, String> AT_ONCE = Map.of("defaultReclaimMinRuntime", "0s", "defaultPreemptMinRuntime", "0s");
 
   /** Returns a cluster with the classes of the {@link DeviceModel}, claim nomination, and a controller for claims. */
   Scenario cluster(NodeFixture... nodes) {
@@ -41,7 +40,7 @@ enum GangFormat {
         .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)));
     Scenario scenario = switch (this) {
       case KUBERNETES -> plain.gate(FeatureGates.GENERIC_WORKLOAD, true);
-      case KAI -> GpuCluster.withNodes(nodes).profile(profile -> profile.replace(FairShare.NAME, FairShare.factory(RECLAIM)))
+      case KAI -> GpuCluster.withNodes(nodes).profile(profile -> profile.replace(FairShare.NAME, FairShare.factory(AT_ONCE)))
           .with(queue("owners", 1000), queue("borrowers", 0));
       case VOLCANO -> plain.using(VolcanoPodGroups.NAME, VolcanoPodGroups.factory());
       case SCHEDULER_PLUGINS -> plain.using(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory());

@@ -100,7 +100,7 @@ class NodeResourcesScenarioTest {
   void aQueuesLimitCountsTheCores() {
     queues(queue("a", 5).withLimit("cpu", 5000)).with(claim("first", "core", 2), claim("second", "core", 1))
         .arrives(of("a", "first").claims("first"), of("a", "second").claims("second"))
-        .then(bound("first")).then(stage -> assertThat(message(stage, "second")).contains("over its CPU limit"))
+        .after(ofMinutes(1)).then(bound("first")).then(stage -> assertThat(message(stage, "second")).contains("over its CPU limit"))
         .arrives(of("a", "plain").cpu("2")).then(stage -> assertThat(stage.pod("plain")).isHeldBecause("limit"))
         .when("the first ends", stage -> stage.delete("first")).after(ofMinutes(2)).then(bound("second", "plain")).run();
   }

@@ -16,6 +16,7 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Reclaim between queues whose pods have claims. */
@@ -24,7 +25,8 @@ final class ReclaimDevicesScenarioTest {
     return Scenario.withNodes(node("n").cpu("4")).strict().with(deviceClass("gpu"))
         .kubelets(kubelets -> kubelets.withTerminationDelay(Duration.ofDays(1)))
         .gate(FeatureGates.DRA_PREEMPTION, true).without(PrioritySort.NAME)
-        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory());
+        .using(QueueCapacity.NAME, QueueCapacity.factory())
+        .using(FairShare.NAME, FairShare.factory(Map.of("defaultReclaimMinRuntime", "0s")));
   }
 
   /** A preemption would not count on such a claim, because one of its devices belongs to no node. */

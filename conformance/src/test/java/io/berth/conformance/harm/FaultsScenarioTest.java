@@ -233,6 +233,7 @@ final class FaultsScenarioTest {
     stage.changeNode(node, it -> it.editStatus().addToAllocatable(GpuCluster.GPU, new Quantity(count)).endStatus());
   }
 
+  /** With queues, a winner waits two minutes for its node to return, and otherwise one. */
   @Tag("slow")
   @ParameterizedTest
   @EnumSource(names = {"GANG_PREEMPTION", "GANG_PREEMPTION_IN_QUEUE", "GANG_RECLAIM"})
@@ -240,7 +241,7 @@ final class FaultsScenarioTest {
     var cluster = new FullCluster(remedy);
     cluster.scenario.when("a cordon awaits the first victim", stage -> atFirstVictim(stage, false,
         node -> stage.changeNode(node, it -> it.editOrNewSpec().withUnschedulable(true).endSpec())))
-        .when("the winner asks", cluster::ask).after(ofSeconds(100)).then(stage -> {
+        .when("the winner asks", cluster::ask).after(ofSeconds(remedy == Remedy.GANG_PREEMPTION ? 100 : 160)).then(stage -> {
           assertThat(hasStarted(stage, "winner-0")).as(condition(stage, "winner-0")).isTrue();
           assertThat(victims(stage)).isEqualTo(6);
           assertThat(events(stage, "EvictedInVain")).isEmpty();

@@ -69,7 +69,7 @@ final class RestartScenarioTest {
 
   private static Scenario withQueues(Scenario scenario) {
     return scenario.strict().without("PrioritySort").using(QueueCapacity.NAME, QueueCapacity.factory())
-        .using(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")));
+        .using(FairShare.NAME, FairShare.factory(Map.of("defaultReclaimMinRuntime", "0s")));
   }
 
   private static Scenario restart(Scenario scenario, Consumer<Stage> restart) {

@@ -87,7 +87,7 @@ final class ShortcutCoverageTest {
   private void reclaimBesideATerminatingPod() {
     VirtualTime time = VirtualTime.create();
     InMemoryCluster cluster = clusterWithQueues(time);
-    Scheduler scheduler = checkedScheduler(cluster, time);
+    Scheduler scheduler = checkedScheduler(cluster, time, Map.of(), Map.of("defaultReclaimMinRuntime", "0s"));
     ShortcutCheck.observe(scheduler.room(), this::ran);
     cluster.createAll(List.of(KaiQueue.of("owner", "").withQuota("cpu", 2000), KaiQueue.of("guests", "").withQuota("cpu", 0),
         Fixtures.node("large").label("zone", "a").cpu("2").obj(), Fixtures.node("small").obj(),

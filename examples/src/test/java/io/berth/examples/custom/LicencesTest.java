@@ -65,7 +65,7 @@ final class LicencesTest {
   void aReclaimTakesTheLicenceWithTheRoom() {
     cluster(node("n1").cpu("2")).with(KaiQueue.of("owner", "").withQuota("cpu", 2000), KaiQueue.of("guest", "").withQuota("cpu", 0))
         .running(licensed("loan").label(QUEUE, "guest").on("n1"), licensed("first").label(QUEUE, "owner").on("n1"))
-        .arrives(licensed("second").label(QUEUE, "owner")).after(A_WHILE)
+        .after(Duration.ofMinutes(2)).arrives(licensed("second").label(QUEUE, "owner")).after(A_WHILE)
         .then(stage -> assertThat(stage.pod("second")).isOn("n1").evictsExactly("loan")).run();
   }
 

@@ -63,6 +63,11 @@ public final class RejectionKinds {
     }
   }
 
+  /** Adds the source of rejections that bear a plugin's name, although no profile need have that plugin. */
+  public void addSource(RejectionSource source) {
+    byName.putIfAbsent(source.name(), source);
+  }
+
   public RejectionKind kindOf(@Nullable String plugin) {
     RejectionSource source = byName.get(plugin);
     return source == null ? RejectionKind.UNKNOWN : source.rejectionKind();

@@ -91,7 +91,7 @@ public interface PodGroupSource extends Plugin {
   /**
    * Returns how long the member's gang may stay below its minimum before its running members are evicted, as its objects declare it: a
    * duration such as {@code 90s}, negative for never. If this is empty, the pod's annotation {@value #STALENESS_GRACE_PERIOD} applies,
-   * and then the period of the plugin {@code StaleGangEviction}. Without that plugin, only KAI's gangs are evicted.
+   * and then the period of the plugin {@code StaleGangEviction}. Without that plugin, no gang is evicted.
    */
   default String stalenessGracePeriodOf(PodInfo member) {
     return "";

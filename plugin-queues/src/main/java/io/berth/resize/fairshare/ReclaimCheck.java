@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReclaimCheck {
   /** Stands in for the queue of placeholders, from which every job that may reclaim may take. */
   public static final QueueShare PLACEHOLDERS = orphan("(none)");
+  /** Stands in for the queue of the pods that borrow GPUs without one. They have no share to compete with, and give only for a quota. */
+  public static final QueueShare UNLABELLED = orphan(QuotaStanding.UNLABELLED);
 
   private final Job job;
   private final Policy policy;
@@ -158,6 +160,9 @@ public final class ReclaimCheck {
   }
 
   private @Nullable Supplier<String> ground(QueueShare queue) {
+    if (queue.equals(UNLABELLED)) {
+      return isLoanFrom(queue) ? null : () -> "it has GPUs and no queue, and " + job.queue.name() + " stays within its quota";
+    }
     if (isOrphan(queue)) {
       return () -> queue.equals(PLACEHOLDERS)
           ? "it has a negative priority and no queue"

@@ -11,13 +11,15 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.FeatureFactory;
 import io.berth.framework.internal.RejectionKind;
 import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.plugins.internal.backfill.BackfillArgs;
-import io.berth.resize.plugins.internal.backfill.Turns;
+import io.berth.resize.plugins.internal.backfill.BackfillQueueView;
+import io.berth.resize.plugins.internal.backfill.TurnsSetup;
 import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
 import java.util.List;
 import java.util.Map;
@@ -31,14 +33,14 @@ import java.util.concurrent.CompletionStage;
  * room of lost members until they are replaced. The plugin evicts no pod, and nominates none.
  *
  * <p>It works with and without {@link QueueCapacity} and {@link FairShare}. Give it the same arguments in every profile; its holds apply to
- * the pods of all profiles.
+ * the pods of all profiles. A profile with queues has the holds for lost members, replicas and new nodes without this plugin too.
  */
 public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin, FailureSigner, RejectionSource {
   /** The plugin's name in a profile. */
   public static final String NAME = "Backfill";
 
   private Backfill(Handle handle, BackfillArgs args) {
-    handle.shared(Turns.class, () -> new Turns(handle, args)).addProfile(handle.profileName(), args);
+    TurnsSetup.of(handle).addBackfill(handle, args);
     ExtendedRoomRules.of(handle).enableFor(handle.profileName());
     PlacementSurvey.enableFor(handle);
   }
@@ -50,7 +52,7 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
 
   /**
    * Returns the plugin's factory. The arguments are the durations {@code holdAfter} (5m), {@code progressDeadline} (4h),
-   * {@code lostMemberHold} (2m), {@code replicaHold} (0s) and {@code newNodeHold} (0s). The last two need queues. They keep the room of
+   * {@code lostMemberHold} (2m), {@code replicaHold} (2m) and {@code newNodeHold} (5m). The last two need queues. They keep the room of
    * a replica through a rollout, and a new node for a gang whose other nodes are still starting. With {@code leastLostWork},
    * {@code newNodeHold} also makes a new job wait up to two minutes for a starting node before a costly eviction.
    *
@@ -58,7 +60,15 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
    */
   public static PluginFactory factory(Map<String, ?> args) {
     BackfillArgs read = BackfillArgs.read(args);
-    return handle -> new Backfill(handle, read);
+    boolean needsQueues = (args.containsKey("replicaHold") && !read.replicaHold().isZero())
+        || (args.containsKey("newNodeHold") && !read.newNodeHold().isZero());
+    return (FeatureFactory) handle -> {
+      if (needsQueues && !BackfillQueueView.of(handle).hasQueues()) {
+        throw new IllegalArgumentException(
+            "profile " + handle.profileName() + ": replicaHold and newNodeHold of " + NAME + " need queues; enable QueueCapacity");
+      }
+      return new Backfill(handle, read);
+    };
   }
 
   @Override

@@ -44,6 +44,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.resize.fairshare.QueueRank;
+import io.berth.resize.fairshare.QueueShare;
+import io.berth.resize.fairshare.ShareAmounts;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
@@ -58,6 +61,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,7 +80,7 @@ import org.jspecify.annotations.Nullable;
  * Shares a cluster among queues as KAI-Scheduler does: divides it by quota, priority and weight, serves the queue that is furthest below
  * its share first, and reclaims room from queues above theirs.
  *
- * <p>Enable it after {@link QueueCapacity} and instead of PrioritySort, with the same arguments in every profile.
+ * <p>Enable it together with {@link QueueCapacity}, with the same arguments in every profile. It takes the place of PrioritySort.
  */
 public final class FairShare
     implements
@@ -102,6 +106,11 @@ public final class FairShare
   private static final PreemptionEligibility TOO_YOUNG =
       new PreemptionEligibility.NotEligible("jobs have not reached their preemptMinRuntime", NAME);
 
+  /** The rank of a queue without a quota or share whose next job needs a GPU. */
+  private static final QueueRank RANK_OF_UNLABELLED =
+      new QueueRank(new QueueShare(QueueInfo.of(KaiQueue.of(QuotaStanding.UNLABELLED, "").withQuota("gpu", 0)), null, ShareAmounts.ZERO),
+          ShareAmounts.ZERO, ShareAmounts.of(QueueAmounts.ZERO.plusGpus(BigDecimal.ONE)), ShareAmounts.ZERO);
+
   private final Handle handle;
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
@@ -117,6 +126,7 @@ public final class FairShare
     }
     BackfillQueueView.of(handle).use(shared);
     shared.profiles.put(handle.profileName(), handle);
+    queues.lendTo(handle.profileName());
   }
 
   /** Returns the plugin's factory with default arguments. */
@@ -175,9 +185,12 @@ public final class FairShare
     shared.findHopelessPods();
   }
 
-  /** Pods without a queue, and pods whose queue is charged for them already, go first. */
+  /** Pods without a queue go first unless they borrow GPUs, and so do pods whose queue is charged for them already. */
   @Override
   public List<String> groupPath(PodInfo pod) {
+    if (pod.nodeName().isEmpty() && queues.borrowsWithoutQueue(pod)) {
+      return List.of(QuotaStanding.UNLABELLED);
+    }
     QueuePod counted = pending(pod);
     List<String> path = new ArrayList<>();
     if (counted != null && shared.reclaims.of(pod) == null) {
@@ -205,7 +218,8 @@ public final class FairShare
   @Override
   public QueueRank groupKey(String group, PodInfo next) {
     shared.ensureDivided();
-    return shared.shares.rank(group, queues.job(next).membership().queue(), shared.rankedDemandOf(next));
+    return group.equals(QuotaStanding.UNLABELLED) ? RANK_OF_UNLABELLED
+        : shared.shares.rank(group, queues.job(next).membership().queue(), shared.rankedDemandOf(next));
   }
 
   @Override

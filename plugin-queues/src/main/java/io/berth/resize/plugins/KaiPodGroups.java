@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Places KAI's PodGroups as gangs, with their subgroups and topology constraints. The pods of an owner with the annotation
- * {@value KaiPodGroup#MIN_MEMBER} are a gang too. Enable it after {@link QueueCapacity}, which reads the owners.
+ * {@value KaiPodGroup#MIN_MEMBER} are a gang too. {@link QueueCapacity} brings this plugin, and reads the owners for it.
  */
 public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, LifecycleExtensions {
   /** The plugin's name in a profile. */
@@ -89,7 +89,6 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     warnings = new GroupWarnings(handle);
     grouperWaits = new GrouperWaits(handle, link -> handle.podGroups().changed(NAME, link));
     queues = SchedulerQueues.requiredBy(NAME, handle);
-    queues.accounting().placeGangsWhole();
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, group -> List.of(group.getSpec(), group.otherSettings()), this::build);
     queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
@@ -123,7 +122,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     String text = args.get("stalenessGracePeriod") instanceof String given ? given : period == null ? "" : period.toNanos() + "ns";
     boolean waitForPodGrouper = reader.bool("waitForPodGrouper", false);
     reader.finish();
-    return handle -> new KaiPodGroups(handle, text, waitForPodGrouper);
+    return (GangFactory) handle -> new KaiPodGroups(handle, text, waitForPodGrouper);
   }
 
   /** Returns the argument {@code waitForPodGrouper}. */

@@ -21,7 +21,6 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.VictimEligibility;
-import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
@@ -35,6 +34,7 @@ import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.FailureSigner;
+import io.berth.framework.internal.FeatureFactory;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.NodeConfinement;
 import io.berth.framework.internal.RejectionKind;
@@ -53,6 +53,7 @@ import io.berth.resize.plugins.internal.accounting.PendingJob;
 import io.berth.resize.plugins.internal.accounting.RelevantChange;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
 import io.berth.resize.plugins.internal.backfill.BackfillQueueView;
+import io.berth.resize.plugins.internal.backfill.TurnsSetup;
 import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
 import io.berth.resize.plugins.internal.formats.MinResources;
 import io.berth.resize.plugins.internal.limits.HeldPods;
@@ -65,8 +66,6 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
-import io.berth.resize.queues.OwnerRef;
-import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
@@ -97,10 +96,12 @@ import org.jspecify.annotations.Nullable;
  *     .run();
  * }</pre>
  *
- * <p>A pod without room is held before the active queue, and preempts only with the argument {@code preemptAtLimit}.
- * When a pod has room in its queue
- * but not on a node, preemption may evict only preemptible pods of the same queue; for a system-critical pod, of any queue. The job's
- * priority counts, and a PodGroup loses its surplus first and then all pods or none.
+ * <p>A pod without room in its queue is held before the active queue. A pod that lacks room there or on a node may preempt only
+ * preemptible pods of the same queue; a system-critical pod, of any queue. The job's priority counts, and a PodGroup loses its surplus
+ * first and then all pods or none.
+ *
+ * <p>The plugin brings {@link KaiPodGroups} and {@link StaleGangEviction} into its profile. It also holds room for a replica's replacement,
+ * for a gang's lost member, and for a gang whose nodes are starting.
  *
  * <p>Add {@link FairShare} to order the queues and reclaim borrowed room, and {@link Backfill} to give large jobs their turn. A pod that
  * grows in place is checked by {@link io.berth.resize.admission.LiveResizeAdmission}, which needs the {@link #jobRules} of your
@@ -137,13 +138,12 @@ public final class QueueCapacity
   private final PodControllers controllers;
   private final SizeByNode.Pods sized;
   private boolean preEnqueueEnabled;
-  private @Nullable OwnerRef lastGang;
 
   /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its charge depends on the node. */
   private record NodeChecks(NodeConfinement.@Nullable Rule pool, boolean charge) {}
 
   private record Factory(boolean writeQueueStatus, Duration queueStatusInterval, boolean foldReports, boolean preemptAtLimit,
-      Duration nodeProvisionTime, JobRules rules) implements PluginFactory {
+      Duration nodeProvisionTime, JobRules rules) implements FeatureFactory {
     @Override
     public Plugin create(Handle handle) {
       return new QueueCapacity(handle, this);
@@ -152,6 +152,16 @@ public final class QueueCapacity
     @Override
     public RequestRule preferredRequestRule() {
       return RequestRule.PER_CONTAINER;
+    }
+
+    @Override
+    public List<Profile.EnabledPlugin> companions() {
+      return List.of(new Profile.EnabledPlugin(KaiPodGroups.NAME, KaiPodGroups.factory(), 1));
+    }
+
+    @Override
+    public List<String> order() {
+      return List.of(NAME, FairShare.NAME, KaiPodGroups.NAME, Backfill.NAME, StaleGangEviction.NAME);
     }
   }
 
@@ -163,6 +173,7 @@ public final class QueueCapacity
     ExtendedRoomRules.of(handle).enableFor(handle.profileName());
     PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf, limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);
+    TurnsSetup.of(handle).addQueues(handle);
     if (args.preemptAtLimit) {
       limits.preemption().enableFor(handle);
     }
@@ -203,14 +214,14 @@ public final class QueueCapacity
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    var factory = new Factory(reader.bool("writeQueueStatus", false), statusInterval(reader), reader.bool("foldReports", false),
-        reader.bool("preemptAtLimit", false), FairShareArgs.duration(reader, "nodeProvisionTime", Duration.ZERO), rules(reader));
+    var factory = new Factory(reader.bool("writeQueueStatus", false), statusInterval(reader), reader.bool("foldReports", true),
+        reader.bool("preemptAtLimit", true), FairShareArgs.duration(reader, "nodeProvisionTime", Duration.ZERO), rules(reader));
     reader.finish();
     return factory;
   }
 
   private static Duration statusInterval(ArgsReader reader) {
-    Duration interval = requireNonNullElse(reader.duration("queueStatusInterval"), Duration.ZERO);
+    Duration interval = requireNonNullElse(reader.duration("queueStatusInterval"), Duration.ofSeconds(10));
     if (interval.isNegative()) {
       reader.problems().add(reader.path("queueStatusInterval"), "is negative; use a duration such as 0s or 10s");
     }
@@ -223,8 +234,8 @@ public final class QueueCapacity
     boolean requireQueue = reader.bool("requireQueue", false);
     List<String> tenants = reader.strings("tenantNamespaces");
     Set<String> extraResources = GpuNames.read(reader).extra();
-    String nodePoolLabel = requireNonNullElse(reader.string("nodePoolLabel"), "");
-    boolean countsNominated = reader.bool("resizesCountNominatedPods", false);
+    String nodePoolLabel = requireNonNullElse(reader.string("nodePoolLabel"), JobRules.DEFAULT_NODE_POOL_LABEL);
+    boolean countsNominated = reader.bool("resizesCountNominatedPods", true);
     String field = "queueLabel";
     try {
       JobRules.of(label, "", false);
@@ -311,8 +322,6 @@ public final class QueueCapacity
       queues.alternatives().keepToSmallest(List.of(pod));
       limits.nodeDemand().remove(pod.key());
       limits.preemption().held(pod);
-    } else if (pending != null && !accounting.placesGangsWhole()) {
-      warnOfGang(pod, accounting.job(pending));
     }
     return status(pod, hold);
   }
@@ -327,12 +336,8 @@ public final class QueueCapacity
     if (waiting != null && waiting.core().get(0).uid().equals(pod.uid())) {
       limits.remedies().fitAlternatives(pod);
     }
-    PodJob job = queues.job(pod);
-    if (!job.usesQueues()) {
+    if (!queues.job(pod).usesQueues()) {
       check.doubt("the limits of queues, since a pod has no queue; if its workload names one, ask with ofWorkload()");
-    }
-    if (job.gangOwner() != null && job.membership().podGroup().isEmpty() && !accounting.placesGangsWhole()) {
-      check.doubt("the gang of the pods, which are placed one by one; enable the plugin " + KaiPodGroups.NAME);
     }
   }
 
@@ -353,18 +358,6 @@ public final class QueueCapacity
     }
     limits.nodeDemand().remove(pod.key());
     return hasRoom ? "No node is requested for it from an autoscaler." : null;
-  }
-
-  /** The pods of an owner arrive together, so the first of each burst gets the event. A PodGroup has a finding instead. */
-  private void warnOfGang(PodInfo pod, PodJob job) {
-    OwnerRef owner = job.membership().podGroup().isEmpty() ? job.gangOwner() : null;
-    if (owner != null && !owner.equals(lastGang) && handle.planning().isRunning()) {
-      lastGang = owner;
-      String by = job.gangAnnotations().containsKey(KaiPodGroup.MIN_MEMBER) ? KaiPodGroup.MIN_MEMBER : "for a placement";
-      String note = owner + " is a gang by its annotation " + by + ", but its pods are placed one by one; enable "
-          + KaiPodGroups.NAME;
-      handle.eventRecorder().event(pod, null, EventNote.warning("GangIgnored", "Scheduling", note, handle.profileName()));
-    }
   }
 
   /** Checks again, because other pods may have taken the room while this one was in the active queue. */

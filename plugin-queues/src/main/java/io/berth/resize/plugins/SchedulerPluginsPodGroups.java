@@ -49,7 +49,7 @@ public final class SchedulerPluginsPodGroups extends SpecGroupSource<SpecObject.
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
     boolean autoscaled = reader.bool(MinResources.AUTOSCALED, false);
     reader.finish();
-    return handle -> new SchedulerPluginsPodGroups(handle, autoscaled);
+    return (GangFactory) handle -> new SchedulerPluginsPodGroups(handle, autoscaled);
   }
 
   @Override

@@ -13,6 +13,9 @@ import java.util.Map;
  * Evicts the running members of a gang or subgroup that stays below its minimum, whatever its format, so that it can start again as a whole.
  * A gang's {@linkplain io.berth.framework.podgroup.PodGroupSource#stalenessGracePeriodOf own period} comes first. A gang with a member that
  * has succeeded is never evicted.
+ *
+ * <p>The plugins for queues and for the gangs of KAI, Volcano and scheduler-plugins bring this one. Enable it by name to give it another
+ * period, or for the gangs of Kubernetes in a profile without those plugins.
  */
 public final class StaleGangEviction implements Plugin {
   /** The plugin's name in a profile. */

@@ -98,7 +98,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
     boolean writePhase = reader.bool("writePhase", false);
     boolean autoscaled = reader.bool(MinResources.AUTOSCALED, false);
     reader.finish();
-    return handle -> new VolcanoPodGroups(handle, writePhase, autoscaled);
+    return (GangFactory) handle -> new VolcanoPodGroups(handle, writePhase, autoscaled);
   }
 
   /** Returns the argument {@code writePhase}. */

@@ -94,13 +94,13 @@ final class SchedulerQueuesTest {
   }
 
   @Test
-  void aBusyQueuesStatusIsWrittenEverySecondByDefault() {
-    assertThat(writesOfABusyQueue(Map.of("writeQueueStatus", true))).isEqualTo(25);
+  void withoutAnIntervalABusyQueuesStatusIsWrittenEverySecond() {
+    assertThat(writesOfABusyQueue(Map.of("writeQueueStatus", true, "queueStatusInterval", "0s"))).isEqualTo(25);
   }
 
   @Test
   void aBusyQueuesStatusIsWrittenOnceInEachInterval() {
-    assertThat(writesOfABusyQueue(Map.of("writeQueueStatus", true, "queueStatusInterval", "10s"))).isEqualTo(4);
+    assertThat(writesOfABusyQueue(Map.of("writeQueueStatus", true))).isEqualTo(4);
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PodInPreBind;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.Profile;
+import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.RealTime;
 import io.berth.framework.Snapshot;
 import io.berth.framework.cluster.ClusterEvents;
@@ -68,7 +69,6 @@ import io.berth.scheduler.internal.runtime.RunnerServices;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,6 +115,7 @@ final class Engine {
       handles.add(roomHandle);
       handles.addAll(load(profile));
     }
+    parts.room().held().createTurnGiver();
     watchedScopes = parts.stores().scopes();
     SharedWatches.of(handles.get(0)).connect(parts.stores());
     SchedulerRole.of(handles.get(0)).connect(this::whyNotLeading);
@@ -295,19 +296,20 @@ final class Engine {
   private SchedulingQueue newQueue() {
     HintMap.Builder hints = HintMap.builder();
     Map<String, List<PreEnqueuePlugin>> preEnqueue = new LinkedHashMap<>();
-    Set<String> sorters = new LinkedHashSet<>();
+    Map<String, QueueSortPlugin> sorters = new LinkedHashMap<>();
     profiles.forEach(
         (name, runner) -> {
           hints.profile(name, runner.plugins().all());
           preEnqueue.put(name, requiredKinds.get(name).preEnqueuePlugins());
-          sorters.add(runner.plugins().queueSort().name());
+          sorters.putIfAbsent(runner.plugins().queueSort().name(), runner.plugins().queueSort());
         });
-    if (sorters.size() > 1) {
-      throw new IllegalArgumentException("all profiles must order the queue by the same plugin, not by " + sorters);
+    List<QueueSortPlugin> sorting = ProfilePlugins.withoutReplaced(List.copyOf(sorters.values()));
+    if (sorting.size() > 1) {
+      throw new IllegalArgumentException("all profiles must order the queue by the same plugin, not by " + sorters.keySet());
     }
     return new SchedulingQueue(
         QueueSettings.builder()
-            .order(profiles.values().iterator().next().plugins().queueSort())
+            .order(sorting.get(0))
             .hints(hints.build())
             .preEnqueue(preEnqueue)
             .nominator(parts.nominator())

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
+import io.berth.framework.Profile;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterSession;
 import io.berth.framework.disruption.internal.AwaitedEvents;
@@ -134,7 +135,7 @@ record EngineParts(
     pods.afterRemoval(room::removalHandled);
     return new EngineParts(
         Objects.requireNonNull(builder.cluster).openSession(),
-        builder.featureGates,
+        Profile.featureGates(builder.profiles.values(), builder.featureGates),
         requests,
         metrics,
         observer,

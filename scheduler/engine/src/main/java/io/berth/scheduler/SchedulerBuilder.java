@@ -129,7 +129,7 @@ public final class SchedulerBuilder {
     return this;
   }
 
-  /** Feature gates; upstream's defaults unless given. */
+  /** Sets the feature gates. Those that are not set have upstream's defaults, or {@linkplain Profile#featureGates the profiles'}. */
   public SchedulerBuilder featureGates(FeatureGates value) {
     featureGates = Objects.requireNonNull(value, "featureGates");
     return this;

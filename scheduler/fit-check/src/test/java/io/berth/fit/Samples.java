@@ -2,10 +2,8 @@ package io.berth.fit;
 
 import io.berth.framework.Profile;
 import io.berth.framework.internal.ModelJson;
-import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.testkit.Fixtures;
 import io.berth.testkit.PodFixture;
@@ -19,6 +17,7 @@ import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimTemplate;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,8 +34,8 @@ final class Samples {
 
   /** Returns a check with queues, fair share and KAI's gangs. */
   static FitCheck loadWithQueues(HasMetadata... objects) {
-    Profile profile = DefaultProfile.profile().toBuilder().enable(QueueCapacity.NAME, QueueCapacity.factory()).disable(PrioritySort.NAME)
-        .enable(FairShare.NAME, FairShare.factory()).enable(KaiPodGroups.NAME, KaiPodGroups.factory()).build();
+    Profile profile = DefaultProfile.profile().toBuilder().enable(QueueCapacity.NAME, QueueCapacity.factory())
+        .enable(FairShare.NAME, FairShare.factory(Map.of("defaultReclaimMinRuntime", "0s", "defaultPreemptMinRuntime", "0s"))).build();
     return FitCheck.builder().profile(profile).load(List.of(objects));
   }
 

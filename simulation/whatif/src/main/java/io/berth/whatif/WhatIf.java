@@ -377,7 +377,7 @@ public final class WhatIf {
     List<String> names = List.of(Profile.DEFAULT_SCHEDULER_NAME);
     WhatIf asked = setup.configured
         ? this
-        : with(copy -> copy.configuration = unused -> SchedulerConfiguration.ofDefaults(names, QueuesQuestion.likeKai(setup.plugins)));
+        : with(copy -> copy.configuration = unused -> SchedulerConfiguration.ofDefaults(names, QueuesQuestion.withQueues(setup.plugins)));
     return asked.answer(Session::queues);
   }
 

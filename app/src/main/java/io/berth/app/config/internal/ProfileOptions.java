@@ -11,7 +11,6 @@ import io.berth.app.manifest.Problems;
 import io.berth.framework.Profile;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.whatif.internal.Setup;
-import io.berth.whatif.internal.engine.SharedOrder;
 import io.berth.whatif.internal.input.Input;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,8 +112,7 @@ public final class ProfileOptions {
     }
     Map<String, Profile> byName = new LinkedHashMap<>();
     Stream<Profile> further = SchedulerConfiguration.ofDefaults(schedulerNames, plugins).profiles().stream();
-    Stream.concat(read.profiles().stream(), further.map(profile -> SharedOrder.beside(read.profiles().get(0), profile)))
-        .forEach(profile -> byName.putIfAbsent(profile.schedulerName(), profile));
+    Stream.concat(read.profiles().stream(), further).forEach(profile -> byName.putIfAbsent(profile.schedulerName(), profile));
     return read.withProfiles(List.copyOf(byName.values()));
   }
 

@@ -61,11 +61,12 @@ public final class HeldRoom {
   private Function<PodInfo, List<String>> ownerReader = pod -> List.of();
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
+  private @Nullable Supplier<TurnGiver> turnsFactory;
   @Nullable TurnGiver turns;
   private TrialView view = TrialView.REAL;
   private final ShortcutCheck shortcutCheck = new ShortcutCheck();
 
-  /** The plugin that holds room for waiting jobs. */
+  /** The part of the queues or of backfill that holds room for jobs without evicting. */
   public interface TurnGiver {
     /** Chooses the holds before the first cycle of a scheduler. */
     void takeOver();
@@ -105,8 +106,14 @@ public final class HeldRoom {
     return byNode.isEmpty();
   }
 
-  public void setTurnGiver(TurnGiver plugin) {
-    turns = plugin;
+  /** Sets the factory of the {@link TurnGiver}. Call it while plugins are created. */
+  public void createTurnGiverWith(Supplier<TurnGiver> factory) {
+    turnsFactory = factory;
+  }
+
+  /** Must be called by the engine once the plugins of all profiles exist. */
+  public void createTurnGiver() {
+    turns = turnsFactory == null ? null : turnsFactory.get();
   }
 
   public Optional<TurnGiver> turnGiver() {

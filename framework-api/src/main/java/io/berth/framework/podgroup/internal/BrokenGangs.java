@@ -10,6 +10,8 @@ import io.berth.framework.config.GoDurations;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.WatchedJobs;
+import io.berth.framework.internal.refusals.Refusals;
+import io.berth.framework.internal.refusals.Remedy;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.model.PodInfo;
@@ -29,6 +31,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,8 +39,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the gangs and subgroups, of any source, that have running members and lack their minimum. It counts them, warns of them, and
  * evicts the stranded members after a grace period, without asking the victim rules. The times are kept in memory.
- * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. A gang that its owner has {@linkplain Scaling scaled}
- * is not broken.
+ * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. It also counts from the end of a wait for
+ * evictions that ends by time alone, such as the gang's preemption delay or a victim's minimum run time. A gang that its owner has
+ * {@linkplain Scaling scaled} is not broken.
  *
  * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
  * the survivor is evicted, both replacements can start in another rack.
@@ -48,8 +52,6 @@ public final class BrokenGangs {
   /** Longer than a controller usually needs to replace a member, or to delete all of them. A grace period is added. */
   private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
   private static final Duration NEVER = Duration.ofSeconds(-1);
-  /** The one format that has a grace period by itself. The others need the plugin {@code StaleGangEviction}. */
-  private static final String KAI_SOURCE = "KaiPodGroups";
 
   private final Handle handle;
   private final GroupWarnings warnings;
@@ -72,6 +74,8 @@ public final class BrokenGangs {
     Duration gracePeriod = NEVER;
     /** Since when each member has been stranded under this grace period, by UID. */
     Map<String, Instant> since = Map.of();
+    /** The latest time from which the gang was told that it may evict. */
+    Instant mayEvictAt = Instant.MIN;
 
     Outage(Instant start) {
       this.start = start;
@@ -157,7 +161,7 @@ public final class BrokenGangs {
   }
 
   private Duration gracePeriodOf(IndexedGroup gang, PodInfo member) {
-    if (!periodByProfile.containsKey(member.schedulerName()) && !gang.sourceName().equals(KAI_SOURCE)) {
+    if (!periodByProfile.containsKey(member.schedulerName())) {
       return NEVER;
     }
     String ofGroup = gang.stalenessGracePeriodOf(member);
@@ -212,7 +216,8 @@ public final class BrokenGangs {
     if (due.isEmpty()) {
       return;
     }
-    Instant waitedOut = afterBackoff(gang, outage);
+    outage.mayEvictAt = endsOfTimedWaits(gang).reduce(outage.mayEvictAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    Instant waitedOut = Collections.max(List.of(afterBackoff(gang, outage), outage.mayEvictAt));
     if (waitedOut.isAfter(limit)) {
       after(Duration.between(limit, waitedOut), () -> evictOverdue(gang));
       return;
@@ -224,6 +229,12 @@ public final class BrokenGangs {
     String cause = "gang " + gang.root().name() + " has been below its minimum for " + outage.gracePeriod.toSeconds() + "s";
     record(due.get(0), "GangEvicted", cause + "; evicting " + podsInWords(due) + gang.stuckMembers());
     due.forEach(pod -> evict(pod, "Evicted because " + cause, () -> evictOverdue(gang)));
+  }
+
+  private Stream<Instant> endsOfTimedWaits(IndexedGroup gang) {
+    Refusals refusals = Refusals.of(handle);
+    return gang.pending().stream().flatMap(pod -> refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION).stream())
+        .filter(refusal -> refusal.kind().isTimed()).flatMap(refusal -> Stream.ofNullable(refusal.until()));
   }
 
   private boolean isAboutToBeWhole(IndexedGroup gang, Duration overdue) {

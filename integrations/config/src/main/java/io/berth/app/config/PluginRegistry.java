@@ -76,8 +76,17 @@ public final class PluginRegistry {
         .with(StaleGangEviction.NAME, StaleGangEviction::factory).offByDefault(StaleGangEviction.NAME);
     registry = registry.with(Backfill.NAME, Backfill::factory).offByDefault(Backfill.NAME);
     registry = registry.with(GpuPacking.NAME, GpuPacking::factory).offByDefault(GpuPacking.NAME);
+    registry = registry.with(GpuCluster.NAME, PluginRegistry::gpuCluster).offByDefault(GpuCluster.NAME);
     registry = registry.with(Opsche.NAME, args -> Opsche.factory(OpscheArgs.read(args))).offByDefault(Opsche.NAME);
     return new PluginRegistry(registry.plugins, registry.plugins.keySet());
+  }
+
+  private static PluginFactory gpuCluster(Map<String, ?> args) {
+    if (!args.isEmpty()) {
+      throw new InvalidArgsException(GpuCluster.NAME + "Args",
+          List.of("has no arguments; give each to its own plugin, such as " + QueueCapacity.NAME + ", in a further entry of pluginConfig"));
+    }
+    return GpuCluster.factory();
   }
 
   /**

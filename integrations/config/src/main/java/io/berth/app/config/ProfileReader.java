@@ -53,6 +53,7 @@ final class ProfileReader {
   private final Map<String, ArgsReader> configured = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
   private boolean ignoresVolumes;
+  private boolean isGpuCluster;
 
   /**
    * A reader of one profile.
@@ -86,6 +87,7 @@ final class ProfileReader {
     reader.objects("pluginConfig").forEach(this::pluginConfig);
     ArgsReader plugins = reader.object("plugins");
     PluginSet everywhere = plugins == null ? PluginSet.EMPTY : set(plugins, "multiPoint");
+    isGpuCluster = everywhere.enabled.stream().anyMatch(plugin -> plugin.name.equals(GpuCluster.NAME));
     multiPoint(profile, everywhere);
     if (plugins != null) {
       points(profile, pointSets(plugins, everywhere));
@@ -173,6 +175,17 @@ final class ProfileReader {
       }
     }
     again.values().forEach(plugin -> enable(profile, plugin));
+    companions(profile, set.disabled);
+  }
+
+  /** Applies the file's {@code disabled} and arguments to the plugins that others have brought. {@code *} disables none of those. */
+  private void companions(Profile.Builder profile, Set<String> disabled) {
+    disabled.stream().filter(name -> profile.isEnabled(name) && !enabledEverywhere.contains(name)).forEach(profile::disable);
+    for (Profile.EnabledPlugin plugin : profile.build().plugins()) {
+      if (enabledEverywhere.add(plugin.name())) {
+        profile.replace(plugin.name(), factory(plugin.name()));
+      }
+    }
   }
 
   /** Reads the section of each extension point, with Berth's stand-ins for the missing plugins that a profile cannot do without. */
@@ -308,7 +321,8 @@ final class ProfileReader {
 
   private PluginFactory factory(String name) {
     try {
-      return registry.factory(name, unknown.adjustArgs(name, args.getOrDefault(name, Map.of())));
+      Map<String, ?> given = unknown.adjustArgs(name, args.getOrDefault(name, Map.of()));
+      return registry.factory(name, isGpuCluster ? GpuCluster.withDefaults(name, given) : given);
     } catch (InvalidArgsException e) {
       e.problems().forEach(problem -> reader.problems().add(reader.path("pluginConfig") + " of " + name, problem));
       return handle -> {

@@ -33,6 +33,11 @@ import org.jspecify.annotations.Nullable;
 public record QuotaStanding(List<String> path, Set<String> above, Set<String> borrowing) {
   public static final QuotaStanding WITHOUT_QUEUE = new QuotaStanding(List.of(), Set.of(), Set.of());
 
+  /** The name that stands for the queue of the pods which borrow GPUs without one. No Queue can have it. */
+  public static final String UNLABELLED = "(no queue)";
+  /** The standing of such a pod: that of a top-level queue without a quota. */
+  public static final QuotaStanding OF_UNLABELLED = new QuotaStanding(List.of(UNLABELLED), Set.of(UNLABELLED), Set.of(UNLABELLED));
+
   private static final List<QueueResource> SCARCEST_FIRST = List.of(QueueResource.GPU, QueueResource.CPU, QueueResource.MEMORY);
 
   /**

@@ -33,6 +33,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.scenario.internal.gangs.Gangs;
@@ -424,7 +425,7 @@ class BackfillScenarioTest {
   }
 
   private static Scenario fair(NodeFixture... nodes) {
-    return withQueues(nodes).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory())
+    return withQueues(nodes).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShareSettings.kai())
         .with(KaiQueue.of("a", "").withQuota("cpu", 2000), KaiQueue.of("b", "").withQuota("cpu", 2000));
   }
 
@@ -447,7 +448,7 @@ class BackfillScenarioTest {
   void aQueueWithoutACpuQuotaTakesABorrowersHeldGpusWithinItsGpuQuota(int quota) {
     BiFunction<String, Integer, PodFixture> onGpus = (name, gpus) -> job(name, 1).req("nvidia.com/gpu", "" + gpus);
     withQueues(node("n0").cpu("8").resource("nvidia.com/gpu", "4")).inThisOrderOnly().without(PrioritySort.NAME)
-        .using(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .using(FairShare.NAME, FairShareSettings.withoutMinRuntimes(Map.of()))
         .with(KaiQueue.of("a", "").withQuota("gpu", 2).withQuota("cpu", 0),
             KaiQueue.of("b", "").withQuota("gpu", quota).withQuota("cpu", 0))
         .running(in("a", onGpus.apply("x", 2)).on("n0")).arrives(in("a", onGpus.apply("large", 3))).after(Duration.ofMinutes(20))

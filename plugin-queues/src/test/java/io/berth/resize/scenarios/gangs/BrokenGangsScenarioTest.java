@@ -109,18 +109,17 @@ class BrokenGangsScenarioTest {
   }
 
   @ParameterizedTest
-  @EnumSource(Format.class)
-  void withoutThePluginABrokenGangIsReportedAndStays(Format format) {
-    broken(format, "").after(Duration.ofMinutes(10)).then(evicted())
+  @EnumSource(value = Format.class, mode = EnumSource.Mode.EXCLUDE, names = "KUBERNETES")
+  void eachFormatThatBerthAddsIsEvictedAfterFiveMinutes(Format format) {
+    broken(format, "").after(Duration.ofMinutes(4)).then(evicted()).after(Duration.ofMinutes(2)).then(evicted("g-0")).run();
+  }
+
+  @Test
+  void inAPlainProfileABrokenGangOfKubernetesIsReportedAndStays() {
+    broken(Format.KUBERNETES, "20s").after(Duration.ofMinutes(10)).then(evicted())
         .then(stage -> assertThat(events(stage, "g", "GangBroken"))
             .containsExactly("gang default/g is below its minimum, and keeps 1 pod running"))
         .run();
-  }
-
-  @ParameterizedTest
-  @EnumSource(Format.class)
-  void withoutThePluginOnlyKaisGangsHaveAPeriodOfTheirOwn(Format format) {
-    broken(format, "20s").after(Duration.ofMinutes(1)).then(format == Format.KAI ? evicted("g-0") : evicted()).run();
   }
 
   @Test

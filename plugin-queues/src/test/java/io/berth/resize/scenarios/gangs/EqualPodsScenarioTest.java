@@ -35,6 +35,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
@@ -162,7 +163,7 @@ class EqualPodsScenarioTest {
   private Scenario cluster(Setup setup, NodeFixture... nodes) {
     Scenario scenario = !setup.queued ? upstream(nodes).gate(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS, true)
         : kai(nodes).with(KaiQueue.of("r", "").withQuota("cpu", -1))
-            .without("PrioritySort").using(FairShare.NAME, FairShare.factory()).using(Backfill.NAME, Backfill.factory());
+            .without("PrioritySort").using(FairShare.NAME, FairShareSettings.kai()).using(Backfill.NAME, Backfill.factory());
     return scenario.inThisOrderOnly()
         .kubelets(options -> options.withTerminationDelay(Duration.ZERO).withRunTime(pod -> Optional.empty()))
         .using("Log", Log::new);

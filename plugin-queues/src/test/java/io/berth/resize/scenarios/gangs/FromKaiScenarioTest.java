@@ -152,7 +152,7 @@ class FromKaiScenarioTest {
   void aSecondWriterOfTheStatusGetsOneWarningAndItsWay() {
     Scenario scenario = cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).arrives(pod("p").cpu("1")).after(SETTLE);
     for (int i = 0; i < 6; i++) {
-      scenario.when("the other controller writes", FromKaiScenarioTest::overwriteStatus).after(SECOND.multipliedBy(2));
+      scenario.when("the other controller writes", FromKaiScenarioTest::overwriteStatus).after(SETTLE);
     }
     scenario.arrives(pod("more").cpu("1")).after(SETTLE)
         .then(stage -> assertThat(showsOthersStatus(stage)).isTrue())
@@ -164,7 +164,7 @@ class FromKaiScenarioTest {
     Scenario scenario = cluster(Map.of("writeQueueStatus", true, "defaultQueue", "q")).arrives(pod("p").cpu("1")).after(SETTLE);
     for (int i = 0; i < 6; i++) {
       scenario.when("the queue is replaced", stage -> stage.cluster().updateStatus(KaiQueue.KIND, queue(stage).withStatus(null)))
-          .after(SECOND.multipliedBy(2))
+          .after(SETTLE)
           .then(stage -> assertThat(queue(stage).getStatus()).isNotNull());
     }
     scenario.then(stage -> assertThat(warnings(stage, "StatusHasOtherWriter")).isEmpty()).run();

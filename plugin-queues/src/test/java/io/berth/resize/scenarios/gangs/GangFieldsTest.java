@@ -26,6 +26,7 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.SpecObject;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -175,7 +176,7 @@ class GangFieldsTest {
     };
     Profile profile = DefaultProfile.builder(Profile.DEFAULT_SCHEDULER_NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
         .disable(PrioritySort.NAME)
-        .enable(FairShare.NAME, FairShare.factory()).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .enable(FairShare.NAME, FairShareSettings.kai()).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
         .enable(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
         .enable(SchedulerPluginsPodGroups.NAME, SchedulerPluginsPodGroups.factory()).build();
     try (Scheduler scheduler =

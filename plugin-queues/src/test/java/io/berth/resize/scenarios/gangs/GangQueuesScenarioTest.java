@@ -35,6 +35,7 @@ import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SpecObject;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
@@ -55,7 +56,7 @@ class GangQueuesScenarioTest {
   private static final Duration GONE = Duration.ofMinutes(1);
 
   private static Scenario fair(int quotaOfEach, NodeFixture... nodes) {
-    return kai(nodes).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory())
+    return kai(nodes).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShareSettings.kai())
         .with(KaiQueue.of("a", "").withQuota("cpu", 1000 * quotaOfEach), KaiQueue.of("b", "").withQuota("cpu", 1000 * quotaOfEach));
   }
 
@@ -233,7 +234,7 @@ class GangQueuesScenarioTest {
 
   /** Returns a gang that runs in queue {@code a} and in this queue {@code b}, a minute after an owner has asked for its room. */
   private static Scenario gangInTwoQueues(KaiQueue second) {
-    return kai(nodes(1, 1)).without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory()).inThisOrderOnly()
+    return kai(nodes(1, 1)).without(PrioritySort.NAME).using(FairShare.NAME, FairShareSettings.kai()).inThisOrderOnly()
         .using(VolcanoPodGroups.NAME, VolcanoPodGroups.factory())
         .with(KaiQueue.of("a", "").withQuota("cpu", 0), second, KaiQueue.of("owner", "").withQuota("cpu", 2000),
             declared(new SpecObject.VolcanoPodGroup(), "g", Map.of("minMember", 2)))

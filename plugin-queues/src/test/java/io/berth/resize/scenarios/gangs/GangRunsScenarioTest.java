@@ -22,6 +22,7 @@ import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.scenario.internal.gangs.Gangs;
@@ -196,7 +197,7 @@ class GangRunsScenarioTest {
   }
 
   private static Scenario twoQueues(int cpus) {
-    return kai(nodes(cpus)).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory())
+    return kai(nodes(cpus)).inThisOrderOnly().without(PrioritySort.NAME).using(FairShare.NAME, FairShareSettings.kai())
         .with(KaiQueue.of("a", "").withQuota("cpu", 4000), KaiQueue.of("b", "").withQuota("cpu", 4000));
   }
 

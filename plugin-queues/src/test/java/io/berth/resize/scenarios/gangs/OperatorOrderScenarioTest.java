@@ -25,6 +25,7 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.SpecObject;
 import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
@@ -198,7 +199,7 @@ class OperatorOrderScenarioTest {
 
   private static Scenario inQueues(int cpus) {
     return withBothFormats(Scenario.withNodes(nodes(cpus)).strict().using(QueueCapacity.NAME, QueueCapacity.factory()), Map.of())
-        .without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory())
+        .without(PrioritySort.NAME).using(FairShare.NAME, FairShareSettings.kai())
         .with(application(Format.VOLCANO, "a"), application(Format.VOLCANO, "b"));
   }
 

@@ -19,6 +19,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
@@ -157,7 +158,7 @@ class SeveralTurnsScenarioTest {
       }
     };
     pools(3).with(node("spare").cpu("8").obj()).without("PrioritySort").using(counter).using(QueueCapacity.NAME, QueueCapacity.factory())
-        .using(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .using(FairShare.NAME, FairShareSettings.withoutMinRuntimes(Map.of()))
         .with(KaiQueue.of("team", "").withQuota("cpu", 0), KaiQueue.of("owners", "").withQuota("cpu", 2000))
         .arrives(largeIn(0, "a").label("kai.scheduler/queue", "team"), largeIn(2, "owner").label("kai.scheduler/queue", "owners"))
         .after(Duration.ofSeconds(30)).arrives(largeIn(1, "b").label("kai.scheduler/queue", "team")).after(Duration.ofSeconds(450))

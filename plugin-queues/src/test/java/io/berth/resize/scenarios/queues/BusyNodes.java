@@ -30,6 +30,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SpecObject;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -162,7 +163,7 @@ final class BusyNodes implements AutoCloseable {
       Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).disable(DefaultPreemption.NAME)
           .enable(DefaultPreemption.NAME, DefaultPreemption.factory(DefaultPreemptionArgs.DEFAULT, rules))
           .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true)))
-          .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory()).build();
+          .enable(FairShare.NAME, FairShareSettings.kai(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory()).build();
       scheduler = Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics)
           .singleThreaded(new SkewedClock(time, skew), time.executor())
           .build();

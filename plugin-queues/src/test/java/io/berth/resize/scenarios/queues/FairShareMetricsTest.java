@@ -14,6 +14,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -42,7 +43,7 @@ final class FairShareMetricsTest {
     cluster.register(KaiPodGroup.KIND);
     cluster.createAll(List.of(objects));
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
-        .enable(FairShare.NAME, FairShare.factory(Map.of("usageWindow", "1m"))).build();
+        .enable(FairShare.NAME, FairShareSettings.kai(Map.of("usageWindow", "1m"))).build();
     var scheduler = Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics).singleThreaded(time, time.executor()).build();
     scheduler.start();
     time.advance(SharedCluster.SETTLE);

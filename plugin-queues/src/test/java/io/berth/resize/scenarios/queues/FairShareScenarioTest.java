@@ -7,6 +7,7 @@ import static io.berth.resize.scenarios.queues.SharedCluster.in;
 import static io.berth.resize.scenarios.queues.SharedCluster.many;
 import static io.berth.resize.scenarios.queues.SharedCluster.placed;
 import static io.berth.resize.scenarios.queues.SharedCluster.queue;
+import static io.berth.resize.scenarios.queues.SharedCluster.waitingAtLimits;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
@@ -19,6 +20,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.FairShareObserver;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
@@ -35,7 +37,7 @@ final class FairShareScenarioTest {
   private final Map<String, Integer> shares = new HashMap<>();
 
   private PluginFactory observed(Map<String, ?> args) {
-    return handle -> ((FairShare) FairShare.factory(args).create(handle)).observedBy(new FairShareObserver() {
+    return handle -> ((FairShare) FairShareSettings.kai(args).create(handle)).observedBy(new FairShareObserver() {
       @Override
       public void divided(Map<String, QueueShare> result) {
         divisions.add(handle.timers().now());
@@ -55,7 +57,7 @@ final class FairShareScenarioTest {
 
   @Test
   void roomUnderAParentsLimitGoesToTheChildThatIsBehind() {
-    cluster(FairShare.factory(Map.of("reclaim", false)), 8)
+    waitingAtLimits(cluster(FairShareSettings.kai(Map.of("reclaim", false)), 8))
         .with(queue("x", "", 0).withLimit("gpu", 2), queue("a", "x", 0), queue("b", "x", 0)).running(many("a", 2, "n0"))
         .arrives(in("a", "a2", 1).priority(9), in("b", "b0", 1)).after(SETTLE).then(placed("b", 0))
         .when("a0 ends", stage -> stage.delete("a0")).after(SETTLE).then(placed("b", 1)).then(evicted()).run();
@@ -104,6 +106,6 @@ final class FairShareScenarioTest {
   void invalidArgumentsAndAMissingCapacityPluginAreNamed() {
     assertThatThrownBy(() -> FairShare.factory(Map.of("kValue", 2, "defaultReclaimMinRuntime", "1y", "reclaimerSaturationMultiplier", 0.5)))
         .hasMessageContainingAll("without usageWindow", "such as 90s", "at least 1");
-    assertThatThrownBy(() -> cluster(1).without(QueueCapacity.NAME).run()).hasMessageContaining("enable QueueCapacity before FairShare");
+    assertThatThrownBy(() -> cluster(1).without(QueueCapacity.NAME).run()).hasMessageContaining("FairShare needs QueueCapacity");
   }
 }

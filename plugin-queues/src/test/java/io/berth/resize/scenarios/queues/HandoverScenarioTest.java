@@ -26,6 +26,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -91,7 +92,7 @@ final class HandoverScenarioTest {
   private void standBy() {
     metrics = new RecordingMetrics();
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
-        .enable(FairShare.NAME, FairShare.factory(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
+        .enable(FairShare.NAME, FairShareSettings.kai(fairShare)).enable(KaiPodGroups.NAME, KaiPodGroups.factory())
         .enable(Backfill.NAME, Backfill.factory(backfill)).build();
     Scheduler scheduler = Scheduler.builder().cluster(new FailingJobSets()).profile(profile).metrics(metrics).strict()
         .storedState("default", "state").singleThreaded(time, time.executor()).build();

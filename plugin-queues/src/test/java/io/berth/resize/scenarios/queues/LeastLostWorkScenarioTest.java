@@ -19,6 +19,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
@@ -45,7 +46,7 @@ class LeastLostWorkScenarioTest {
   private static final Duration SETTLE = ofMinutes(1);
 
   private static Scenario saving(int... gpus) {
-    return cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")), gpus).using(KaiPodGroups.NAME, KaiPodGroups.factory())
+    return cluster(FairShareSettings.withoutMinRuntimes(Map.of()), gpus).using(KaiPodGroups.NAME, KaiPodGroups.factory())
         .kubelets(options -> options.withRunTime(pod -> Optional.empty()));
   }
 
@@ -107,7 +108,7 @@ class LeastLostWorkScenarioTest {
   @ParameterizedTest
   @CsvSource({"3, worker0", "60, head"})
   void aHeadIsProtectedAsLongAsTheWorkersThatStartedWithIt(int minutesOfHead, String victim) {
-    Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultReclaimMinRuntime", "5m")), 5)
+    Scenario scenario = cluster(FairShareSettings.withoutMinRuntimes(Map.of("defaultReclaimMinRuntime", "5m")), 5)
         .with(queue("a", "", 0), queue("b", "", 5));
     started(scenario, since(minutesOfHead, inRayCluster("head", job("a", "head", 1))),
         since(2, inRayCluster("worker", job("a", "worker0", 2))),
@@ -173,7 +174,7 @@ class LeastLostWorkScenarioTest {
 
   @Test
   void aPreemptionWaitsForAMuchCheaperVictim() {
-    Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultPreemptMinRuntime", "2m")), 8, 8)
+    Scenario scenario = cluster(FairShareSettings.withoutMinRuntimes(Map.of("defaultPreemptMinRuntime", "2m")), 8, 8)
         .kubelets(options -> options.withRunTime(pod -> Optional.empty())).with(queue("a", "", 16));
     started(scenario, since(600, job("a", "old", 8)).on("n0"), since(1, job("a", "young", 8)).on("n1"))
         .arrives(job("a", "urgent", 8).priority(9)).after(Duration.ofSeconds(30)).then(evicted())
@@ -182,7 +183,7 @@ class LeastLostWorkScenarioTest {
 
   /** Queue a gives first, but its jobs are protected for nine more minutes. Queue c asks for one GPU. */
   private static Scenario besideProtectedJobs(PodFixture... ofB) {
-    Scenario scenario = cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "defaultReclaimMinRuntime", "10m")), 6)
+    Scenario scenario = cluster(FairShareSettings.withoutMinRuntimes(Map.of("defaultReclaimMinRuntime", "10m")), 6)
         .using(KaiPodGroups.NAME, KaiPodGroups.factory()).kubelets(options -> options.withRunTime(pod -> Optional.empty()))
         .with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 6), KaiPodGroup.of("default", "elastic", "b").withMinMember(1));
     Stream<PodFixture> ofA = Stream.of(many("a", 4, pod -> since(1, pod.restartPolicy("Never")).on("n0")));
@@ -368,8 +369,8 @@ class LeastLostWorkScenarioTest {
 
   @Test
   void otherPodsWithoutAQueueDoNotYield() {
-    saving(8).with(queue("b", "", 8)).running(placeholder(0).on("n0")).arrives(job("b", "work", 4).priority(10)).after(SETTLE)
-        .then(evicted()).then(waits("work", "pods have no queue")).run();
+    saving(8).with(queue("b", "", 8)).running(placeholder(0).on("n0").label("kai.scheduler/preemptibility", "non-preemptible"))
+        .arrives(job("b", "work", 4).priority(10)).after(SETTLE).then(evicted()).then(waits("work", "pods have no queue")).run();
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
@@ -77,7 +78,7 @@ final class LostReplicasScenarioTest {
     add(service);
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME)
         .enable(QueueCapacity.NAME, QueueCapacity.factory(Map.of("writeQueueStatus", true)))
-        .enable(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .enable(FairShare.NAME, FairShareSettings.withoutMinRuntimes(Map.of()))
         .enable(KaiPodGroups.NAME, KaiPodGroups.factory()).enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m"))).build();
     Scheduler.builder().cluster(new Rights()).profile(profile).strict().singleThreaded(time, time.executor()).build().start();
     add(in("guest", "guest", 2).priority(90).obj());
@@ -151,6 +152,16 @@ final class LostReplicasScenarioTest {
     time.runUntil(gone.plus(Duration.ofMinutes(end)).plusSeconds(15));
 
     assertThat(bound()).containsExactly("guest");
+  }
+
+  @Test
+  void aServiceThatWantsBillionsOfLargerReplicasKeepsItsRoom() {
+    StatefulSet huge = set(Integer.MAX_VALUE).edit().editSpec().withNewTemplate().withSpec(in("owner", "next", 4).obj().getSpec())
+        .endTemplate().endSpec().build();
+    begin(huge, replica("llm-0", "StatefulSet").on("n0").obj(), replica("llm-1", "StatefulSet").on("n1").obj());
+    end("llm-1");
+
+    assertThat(bound()).containsExactly("llm-0");
   }
 
   @Test
@@ -239,7 +250,7 @@ final class LostReplicasScenarioTest {
     Stream.of("early-v1-0", "late-v1-0").forEach(name -> cluster.delete(requireNonNull(cluster.pod(name))));
     add(small("late-v1-1").obj());
     add(small("early-v1-1").obj());
-    add(pod("intruder").request(GPU, "1").on("n1").obj());
+    add(pod("intruder").label("kai.scheduler/preemptibility", "non-preemptible").request(GPU, "1").on("n1").obj());
     time.advance(Duration.ofSeconds(10));
     end("early-v1-0", "late-v1-0");
 

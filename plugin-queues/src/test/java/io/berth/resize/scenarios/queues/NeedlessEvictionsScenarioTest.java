@@ -15,9 +15,9 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.Backfill;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.testkit.PodFixture;
@@ -40,7 +40,7 @@ class NeedlessEvictionsScenarioTest {
   /** Returns nodes with eight GPUs each, and the queue plugins of the recommended profile for GPU clusters. */
   private static Scenario batchCluster(int nodes) {
     var minimumRunTimes = Map.of("defaultReclaimMinRuntime", "2m", "defaultPreemptMinRuntime", "2m");
-    return cluster(FairShare.factory(minimumRunTimes), IntStream.range(0, nodes).map(i -> 8).toArray())
+    return cluster(FairShareSettings.kai(minimumRunTimes), IntStream.range(0, nodes).map(i -> 8).toArray())
         .using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true)))
         .using(KaiPodGroups.NAME, KaiPodGroups.factory())
         .using(Backfill.NAME, Backfill.factory());

@@ -18,6 +18,7 @@ import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class NodePoolsScenarioTest {
     return Scenario
         .withNodes(node("h100").label(POOL, "h100").cpu("8").resource(GPU, "4"), node("t4").label(POOL, "t4").cpu("8").resource(GPU, "4"))
         .strict().without(PrioritySort.NAME).using(QueueCapacity.NAME, QueueCapacity.factory(args))
-        .using(FairShare.NAME, FairShare.factory()).inThisOrderOnly();
+        .using(FairShare.NAME, FairShareSettings.kai()).inThisOrderOnly();
   }
 
   private static KaiQueue in(String pool, KaiQueue queue) {
@@ -90,7 +91,8 @@ final class NodePoolsScenarioTest {
 
   @Test
   void aDepartmentsUseOfOnePoolDoesNotPutItLastInAnother() {
-    departments(4, 4).running(many("a", 3, "h100")).running(pod("service").request(GPU, "1").on("h100"))
+    departments(4, 4).running(many("a", 3, "h100"))
+        .running(pod("service").label("kai.scheduler/preemptibility", "non-preemptible").request(GPU, "1").on("h100"))
         .arrives(SharedCluster.in("a", "a-next", 1), SharedCluster.in("b", "b-next", 1)).after(SETTLE)
         .when("a GPU comes free", stage -> stage.delete("service")).after(Duration.ofMinutes(1)).then(runs("b", 1, "h100"))
         .then(evicted()).run();
@@ -126,9 +128,11 @@ final class NodePoolsScenarioTest {
   }
 
   @Test
-  void withoutTheArgumentLabelledQueuesGetOneWarning() {
+  void kaisLabelMakesPoolsUnlessTheArgumentIsEmpty() {
     fleet(Map.of()).with(in("h100", queue("a", "", 0)), in("t4", queue("b", "", 0))).arrives(many("a", 8)).after(SETTLE)
-        .then(placed("a", 8)).then(warned("NodePoolIgnored", 1)).run();
+        .then(placed("a", 4)).run();
+    fleet(Map.of("nodePoolLabel", "")).with(in("h100", queue("a", "", 0)), in("t4", queue("b", "", 0))).arrives(many("a", 8)).after(SETTLE)
+        .then(placed("a", 8)).run();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.berth.framework.internal.Followers;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
@@ -46,7 +47,7 @@ class OfferedRoomScenarioTest {
     Profile profile = DefaultProfile.profile().toBuilder().disable("PrioritySort").enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, handle -> {
           Followers.of(handle).enableFrom(0);
-          return FairShare.factory(nodes.fairShare).create(handle);
+          return FairShareSettings.kai(nodes.fairShare).create(handle);
         }).build();
     return Scheduler.builder().cluster(nodes.cluster).profile(profile).timers(nodes.time).schedulingExecutor(nodes.time.executor())
         .workExecutor(nodes.time.executor()).options(SchedulerOptions.builder().manualCycles(true).build()).build();

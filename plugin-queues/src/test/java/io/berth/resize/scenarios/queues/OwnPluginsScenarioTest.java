@@ -31,7 +31,7 @@ import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionEvaluator;
 import io.berth.preemption.PreemptionRules;
-import io.berth.resize.plugins.FairShare;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import java.time.Duration;
@@ -106,7 +106,7 @@ final class OwnPluginsScenarioTest {
   }
 
   private static Scenario twoQueues(int gpus) {
-    return cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")), gpus).with(queue("a", "", gpus), queue("b", "", 0));
+    return cluster(FairShareSettings.withoutMinRuntimes(Map.of()), gpus).with(queue("a", "", gpus), queue("b", "", 0));
   }
 
   @Test

@@ -11,9 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
@@ -41,8 +41,8 @@ class PublishedReasonsScenarioTest {
     return cluster.with(queue("a", "", 8)).running(many("a", 8, "n0")).arrives(in("a", "me", 4)).after(SETTLE);
   }
 
-  private static Scenario folding(Scenario cluster) {
-    return cluster.profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("foldReports", true))));
+  private static Scenario unfolded(Scenario cluster) {
+    return cluster.profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("foldReports", false))));
   }
 
   private static Pod me(Stage stage) {
@@ -90,21 +90,21 @@ class PublishedReasonsScenarioTest {
   }
 
   @Test
-  void byDefaultEachMessageHasItsEvent() {
-    full().then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(2).endsWith(message(stage)))
+  void withoutFoldingEachMessageHasItsEvent() {
+    full(unfolded(cluster(8))).then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(2).endsWith(message(stage)))
         .when("a pod ends", stage -> stage.delete("a0")).after(Duration.ofMinutes(20)).then(says("Queue a uses 7 GPUs"))
         .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).hasSize(3).endsWith(message(stage))).run();
   }
 
   @Test
   void aFoldedFirstMessageWaitsForTheAnswerOfTheReclaim() {
-    full(folding(cluster(8))).then(says("Queue a uses 8 GPUs"))
+    full(cluster(8)).then(says("Queue a uses 8 GPUs"))
         .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).containsExactly(message(stage))).run();
   }
 
   @Test
   void otherFiguresMakeNoFoldedEventUntilItIsRenewed() {
-    full(folding(cluster(8))).when("a pod ends", stage -> stage.delete("a0")).after(Duration.ofMinutes(20))
+    full(cluster(8)).when("a pod ends", stage -> stage.delete("a0")).after(Duration.ofMinutes(20))
         .then(says("Queue a uses 7 GPUs"))
         .then(stage -> assertThat(events(stage, "me", "FailedScheduling")).singleElement().asString().contains("Queue a uses 8 GPUs"))
         .after(Duration.ofMinutes(16))
@@ -113,7 +113,7 @@ class PublishedReasonsScenarioTest {
 
   @Test
   void otherFiguresOfALimitMakeNoFoldedEventEither() {
-    folding(cluster(8)).with(queue("a", "", 1).withLimit("gpu", 2)).arrives(in("a", "me", 4)).after(SETTLE).then(this::noteVersion)
+    cluster(8).with(queue("a", "", 1).withLimit("gpu", 2)).arrives(in("a", "me", 4)).after(SETTLE).then(this::noteVersion)
         .when("the limit is raised", stage -> stage.update(requireNonNull(stage.cluster().get(KaiQueue.KIND, "", "a")).withLimit("gpu", 3)))
         .after(Duration.ofMinutes(20)).then(this::noteVersion)
         .then(stage -> assertThat(events(stage, "me", "SchedulingHeld")).hasSize(1)).run();
@@ -124,7 +124,7 @@ class PublishedReasonsScenarioTest {
   @ParameterizedTest
   @CsvSource({"false, true", "true, false"})
   void aPodGroupOfOnePodGetsAnEventUnlessReportsAreFolded(boolean folds, boolean getsEvent) {
-    full(folds ? folding(cluster(8)) : cluster(8))
+    full(folds ? cluster(8) : unfolded(cluster(8)))
         .with(KaiPodGroup.of("default", "alone", "a").withMinMember(1), KaiPodGroup.of("default", "pair", "a").withMinMember(2))
         .using(KaiPodGroups.NAME, KaiPodGroups.factory())
         .arrives(member("one", "alone"), member("first", "pair"), member("second", "pair")).after(SETTLE)
@@ -163,7 +163,7 @@ class PublishedReasonsScenarioTest {
   @Test
   void anotherCauseIsPublishedAtOnceAndCostsNoCycle() {
     List<Integer> attempts = new ArrayList<>();
-    folding(cluster(FairShare.factory(Map.of("defaultReclaimMinRuntime", "1h")), 8))
+    cluster(FairShareSettings.kai(Map.of("defaultReclaimMinRuntime", "1h")), 8)
         .with(queue("a", "", 0), queue("b", "", 0), queue("c", "", 4))
         .arrives(many("b", 8)).after(SETTLE).arrives(in("a", "me", 4)).after(SETTLE)
         .then(says("Queue a can reclaim its 4 GPUs from 2026-01-01T01:00:00Z")).then(stage -> attempts.add(attempts(stage)))

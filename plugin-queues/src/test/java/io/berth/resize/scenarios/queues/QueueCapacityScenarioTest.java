@@ -171,9 +171,9 @@ final class QueueCapacityScenarioTest {
     cluster("8", Q.withLimit("cpu", 10_000))
         .running(in("job", "a", "4").on("n"), in("job", "b", "4").on("n"))
         .when("the limit is lowered", stage -> stage.update(Q.withLimit("cpu", 6000)))
-        .arrives(in("job", "urgent", "1").priority(1000)).after(Duration.ofMinutes(20))
+        .arrives(in("job", "next", "1")).after(Duration.ofMinutes(20))
         .then(stage -> {
-          assertThat(stage.pod("urgent")).isGatedBy(QueueCapacity.NAME).evictsNobody();
+          assertThat(stage.pod("next")).isGatedBy(QueueCapacity.NAME).evictsNobody();
           assertThat(events(stage, "OverLimit")).singleElement().asString().contains("Allocated 8000m exceeds limit 6000m");
         })
         .run();

@@ -28,6 +28,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.ResizeRule;
@@ -102,7 +103,7 @@ class QueueEvictionsScenarioTest {
 
   @Test
   void aPodAtTheLimitPreemptsWhenTheMinimumRunTimeIsOver() {
-    atLimit(true, 1, 2).without(PrioritySort.NAME).using(FairShare.NAME, FairShare.factory(Map.of("defaultPreemptMinRuntime", "2m")))
+    atLimit(true, 1, 2).without(PrioritySort.NAME).using(FairShare.NAME, FairShareSettings.kai(Map.of("defaultPreemptMinRuntime", "2m")))
         .arrives(in("a", "a0", 1)).after(SETTLE).arrives(in("a", "new", 1).priority(10)).after(SETTLE).then(evicted())
         .after(Duration.ofMinutes(2)).then(evicted("a0")).then(placed("new", 1)).run();
   }
@@ -138,7 +139,7 @@ class QueueEvictionsScenarioTest {
   }
 
   private static Scenario borrowed(Map<String, ?> args) {
-    return cluster(FairShare.factory(args), 1, 1, 1).with(queue("a", "", 3), queue("b", "", 0))
+    return cluster(FairShareSettings.kai(args), 1, 1, 1).with(queue("a", "", 3), queue("b", "", 0))
         .running(IntStream.range(0, 3).mapToObj(i -> in("b", "b" + i, 1).label("app", "b").on("n" + i)).toArray(PodFixture[]::new));
   }
 
@@ -157,7 +158,7 @@ class QueueEvictionsScenarioTest {
   @Test
   void aHoldGrowsWithItsPendingWinner() {
     Scenario.withNodes(node("n").cpu("8")).strict().without(PrioritySort.NAME).using(QueueCapacity.NAME, QueueCapacity.factory())
-        .using(FairShare.NAME, FairShare.factory())
+        .using(FairShare.NAME, FairShareSettings.kai())
         .with(KaiQueue.of("a", "").withQuota("cpu", 8000), KaiQueue.of("b", "").withQuota("cpu", 0))
         .kubelets(options -> options.withTerminationDelay(Duration.ofSeconds(50)))
         .running(onCpus("b", "victim", "8").terminationGracePeriodSeconds(60))
@@ -171,7 +172,8 @@ class QueueEvictionsScenarioTest {
 
   private static Scenario growing(boolean reclaims, int quota) {
     return Scenario.withNodes(node("n").cpu("8")).strict().without(PrioritySort.NAME).using(DefaultPreemption.withDefaults())
-        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", reclaims)))
+        .using(QueueCapacity.NAME, QueueCapacity.factory())
+        .using(FairShare.NAME, FairShareSettings.kai(Map.of("reclaimForResizes", reclaims)))
         .with(KaiQueue.of("a", "").withQuota("cpu", quota * 1000), KaiQueue.of("b", "").withQuota("cpu", (8 - quota) * 1000))
         .running(onCpus("a", "db", "4"), onCpus("b", "b0", "2").priority(5), onCpus("b", "b1", "2").priority(1)).after(SETTLE)
         .when("db grows", stage -> stage.changePod("db", pod -> pod.editSpec().editFirstContainer().editResources()
@@ -195,7 +197,7 @@ class QueueEvictionsScenarioTest {
   void aResizeWhosePodIsAVictimOfTheSameRoundReclaimsNothing() {
     Scenario.withNodes(node("n").cpu("4")).strict().without(PrioritySort.NAME)
         .kubelets(options -> options.withResizes(ResizeRule.withinCapacity()).withTerminationDelay(Duration.ofMinutes(1)))
-        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", true)))
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShareSettings.kai(Map.of("reclaimForResizes", true)))
         .with(KaiQueue.of("a", "").withQuota("cpu", 0), KaiQueue.of("b", "").withQuota("cpu", 4000))
         .running(onCpus("a", "db", "1"), onCpus("a", "other", "3")).after(SETTLE)
         .when("db grows, and a pod arrives", stage -> stage.changePod("db", pod -> pod.editSpec().editFirstContainer().editResources()
@@ -212,7 +214,7 @@ class QueueEvictionsScenarioTest {
   void aResizeIsNotReclaimedWhileItsOwnVictimTerminates() {
     Scenario.withNodes(node("n").hostname().cpu("8"), node("spare").cpu("2")).strict().without(PrioritySort.NAME)
         .kubelets(options -> options.withResizes(ResizeRule.withinCapacity()).withTerminationDelay(Duration.ofMinutes(2)))
-        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShare.factory(Map.of("reclaimForResizes", true)))
+        .using(QueueCapacity.NAME, QueueCapacity.factory()).using(FairShare.NAME, FairShareSettings.kai(Map.of("reclaimForResizes", true)))
         .with(KaiQueue.of("a", "").withQuota("cpu", 0), KaiQueue.of("c", "").withQuota("cpu", 2000))
         .with(KaiQueue.of("b", "").withQuota("cpu", 2000).withLimit("cpu", 2000))
         .running(onCpus("a", "db", "4"), onCpus("b", "b0", "2").priority(5), onCpus("b", "b1", "2").terminationGracePeriodSeconds(120))

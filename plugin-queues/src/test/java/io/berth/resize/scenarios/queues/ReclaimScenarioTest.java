@@ -7,6 +7,7 @@ import static io.berth.resize.scenarios.queues.SharedCluster.in;
 import static io.berth.resize.scenarios.queues.SharedCluster.many;
 import static io.berth.resize.scenarios.queues.SharedCluster.placed;
 import static io.berth.resize.scenarios.queues.SharedCluster.queue;
+import static io.berth.resize.scenarios.queues.SharedCluster.waitingAtLimits;
 import static io.berth.scenario.ScenarioAssertions.assertThat;
 import static io.berth.testkit.AffinityKind.REQUIRED;
 import static io.berth.testkit.Fixtures.matching;
@@ -18,6 +19,7 @@ import io.berth.framework.ExtensionPoint;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.faults.WriteFault;
 import io.berth.testkit.PodFixture;
@@ -95,7 +97,7 @@ final class ReclaimScenarioTest {
   @CsvSource({"preemptible, b2", "non-preemptible, a0"})
   void aPodThatWasRefusedUnderALimitAsksAgainBeforeItPreempts(String others, String victim) {
     KaiQueue parent = queue("x", "", 2);
-    cluster(4).with(parent.withLimit("gpu", 1), queue("a", "x", 2), B).running(many("a", 1, "n0"))
+    waitingAtLimits(cluster(4)).with(parent.withLimit("gpu", 1), queue("a", "x", 2), B).running(many("a", 1, "n0"))
         .running(many("b", 3, pod -> pod.on("n0").label("kai.scheduler/preemptibility", others)))
         .arrives(in("a", "high", 1).priority(9)).after(SETTLE).then(evicted())
         .arrives(pod("starts-a-round")).after(Duration.ofMillis(100))
@@ -250,7 +252,7 @@ final class ReclaimScenarioTest {
   @ParameterizedTest
   @CsvSource({"false, 8", "true, 4"})
   void queuePriorityCountsWithinQuotaOnlyOnRequest(boolean optIn, int left) {
-    cluster(FairShare.factory(Map.of("queuePriorityInQuotaReclaim", optIn)), 12)
+    cluster(FairShareSettings.kai(Map.of("queuePriorityInQuotaReclaim", optIn)), 12)
         .with(queue("a", "", 8).withPriority(90), queue("b", "", 8).withPriority(80))
         .running(many("b", 8, "n0")).running(many("a", 4, "n0")).arrives(in("a", "more", 4)).after(SETTLE)
         .then(placed("b", left)).then(placed("more", optIn ? 1 : 0)).run();

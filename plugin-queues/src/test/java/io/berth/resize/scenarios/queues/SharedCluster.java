@@ -11,11 +11,13 @@ import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -29,7 +31,7 @@ final class SharedCluster {
 
   /** Returns nodes {@code n0}, {@code n1} and so on with these numbers of GPUs. */
   static Scenario cluster(int... gpus) {
-    return cluster(FairShare.factory(), gpus);
+    return cluster(FairShareSettings.kai(), gpus);
   }
 
   static Scenario cluster(PluginFactory fairShare, int... gpus) {
@@ -37,6 +39,11 @@ final class SharedCluster {
         IntStream.range(0, gpus.length).mapToObj(i -> node("n" + i).cpu("8").resource(GPU, "" + gpus[i])).toArray(NodeFixture[]::new);
     return Scenario.withNodes(nodes).strict().without(PrioritySort.NAME).using(QueueCapacity.NAME, QueueCapacity.factory())
         .using(FairShare.NAME, fairShare).inThisOrderOnly();
+  }
+
+  /** Returns the cluster in which a job at a limit does not preempt. */
+  static Scenario waitingAtLimits(Scenario cluster) {
+    return cluster.profile(profile -> profile.replace(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", false))));
   }
 
   static KaiQueue queue(String name, String parent, int quota) {

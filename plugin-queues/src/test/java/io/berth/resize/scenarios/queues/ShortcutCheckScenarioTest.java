@@ -13,8 +13,8 @@ import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class ShortcutCheckScenarioTest {
   /** The end gains the gang nothing, and the taint concerns only its worker. The check of spared cycles needs no exception for that. */
   @Test
   void aGangStartsIfAnEndCoincidesWithAnEventForOneOfItsMembers() {
-    cluster(FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")), 2, 1)
+    cluster(FairShareSettings.withoutMinRuntimes(Map.of()), 2, 1)
         .using(KaiPodGroups.NAME, handle -> {
           Followers.of(handle).enableFrom(1);
           return KaiPodGroups.factory().create(handle);

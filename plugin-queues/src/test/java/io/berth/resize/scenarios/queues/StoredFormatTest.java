@@ -17,6 +17,7 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -100,7 +101,7 @@ final class StoredFormatTest {
     new ConfigMapStorage(cluster, "default", "state").write(bytes.toByteArray());
     cluster.createAll(List.of(node("n").cpu("8").resource(GPU, "2").obj(), queue("owner", "", 2), queue("guest", "", 0)));
     Profile profile = DefaultProfile.profile().toBuilder().disable(PrioritySort.NAME).enable(QueueCapacity.NAME, QueueCapacity.factory())
-        .enable(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork", "usageWindow", "10h")))
+        .enable(FairShare.NAME, FairShareSettings.withoutMinRuntimes(Map.of("usageWindow", "10h")))
         .enable(KaiPodGroups.NAME, KaiPodGroups.factory())
         .enable(Backfill.NAME, Backfill.factory(Map.of("replicaHold", "2m", "newNodeHold", "10m"))).build();
     Scheduler.builder().cluster(cluster).profile(profile).metrics(metrics).strict().storedState("default", "state")

@@ -14,9 +14,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
 import io.berth.testkit.PodFixture;
@@ -58,7 +58,7 @@ class TakeoverScenarioTest {
   @ParameterizedTest
   @CsvSource({"1, n0, false", "1, n0, true", "1, n1, false", "1, n1, true", "2, n0, false", "2, n0, true", "2, n1, false", "2, n1, true"})
   void aPreemptionAtALimitKeepsItsRoomInTheQueue(int members, String nodeOfVictims, boolean reclaim) {
-    slowly(cluster(FairShare.factory(Map.of("reclaim", reclaim)), 4, 2))
+    slowly(cluster(FairShareSettings.kai(Map.of("reclaim", reclaim)), 4, 2))
         .using(QueueCapacity.NAME, QueueCapacity.factory(Map.of("preemptAtLimit", true))).using(KaiPodGroups.NAME, KaiPodGroups.factory())
         .with(queue("a", "", 2).withLimit("gpu", 2), KaiPodGroup.of("default", "high", "a").withMinMember(members))
         .running(in("a", "quick", 1).terminationGracePeriodSeconds(1).on(nodeOfVictims),
@@ -78,7 +78,7 @@ class TakeoverScenarioTest {
   @ParameterizedTest
   @CsvSource({"false, 0", "false, 30", "true, 0", "true, 30"})
   void aReclaimKeepsItsRoomAgainstAHigherPriorityOfTheQueueThatGave(boolean respectBudgets, int outageSeconds) {
-    slowly(cluster(FairShare.factory(Map.of("respectBudgets", respectBudgets)), 2, 2)).with(queue("a", "", 2), queue("b", "", 0))
+    slowly(cluster(FairShareSettings.kai(Map.of("respectBudgets", respectBudgets)), 2, 2)).with(queue("a", "", 2), queue("b", "", 0))
         .running(in("b", "b0", 1).on("n0"), in("b", "b1", 1).on("n0"), in("b", "b2", 2).priority(50).on("n1"))
         .arrives(in("a", "winner", 2)).after(SETTLE).then(evicted("b0", "b1"))
         .when("the scheduler crashes", Stage::crashScheduler)

@@ -25,6 +25,9 @@ public record JobStandings(SchedulerQueues queues) {
   /** Returns the same once victims have released so much in each queue. */
   public QuotaStanding afterEvictions(PodInfo pod, QueueAmounts uncharged, Function<String, QueueAmounts> released) {
     String leaf = queues.job(pod).membership().queue();
+    if (leaf.isEmpty() && queues.borrowsWithoutQueue(pod)) {
+      return QuotaStanding.OF_UNLABELLED;
+    }
     NodePools pools = NodePools.of(queues.accounting());
     String pool = pools.ofQueue(leaf);
     QueuePod counted = queues.counted(pod);

@@ -36,6 +36,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.resize.queues.SharedGpus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
@@ -45,6 +46,7 @@ import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,6 +71,7 @@ public final class SchedulerQueues implements QueueListener {
   private final NodeGpus nodes;
   private final PlacementQuestions questions = new PlacementQuestions(this);
   private final Map<String, Handle> checkedProfiles = new HashMap<>();
+  private final Set<String> profilesThatBorrow = new HashSet<>();
   private final Usage<QueuePod> books;
   private final PodGpus gpus;
   private final ClaimAlternatives alternatives;
@@ -141,11 +144,12 @@ public final class SchedulerQueues implements QueueListener {
     return handle.shared(SchedulerQueues.class, () -> new SchedulerQueues(handle));
   }
 
-  /** Returns the instance for a plugin that must be enabled after {@code QueueCapacity}, or throws IllegalArgumentException. */
+  /** Returns the instance for a plugin that needs {@code QueueCapacity}, or throws IllegalArgumentException. */
   public static SchedulerQueues requiredBy(String plugin, Handle handle) {
     SchedulerQueues queues = of(handle);
     if (!queues.checkedProfiles.containsKey(handle.profileName())) {
-      throw new IllegalArgumentException("profile " + handle.profileName() + ": enable QueueCapacity before " + plugin);
+      throw new IllegalArgumentException(
+          "profile " + handle.profileName() + ": " + plugin + " needs QueueCapacity; enable that plugin too");
     }
     return queues;
   }
@@ -350,6 +354,26 @@ public final class SchedulerQueues implements QueueListener {
   /** Returns whether the pod yields to all pods of queues, like those with which an autoscaler keeps spare nodes. */
   public boolean isPlaceholder(PodInfo pod) {
     return savesWork && pod.priority() < 0 && !usesQueues(pod) && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
+  }
+
+  /** Lets the pods of a profile {@linkplain #borrowsWithoutQueue borrow without a queue}. Call it while plugins are created. */
+  public void lendTo(String profile) {
+    profilesThatBorrow.add(profile);
+  }
+
+  /**
+   * Returns whether the pod is preemptible, and has GPUs but no queue. Any queue may reclaim those GPUs for its quota. A pod whose owner
+   * cannot be read may well have a queue, so it does not count.
+   */
+  public boolean borrowsWithoutQueue(PodInfo pod) {
+    Charge<QueuePod> known = profilesThatBorrow.contains(pod.schedulerName()) ? books.charge(pod.uid()) : null;
+    if (known == null) {
+      return false;
+    }
+    PodJob job = accounting.job(known.key());
+    return !job.usesQueues() && job.membership().preemptible() && knowsOwners(job) && !isPlaceholder(pod) && !pod.isSystemCritical()
+        && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet") && !SharedGpus.isReservation(pod.pod())
+        && accounting.demand(known.key(), pod.nodeName()).get(QueueResource.GPU).signum() > 0;
   }
 
   /** Returns the accounting's entry for this very pod, or {@code null}. */

@@ -23,8 +23,8 @@ public record BackfillArgs(Duration holdAfter, Duration progressDeadline, Durati
         FairShareArgs.duration(reader, "holdAfter", Duration.ofMinutes(5)),
         FairShareArgs.duration(reader, "progressDeadline", Duration.ofHours(4)),
         FairShareArgs.duration(reader, "lostMemberHold", Duration.ofMinutes(2)),
-        FairShareArgs.duration(reader, "replicaHold", Duration.ZERO),
-        FairShareArgs.duration(reader, "newNodeHold", Duration.ZERO));
+        FairShareArgs.duration(reader, "replicaHold", Duration.ofMinutes(2)),
+        FairShareArgs.duration(reader, "newNodeHold", Duration.ofMinutes(5)));
     if (args.progressDeadline.isZero()) {
       reader.problems().add(reader.path("progressDeadline"), "is 0, so every hold would expire at once; use a duration such as 4h");
     }

@@ -64,7 +64,6 @@ public final class BackfillQueueView {
   private @Nullable SchedulerQueues queues;
   private @Nullable Limits limits;
   private @Nullable SharedFairShare fairShare;
-  private BiConsumer<SchedulerQueues, SharedFairShare> forSavingWork = (unusedQueues, unusedShares) -> {};
 
   private BackfillQueueView(Handle handle) {
     this.handle = handle;
@@ -81,16 +80,10 @@ public final class BackfillQueueView {
 
   public void use(SharedFairShare shares) {
     fairShare = shares;
-    whenSavingWork(forSavingWork);
   }
 
-  /** Returns the queues for an argument that has no meaning without them, or throws IllegalArgumentException. */
-  SchedulerQueues requiredBy(String argument) {
-    if (queues == null) {
-      throw new IllegalArgumentException(
-          "profile " + handle.profileName() + ": enable QueueCapacity before Backfill, or remove the argument " + argument);
-    }
-    return queues;
+  public boolean hasQueues() {
+    return queues != null;
   }
 
   /** Adds callbacks for edits of queues, for rounds of fair share, and for pods whose job changes. Call it once all plugins exist. */
@@ -317,16 +310,23 @@ public final class BackfillQueueView {
     return fairShare == null || !fairShare.queues.usesQueues(pod) ? "" : fairShare.queues.job(pod).membership().queue();
   }
 
-  /** Compares the queues of two pods as fair share does. Pods without a queue go first. */
+  /** Compares the queues of two pods as fair share does. Pods without a queue go first, except that those which borrow follow owners. */
   int compareQueues(PodInfo a, PodInfo b) {
     QueueShare first = shareOf(a);
     QueueShare second = shareOf(b);
     if (fairShare == null || first == null || second == null) {
-      return Boolean.compare(first != null, second != null);
+      return Integer.compare(placeBesideUnqueued(a, first), placeBesideUnqueued(b, second));
     }
     return first.equals(second) ? 0
         : Shares.comparePaths(fairShare.shares.rankPath(first, fairShare.demandOf(a)),
             fairShare.shares.rankPath(second, fairShare.demandOf(b)));
+  }
+
+  private int placeBesideUnqueued(PodInfo pod, @Nullable QueueShare share) {
+    if (share == null) {
+      return queues != null && queues.borrowsWithoutQueue(pod) ? 2 : 0;
+    }
+    return standingOf(pod).isWithinOwnQuota() ? 1 : 3;
   }
 
   private @Nullable QueueShare shareOf(PodInfo pod) {
@@ -404,11 +404,9 @@ public final class BackfillQueueView {
     }
   }
 
-  /** Runs a step if fair share has {@code leastLostWork}, as soon as that plugin exists. */
-  void whenSavingWork(BiConsumer<SchedulerQueues, SharedFairShare> step) {
-    forSavingWork = step;
+  /** Runs a step if fair share has {@code leastLostWork}. */
+  void ifSavingWork(BiConsumer<SchedulerQueues, SharedFairShare> step) {
     if (queues != null && fairShare != null && queues.savesWork()) {
-      forSavingWork = (unusedQueues, unusedShares) -> {};
       step.accept(queues, fairShare);
     }
   }

@@ -102,7 +102,7 @@ final class NewNodes {
     this.parts = parts;
     this.handle = parts.handle();
     this.queues = parts.queues();
-    this.accounts = queues.requiredBy("newNodeHold");
+    this.accounts = SchedulerQueues.of(handle);
     this.waiting = waiting;
     this.hasTurn = hasTurn;
     Duration period = parts.args().newNodeHold();

@@ -96,7 +96,7 @@ final class ReplicaHolds {
   ReplicaHolds(Handle handle, Duration period, GangMemberHolds memberHolds) {
     this.handle = handle;
     this.memberHolds = memberHolds;
-    queues = BackfillQueueView.of(handle).requiredBy("replicaHold");
+    queues = SchedulerQueues.of(handle);
     vacancies = queues.vacancies();
     controllers = PodControllers.of(handle);
     controllers.readDeployments();

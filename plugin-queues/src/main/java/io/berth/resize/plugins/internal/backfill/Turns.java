@@ -55,13 +55,15 @@ import org.jspecify.annotations.Nullable;
  *     '--a job that goes before it, no progress, or no room can come free any more--'
  * </pre>
  *
+ * <p>It also drives the holds for lost members, replicas and new nodes, which a profile with queues gets without {@link Backfill}.
+ *
  * <p>Where the cluster can grow, a job that its limit blocks gets a {@link LimitTurn} first.
  *
  * <p>A review chooses the job and its room. It runs in a task of its own, at once when a turn ends, and otherwise after a pause that
  * grows with the cluster, up to ten seconds. After a change of a node or of held devices, it runs before the next cycle.
  * No pod can harm a job between two reviews, because the held room stays as it is.
  */
-public final class Turns implements HeldRoom.TurnGiver {
+final class Turns implements HeldRoom.TurnGiver {
   private static final Duration PAUSE_PER_NODE = Duration.ofMillis(2);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
   private static final Duration BETWEEN_CHECKS_OF_OWNERS = Duration.ofMinutes(1);
@@ -71,7 +73,8 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   private final Handle handle;
   private final BackfillArgs args;
-  private final Set<String> profiles = new HashSet<>();
+  /** The profiles whose pods get holds for lost members, replicas and new nodes. */
+  private final Set<String> profiles;
   private final BackfillQueueView queues;
   private final PodEnds ends;
   private final WaitingOrder waiting;
@@ -101,25 +104,27 @@ public final class Turns implements HeldRoom.TurnGiver {
     }
   }
 
-  public Turns(Handle handle, BackfillArgs args) {
+  /** Serves these profiles. Only the jobs of the second set get turns. */
+  Turns(Handle handle, BackfillArgs args, Set<String> profiles, Set<String> withTurns) {
     this.handle = handle;
     this.args = args;
+    this.profiles = profiles;
     alarm = new Alarm(handle, this::review);
     queues = BackfillQueueView.of(handle);
     ends = new PodEnds(handle, args.progressDeadline(), new EndingRayJobs(handle, queues, this::clusterChanged), this::deadlineChanged);
-    waiting = new WaitingOrder(handle, queues, args.holdAfter());
+    waiting = new WaitingOrder(handle, queues, args.holdAfter(), withTurns);
     obstacles = new TurnObstacles(handle, queues, args.holdAfter());
     memberHolds = new GangMemberHolds(handle, queues, args.lostMemberHold(), pod -> profiles.contains(pod.schedulerName()));
-    replicaHolds = args.replicaHold().isZero() ? null : new ReplicaHolds(handle, args.replicaHold(), memberHolds);
+    replicaHolds = args.replicaHold().isZero() || !queues.hasQueues() ? null : new ReplicaHolds(handle, args.replicaHold(), memberHolds);
     if (!args.lostMemberHold().isZero()) {
-      queues.whenSavingWork(
+      queues.ifSavingWork(
           (all, shares) -> shares.onNodeLoss(new LostJobHolds(handle, queues, all, memberHolds, args.lostMemberHold())::lost));
     }
     parts = new Turn.Parts(handle, args, ends, queues, obstacles, memberHolds, new LaterPods(handle, queues));
     limitTurns = new LimitTurns(parts, waiting);
-    newNodes = args.newNodeHold().isZero() ? null : new NewNodes(parts, waiting, pod -> turnOf(pod) != null || limitTurns.isFor(pod));
+    newNodes = args.newNodeHold().isZero() || !queues.hasQueues() ? null
+        : new NewNodes(parts, waiting, pod -> turnOf(pod) != null || limitTurns.isFor(pod));
     HoldMetrics.publish(handle, queues, turns);
-    HeldRoom.of(handle).setTurnGiver(this);
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
     pods = handle.usage(PodState::of);
     pods.addListener(this::charged);
@@ -159,13 +164,6 @@ public final class Turns implements HeldRoom.TurnGiver {
     int gates = pod.schedulingGates().size();
     int claims = PodNeeds.generatedClaims(pod).size();
     return pod.nodeName().isEmpty() && gates + claims > 0 ? List.of(gates, claims) : null;
-  }
-
-  public void addProfile(String name, BackfillArgs own) {
-    if (!own.equals(args)) {
-      throw new IllegalArgumentException("all profiles share the held room, so give " + Backfill.NAME + " the same arguments in each");
-    }
-    profiles.add(name);
   }
 
   private void charged(@Nullable Charge<PodState> before, @Nullable Charge<PodState> after) {
@@ -327,7 +325,7 @@ public final class Turns implements HeldRoom.TurnGiver {
 
   private Stream<PodInfo> told(Predicate<PodInfo> showsNotice) {
     waiting.refresh();
-    return waiting.all().flatMap(pod -> Stream.ofNullable(handle.pod(pod.key()))).filter(showsNotice);
+    return waiting.all().filter(waiting::mayGetTurn).flatMap(pod -> Stream.ofNullable(handle.pod(pod.key()))).filter(showsNotice);
   }
 
   /** A fit check continues the turns like a new leader, for one question. No object shows the room of a lost member. */

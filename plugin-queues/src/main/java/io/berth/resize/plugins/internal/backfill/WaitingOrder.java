@@ -52,12 +52,13 @@ final class WaitingOrder {
   private final Handle handle;
   private final BackfillQueueView queues;
   private final Duration holdAfter;
+  private final Set<String> profilesWithTurns;
   private final Comparator<Waiter> order = Comparator.comparing(Waiter::pod, this::compareRanks).thenComparing(OLDEST_FIRST);
   private final Map<String, PodInfo> changed = new LinkedHashMap<>();
   private final Map<String, Waiter> byUid = new HashMap<>();
   private final Map<Lane, NavigableSet<Waiter>> lanes = new LinkedHashMap<>();
 
-  /** All pods by queue, also those that are paused. */
+  /** All pods by queue, also those that are paused or can get no turn. */
   private final Map<String, NavigableSet<Waiter>> lines = new TreeMap<>();
   /** By the lane, the UID of the controller, or the single waiter that is paused. */
   private final Map<Object, Pause> pauses = new LinkedHashMap<>();
@@ -86,10 +87,11 @@ final class WaitingOrder {
     }
   }
 
-  WaitingOrder(Handle handle, BackfillQueueView queues, Duration holdAfter) {
+  WaitingOrder(Handle handle, BackfillQueueView queues, Duration holdAfter, Set<String> profilesWithTurns) {
     this.handle = handle;
     this.queues = queues;
     this.holdAfter = holdAfter;
+    this.profilesWithTurns = profilesWithTurns;
   }
 
   /** Notes a pod that has begun to wait, or whose job has changed. It is read at the next {@link #refresh}, when its queue is known. */
@@ -127,9 +129,13 @@ final class WaitingOrder {
     lanes.computeIfAbsent(waiter.lane, lane -> new TreeSet<>(OLDEST_FIRST)).add(waiter);
   }
 
-  /** Returns when the pod has waited long enough for a turn. */
+  boolean mayGetTurn(PodInfo pod) {
+    return profilesWithTurns.contains(pod.schedulerName());
+  }
+
+  /** Returns when the pod has waited long enough for a turn, or {@link Instant#MAX}. */
   Instant dueAt(PodInfo pod) {
-    return PodAges.of(handle).since(pod).plus(holdAfter);
+    return mayGetTurn(pod) ? PodAges.of(handle).since(pod).plus(holdAfter) : Instant.MAX;
   }
 
   /**
@@ -176,8 +182,10 @@ final class WaitingOrder {
         var waiter = new Waiter(pod, laneOf(pod), PodAges.of(handle).since(pod));
         byUid.put(pod.uid(), waiter);
         lines.computeIfAbsent(waiter.lane.queue, queue -> new TreeSet<>(IN_LINE)).add(waiter);
-        enterLane(waiter);
-        pauseIfRefusedOften(waiter);
+        if (mayGetTurn(pod)) {
+          enterLane(waiter);
+          pauseIfRefusedOften(waiter);
+        }
       }
     }
   }

@@ -29,20 +29,21 @@ public record FairShareArgs(
     boolean respectBudgets,
     EvictionLimits limits) {
   private static final String LEAST_LOST_WORK = "leastLostWork";
+  private static final Duration MIN_RUNTIME = Duration.ofMinutes(2);
 
   public static FairShareArgs read(Map<String, ?> values) {
     ArgsReader reader = ArgsReader.of(FairShare.NAME + "Args", values);
     var args = new FairShareArgs(
         reader.bool("reclaim", true),
         savesWork(reader),
-        duration(reader, "defaultReclaimMinRuntime", Duration.ZERO),
-        duration(reader, "defaultPreemptMinRuntime", Duration.ZERO),
+        duration(reader, "defaultReclaimMinRuntime", MIN_RUNTIME),
+        duration(reader, "defaultPreemptMinRuntime", MIN_RUNTIME),
         reader.bool("queuePriorityInQuotaReclaim", false),
         factor(reader, "reclaimerSaturationMultiplier", 1),
         duration(reader, "usageWindow", Duration.ZERO),
         factor(reader, "kValue", 0),
-        reader.bool("reclaimForResizes", false),
-        reader.bool("serversOverrideProtection", false),
+        reader.bool("reclaimForResizes", true),
+        reader.bool("serversOverrideProtection", true),
         reader.bool("respectBudgets", false),
         EvictionLimits.read(reader));
     if (reader.has("kValue") && !reader.has("usageWindow")) {
@@ -53,7 +54,7 @@ public record FairShareArgs(
   }
 
   private static boolean savesWork(ArgsReader reader) {
-    String policy = requireNonNullElse(reader.string("reclaimPolicy"), "kai");
+    String policy = requireNonNullElse(reader.string("reclaimPolicy"), LEAST_LOST_WORK);
     if (!policy.equals("kai") && !policy.equals(LEAST_LOST_WORK)) {
       reader.problems().add(reader.path("reclaimPolicy"), "is \"" + policy + "\"; use kai or " + LEAST_LOST_WORK);
     }

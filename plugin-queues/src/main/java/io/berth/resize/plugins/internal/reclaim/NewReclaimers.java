@@ -71,7 +71,7 @@ public final class NewReclaimers {
   }
 
   private boolean isPreemptible(PodInfo pod) {
-    return queues.usesQueues(pod) && queues.job(pod).membership().preemptible() && !pod.isSystemCritical();
+    return queues.usesQueues(pod) ? queues.job(pod).membership().preemptible() && !pod.isSystemCritical() : queues.borrowsWithoutQueue(pod);
   }
 
   private boolean mayNeed(PodInfo owner, NodeInfo node) {

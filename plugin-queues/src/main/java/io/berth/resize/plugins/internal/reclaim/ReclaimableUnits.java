@@ -15,13 +15,14 @@ import io.berth.resize.plugins.internal.search.StepBudget;
 import io.berth.resize.queues.QueuePod;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The units that each queue might give, for one round. Most rounds refuse every job, so a queue's pods are read only when it may give. */
 final class ReclaimableUnits {
@@ -35,7 +36,8 @@ final class ReclaimableUnits {
   private final SchedulerQueues queues;
   private final Map<Section, Stock> stocks = new HashMap<>();
   private final Map<PricedUnit, Entry> entries = new HashMap<>();
-  private final Map<String, QueueShare> orphans = new HashMap<>();
+  private final Map<String, QueueShare> orphans = new HashMap<>(Map.of(ReclaimCheck.UNLABELLED.name(), ReclaimCheck.UNLABELLED));
+  private @Nullable List<PodInfo> unlabelled;
 
   private record Section(String queue, boolean forLoan) {}
 
@@ -62,11 +64,24 @@ final class ReclaimableUnits {
     this.advice = new QuotaAdvice(shared);
   }
 
-  /** Returns the queues that run preemptible pods and may give them up, with stand-ins for placeholders and orphans. */
+  /** Returns the queues that run preemptible pods and may give them up, with stand-ins for pods without a queue and orphans. */
   List<QueueShare> allowedBy(ReclaimCheck check) {
-    Stream<QueueShare> real = queues.placed().queuesWithPreemptible().filter(this::isKnown).map(this::shareOf);
-    return Stream.concat(shared.hasPlaceholders() ? Stream.of(ReclaimCheck.PLACEHOLDERS) : Stream.empty(), real.filter(check::mayTakeFrom))
-        .toList();
+    List<QueueShare> all = new ArrayList<>();
+    if (shared.hasPlaceholders()) {
+      all.add(ReclaimCheck.PLACEHOLDERS);
+    }
+    if (!unlabelled().isEmpty()) {
+      all.add(ReclaimCheck.UNLABELLED);
+    }
+    queues.placed().queuesWithPreemptible().filter(this::isKnown).map(this::shareOf).forEach(all::add);
+    return all.stream().filter(check::mayTakeFrom).toList();
+  }
+
+  private List<PodInfo> unlabelled() {
+    if (unlabelled == null) {
+      unlabelled = shared.borrowersWithoutQueue().filter(pod -> inventory.snapshot().node(pod.nodeName()) != null).toList();
+    }
+    return unlabelled;
   }
 
   /** A queue may be newer than the division. */
@@ -82,7 +97,8 @@ final class ReclaimableUnits {
 
   boolean isReclaimable(RunningPod pod) {
     QueuePod counted = queues.counted(pod.info());
-    return counted == null ? isPlaceholder(pod.info()) : isKnown(pod.queue()) && queues.accounting().membership(counted).preemptible();
+    return counted == null ? isPlaceholder(pod.info()) || queues.borrowsWithoutQueue(pod.info())
+        : isKnown(pod.queue()) && queues.accounting().membership(counted).preemptible();
   }
 
   private boolean isPlaceholder(PodInfo pod) {
@@ -108,6 +124,9 @@ final class ReclaimableUnits {
   }
 
   List<PodInfo> podsOf(QueueShare queue) {
+    if (queue.equals(ReclaimCheck.UNLABELLED)) {
+      return unlabelled();
+    }
     return queue.equals(ReclaimCheck.PLACEHOLDERS)
         ? shared.placeholders().filter(pod -> isPlaceholder(pod) && inventory.snapshot().node(pod.nodeName()) != null).toList()
         : queues.placed().in(queue.name(), true).map(queues::info).toList();
@@ -122,7 +141,7 @@ final class ReclaimableUnits {
       ReplacedPods.Reclaimed own = shared.replaced.earlierReclaims(pod.info());
       most = own.times() > most.times() && shared.args.savesWork() && !LongRunning.isPlainServer(pod.info()) ? own : most;
     }
-    QueuePod counted = queues.counted(unit.firstPod());
+    QueuePod counted = queues.borrowsWithoutQueue(unit.firstPod()) ? QueuePod.of(unit.firstPod()) : queues.counted(unit.firstPod());
     Instant started = counted != null && unit.unit().endsJob() ? inventory.running().startOfJob(counted) : Instant.MIN;
     return new Entry(unit.withLastResorts(failed), started, protectionAfter(most.times()), most.first());
   }

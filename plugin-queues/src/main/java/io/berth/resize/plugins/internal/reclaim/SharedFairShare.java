@@ -389,6 +389,12 @@ public final class SharedFairShare implements QueueListener {
         .sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
   }
 
+  /** Returns the placed pods that {@linkplain SchedulerQueues#borrowsWithoutQueue borrow without a queue}, by node and name. */
+  Stream<PodInfo> borrowersWithoutQueue() {
+    return unqueuedClaimants.keySet().stream().flatMap(uid -> Stream.ofNullable(states.charge(uid))).map(Charge::pod)
+        .filter(queues::borrowsWithoutQueue).sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
+  }
+
   /** Must be called before a division. The first one may be made inside the scheduling queue, where no trial should run. */
   public void findHopelessPods() {
     if (hopeless != null && !hopeless.review()) {

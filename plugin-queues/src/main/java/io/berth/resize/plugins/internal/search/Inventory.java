@@ -22,6 +22,7 @@ import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.plugins.internal.accounting.GangOutlook;
 import io.berth.resize.plugins.internal.accounting.RunningJobs;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -196,7 +197,7 @@ public final class Inventory {
 
   List<String> pathOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    return counted == null ? List.of(RunningPod.NO_QUEUE)
+    return counted == null ? List.of(queues.borrowsWithoutQueue(pod) ? QuotaStanding.UNLABELLED : RunningPod.NO_QUEUE)
         : paths.computeIfAbsent(queues.accounting().membership(counted).queue(),
             queue -> Stream.concat(Stream.of(queue), queues.pathOf(pod).skip(1)).toList());
   }

@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * A possible victim, with the figures that searches read of it.
  *
- * @param path the pod's queue and then its ancestors; only {@link #NO_QUEUE} for a pod without one
+ * @param path the pod's queue and then its ancestors; for a pod without one, only {@link #NO_QUEUE} or the stand-in for those that borrow
  * @param charge the pod's part of the usage of those queues
  * @param gpus the most that its node gets back, which is less if another pod shares its claim
  * @param budgets the disruption budgets that its eviction counts against

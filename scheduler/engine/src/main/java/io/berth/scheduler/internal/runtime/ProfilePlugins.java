@@ -3,6 +3,7 @@ package io.berth.scheduler.internal.runtime;
 import io.berth.framework.BindPlugin;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FilterPlugin;
+import io.berth.framework.GroupSortPlugin;
 import io.berth.framework.Handle;
 import io.berth.framework.NominationExtensions;
 import io.berth.framework.PermitPlugin;
@@ -64,7 +65,7 @@ public final class ProfilePlugins {
     this.weights = new LinkedHashMap<>();
     profile.plugins().forEach(plugin -> weights.put(plugin.name(), plugin.weight()));
     this.preEnqueue = at(profile, ExtensionPoint.PRE_ENQUEUE, PreEnqueuePlugin.class);
-    this.queueSort = at(profile, ExtensionPoint.QUEUE_SORT, QueueSortPlugin.class);
+    this.queueSort = withoutReplaced(at(profile, ExtensionPoint.QUEUE_SORT, QueueSortPlugin.class));
     this.preFilter = at(profile, ExtensionPoint.PRE_FILTER, PreFilterPlugin.class).stream().filter(PreFilterPlugin::runsPreFilter).toList();
     this.filter = at(profile, ExtensionPoint.FILTER, FilterPlugin.class);
     this.postFilter = at(profile, ExtensionPoint.POST_FILTER, PostFilterPlugin.class);
@@ -123,6 +124,13 @@ public final class ProfilePlugins {
     more.values().stream().filter(plugin -> !extended.isEnabled(plugin.name()))
         .forEach(plugin -> extended.enable(plugin.name(), handle -> plugin));
     return new ProfilePlugins(extended.build(), more);
+  }
+
+  /** Returns the QueueSort plugins without {@code PrioritySort}, if a {@link GroupSortPlugin} takes its place. */
+  public static <T extends Plugin> List<T> withoutReplaced(List<T> sorters) {
+    boolean hasGroups = sorters.stream().anyMatch(GroupSortPlugin.class::isInstance);
+    return sorters.stream().filter(plugin -> !hasGroups || plugin instanceof GroupSortPlugin || !plugin.name().equals("PrioritySort"))
+        .toList();
   }
 
   private static Plugin create(Profile.EnabledPlugin enabled, Handle handle) {

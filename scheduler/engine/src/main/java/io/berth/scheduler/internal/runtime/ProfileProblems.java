@@ -24,7 +24,8 @@ final class ProfileProblems {
         }
       }
     }
-    List<String> sorters = serving(profile, byName, ExtensionPoint.QUEUE_SORT);
+    List<Plugin> allSorters = serving(profile, byName, ExtensionPoint.QUEUE_SORT).stream().map(byName::get).toList();
+    List<String> sorters = ProfilePlugins.withoutReplaced(allSorters).stream().map(Plugin::name).toList();
     if (sorters.size() != 1) {
       problems.add("exactly one QueueSort plugin is needed, not "
           + (sorters.isEmpty() ? "none; enable one, such as PrioritySort" : sorters + adviceFor(sorters)));

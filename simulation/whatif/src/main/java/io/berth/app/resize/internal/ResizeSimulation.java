@@ -14,7 +14,6 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.OwnerWatches;
@@ -95,9 +94,6 @@ public final class ResizeSimulation {
     queuesEnabled = kinds.contains(KaiQueue.KIND);
     if (queuesEnabled) {
       queues.accounting().setRules(QueueCapacity.jobRules(profiles));
-      if (profiles.stream().anyMatch(profile -> profile.toBuilder().isEnabled(KaiPodGroups.NAME))) {
-        queues.accounting().placeGangsWhole();
-      }
       new OwnerWatches(queues.accounting(), cluster::watch, warning -> {});
       kinds.forEach(kind -> queues.watch(cluster, kind));
     }

@@ -41,7 +41,7 @@ public final class PendingReasons {
 
   private static final Pattern MISSING_VOLUME_CLAIM = Pattern.compile("persistentvolumeclaim \"([^\"]+)\" not found");
   private static final Pattern MISSING_GROUP =
-      Pattern.compile("PodGroup \"[\\w-]+/([\\w.-]+)\" does not exist|create PodGroup [\\w-]+/([\\w.-]+)");
+      Pattern.compile("PodGroup \"?[\\w-]+/([\\w.-]+)\"? does not exist|create PodGroup [\\w-]+/([\\w.-]+)");
 
   private final World world;
   private final Namesakes namesakes;

@@ -11,19 +11,16 @@ import io.berth.app.resize.internal.ShareReport;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.refusals.Remedy;
-import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.engine.Plan;
-import io.berth.whatif.internal.engine.SharedOrder;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.Progress;
@@ -58,12 +55,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
 
   /** Returns the registry in which queues and fair share are on by default. */
   public static PluginRegistry withQueues(PluginRegistry plugins) {
-    return plugins.enabled(QueueCapacity.NAME).enabled(FairShare.NAME).offByDefault(PrioritySort.NAME);
-  }
-
-  /** Returns the registry for a caller without a configuration. It stands for KAI-Scheduler, which also places gangs whole. */
-  public static PluginRegistry likeKai(PluginRegistry plugins) {
-    return withQueues(plugins).enabled(KaiPodGroups.NAME);
+    return plugins.enabled(QueueCapacity.NAME).enabled(FairShare.NAME);
   }
 
   /** Returns the configuration with a profile for KAI's pods, if the caller has given none. */
@@ -90,6 +82,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
         return Optional.empty();
       }
       world.beforeStart(() -> world.goTo(world.time().now())); // the first division must see the claims that templates give
+      world.awaitTimedRefusals(); // or a borrower that has just started would hide each reclaim
       simulation.start();
       simulation.settle();
       Report report = simulation.report(new Simulation.Wishes(List.of(), false, Plan.simple(), false));
@@ -109,7 +102,7 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
         || input.manifests().stream().map(Manifest::object).anyMatch(QueuesQuestion::asksDefaultSchedulerForQueue)) {
       return configuration;
     }
-    return configuration.withProfiles(Stream.concat(others.stream(), Stream.of(SharedOrder.beside(others.get(0), kubeScheduler))).toList());
+    return configuration.withProfiles(Stream.concat(others.stream(), Stream.of(kubeScheduler)).toList());
   }
 
   private static boolean asksDefaultSchedulerForQueue(HasMetadata object) {
