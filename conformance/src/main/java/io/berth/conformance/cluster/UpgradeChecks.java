@@ -61,7 +61,8 @@ public final class UpgradeChecks {
   }
 
   private void run(Checks checks, @Nullable String earlier) throws IOException, InterruptedException {
-    berth.startControllers(kubeconfig, "job,replicaset");
+    // The queue policy lets a controller release a pod only under its own service account, as in a real cluster.
+    berth.startControllers(kubeconfig, "job,replicaset", "--use-service-account-credentials");
     world.namespace(NAMESPACE);
     custom.apply(JOB_SETS);
     if (earlier != null) {
