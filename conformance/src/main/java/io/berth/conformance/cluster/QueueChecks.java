@@ -41,6 +41,7 @@ public final class QueueChecks {
       try (BerthProcess scheduler = berth.launch("berth.log", "run", "--config", config.toString(), "--port", "0")) {
         queues.run(checks, scheduler);
       }
+      new ReleaseRights(world, berth).run(checks);
     }
     checks.close();
     System.exit(checks.failed() == 0 ? 0 : 1);

@@ -348,7 +348,8 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     }
     SpecObject topology = topologies.get(name);
     if (topology == null) {
-      throw new IllegalArgumentException("Topology " + name + " does not exist; create it or correct the topology constraint");
+      throw new IllegalArgumentException(
+          "Topology " + name + " " + GroupObjects.whyMissing(topologies, SpecObject.KaiTopology.KIND, "topology constraint"));
     }
     List<Map<?, ?>> levels = levels(topology);
     List<String> labels = labelsOf(topology);

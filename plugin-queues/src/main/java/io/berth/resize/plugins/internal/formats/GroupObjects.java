@@ -102,6 +102,13 @@ public final class GroupObjects<T extends HasMetadata> {
     keys.forEach(changed);
   }
 
+  /** Returns the end of a message about an object that the informer lacks, with advice. The link is the field that names the object. */
+  public static String whyMissing(Informer<?> informer, ResourceKind<?> kind, String link) {
+    return informer.isAvailable()
+        ? "does not exist; create it or correct the " + link
+        : "cannot be read; install the CustomResourceDefinition of " + kind + ", and grant list and watch";
+  }
+
   /**
    * Returns the pod's place in the named group.
    *
@@ -115,9 +122,7 @@ public final class GroupObjects<T extends HasMetadata> {
       if (missingAtStart != null && missingAtStart.size() < MAX_MISSING) {
         missingAtStart.add(key);
       }
-      return new Resolution.Blocked("PodGroup " + key + (informer.isAvailable()
-          ? " does not exist; create it or correct the " + link
-          : " cannot be read; install the CustomResourceDefinition of " + kind + ", and grant list and watch"));
+      return new Resolution.Blocked("PodGroup " + key + " " + whyMissing(informer, kind, link));
     }
     Tree tree = trees.computeIfAbsent(key, unused -> tree(object));
     try {
