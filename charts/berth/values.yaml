@@ -7,13 +7,16 @@ image:
   pullSecrets: [] # names of Secrets
   command: [] # for an image whose entry point is not the berth command
 
+# Queues with fair share, gangs, backfill and GPU packing: adds the plugin GpuCluster to each profile of config that does not disable it.
+gpuCluster: false
+
 # A KubeSchedulerConfiguration without apiVersion and kind. The scheduler's rights follow the plugins that it enables.
 # Leader election is always on. The Lease has the release's name and namespace unless leaderElection names others.
 config:
   profiles:
     - schedulerName: berth
 
-featureGates: {} # such as DRAPreemption: true
+featureGates: {} # such as GenericWorkload: true
 
 log:
   format: text # or json
@@ -57,7 +60,7 @@ scheduler:
   affinity: {}
   spreadOver: [kubernetes.io/hostname, topology.kubernetes.io/zone] # preferred, not required
 
-# The webhook checks in-place resizes against queues. It is installed only if a profile enables QueueCapacity.
+# The webhook checks in-place resizes against queues. It is installed only if a profile has queues.
 webhook:
   enabled: true
   replicas: 2
@@ -88,7 +91,7 @@ webhook:
   affinity: {}
   spreadOver: [kubernetes.io/hostname, topology.kubernetes.io/zone]
 
-# These apply if a profile enables QueueCapacity.
+# These apply if a profile has queues, from QueueCapacity or GpuCluster.
 queues:
   # Berth reads the queue label and the gang annotations of these custom workloads. A list in your own values replaces this one.
   ownerKinds:

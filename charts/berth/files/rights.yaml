@@ -1,5 +1,5 @@
 # The scheduler's rights. An entry applies if it has no "for", or if one of these plugins or feature gates is enabled.
-# PLUGIN.ARGUMENT stands for an argument that is set and not false.
+# PLUGIN.ARGUMENT stands for an argument that is set and not false. plugins.yaml lists what is on without being named.
 - rules:
     - {apiGroups: [""], resources: [pods], verbs: [get, list, watch]}
     - {apiGroups: [""], resources: [nodes], verbs: [list, watch]}

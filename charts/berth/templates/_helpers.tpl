@@ -33,6 +33,17 @@ metadata:
 {{- $election := dict "leaderElect" true "resourceName" (include "berth.name" .) "resourceNamespace" .Release.Namespace }}
 {{- $base := dict "apiVersion" "kubescheduler.config.k8s.io/v1" "kind" "KubeSchedulerConfiguration" "leaderElection" $election }}
 {{- $config := mergeOverwrite $base (deepCopy .Values.config) }}
+{{- range .Values.gpuCluster | default false | ternary $config.profiles list }}
+  {{- $plugins := .plugins | default dict }}
+  {{- $multiPoint := $plugins.multiPoint | default dict }}
+  {{- $enabled := $multiPoint.enabled | default list }}
+  {{- $isNamed := false }}
+  {{- range concat $enabled ($multiPoint.disabled | default list) }}{{ $isNamed = or $isNamed (eq .name "GpuCluster") }}{{ end }}
+  {{- if not $isNamed }}
+    {{- $_ := set $multiPoint "enabled" (prepend $enabled (dict "name" "GpuCluster")) }}
+    {{- $_ = set . "plugins" (set $plugins "multiPoint" $multiPoint) }}
+  {{- end }}
+{{- end }}
 {{- with $tenants := (.Values.queues.requireScheduler | default dict).namespaces }}
   {{- range $config.profiles }}
     {{- range .pluginConfig }}
@@ -51,23 +62,41 @@ metadata:
 {{- $defaults := concat $volumes (list "InterPodAffinity" "PodTopologySpread" "DefaultPreemption" "DynamicResources") }}
 {{- $defaults = concat $defaults (list "NodeResourcesFit" "NodeResourcesBalancedAllocation") }}
 {{- $found := dict }}
-{{- range $gate, $on := .Values.featureGates }}{{ if $on }}{{ $_ := set $found (trimPrefix "kube:" $gate) true }}{{ end }}{{ end }}
-{{- range .Values.config.profiles }}
+{{- $gates := dict }}
+{{- range $gate, $on := .Values.featureGates }}{{ $_ := set $gates (trimPrefix "kube:" $gate) $on }}{{ end }}
+{{- $defaultGates := list }}
+{{- range (include "berth.config" . | fromYaml).profiles }}
   {{- $names := $defaults }}
+  {{- $disabled := list }}
   {{- range dig "plugins" "multiPoint" "disabled" list . }}
+    {{- $disabled = append $disabled .name }}
     {{- $off := get (dict "*" $defaults "UnsupportedVolumes" $volumes) .name | default (list .name) }}
     {{- range $off }}{{ $names = without $names . }}{{ end }}
   {{- end }}
   {{- range .plugins }}
     {{- range (. | default dict).enabled }}{{ $names = append $names .name }}{{ end }}
   {{- end }}
-  {{- range $names }}{{ $_ := set $found . true }}{{ end }}
-  {{- range $plugin := .pluginConfig }}
-    {{- range $argument, $value := $plugin.args }}
-      {{- if and $value (has $plugin.name $names) }}{{ $_ := set $found (printf "%s.%s" $plugin.name $argument) $value }}{{ end }}
+  {{- $arguments := dict }}
+  {{- range $.Files.Get "files/plugins.yaml" | fromYamlArray }}
+    {{- if has .name $names }}
+      {{- range .brings }}{{ if not (has . $disabled) }}{{ $names = append $names . }}{{ end }}{{ end }}
+      {{- range .arguments }}{{ $_ := set $arguments . true }}{{ end }}
+      {{- $defaultGates = concat $defaultGates (.gates | default list) }}
     {{- end }}
   {{- end }}
+  {{- range $plugin := .pluginConfig }}
+    {{- range $argument, $value := $plugin.args }}
+      {{- if not (kindIs "invalid" $value) }}{{ $_ := set $arguments (printf "%s.%s" $plugin.name $argument) $value }}{{ end }}
+    {{- end }}
+  {{- end }}
+  {{- range $names }}{{ $_ := set $found . true }}{{ end }}
+  {{- range $argument, $value := $arguments }}
+    {{- if and $value (has (splitList "." $argument | first) $names) }}{{ $_ := set $found $argument $value }}{{ end }}
+  {{- end }}
 {{- end }}
+{{- /* The default gates are all alpha. */}}
+{{- range $defaultGates }}{{ if not (hasKey $gates .) }}{{ $_ := set $gates . (dig "AllAlpha" true $gates) }}{{ end }}{{ end }}
+{{- range $gate, $on := $gates }}{{ if $on }}{{ $_ := set $found $gate true }}{{ end }}{{ end }}
 {{- toJson $found }}
 {{- end }}
 

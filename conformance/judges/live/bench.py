@@ -45,8 +45,7 @@ class Bench:
                                     "leaseDuration": "25s", "renewDeadline": "20s"}
         plane.write(user + ".json", config)
         plane.write("values.json", {"config": config, "podSchedulerName": "none", "webhook": {"enabled": False}})
-        plane.run("helm", "install", user, chart, "--kubeconfig", plane.kubeconfig, "--namespace=kube-system",
-                  "-f", chart + "/examples/gpu-cluster.yaml", "-f", "values.json")
+        plane.run("helm", "install", user, chart, "--kubeconfig", plane.kubeconfig, "--namespace=kube-system", "-f", "values.json")
         token = plane.run(*plane.kubectl, "create", "token", user + "-berth-scheduler", "--namespace=kube-system", "--duration=3h")
         plane.write(user + ".kubeconfig", Path(plane.kubeconfig).read_text().replace(f'"{plane.token}"', token.strip()))
         self.user = user

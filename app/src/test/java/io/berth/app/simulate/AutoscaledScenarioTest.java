@@ -51,8 +51,9 @@ class AutoscaledScenarioTest {
     List<String> plain = Files.readAllLines(Path.of(place, "gpu-cluster.yaml"));
     List<String> growing = Files.readAllLines(Path.of(place, "gpu-autoscaled.yaml"));
 
-    assertThat(growing).filteredOn(line -> line.contains(ARGUMENT)).hasSize(1);
-    assertThat(growing.stream().skip(1).filter(line -> !line.contains(ARGUMENT))).containsExactlyElementsOf(plain.subList(1, plain.size()));
+    assertThat(growing.subList(1, plain.size())).isEqualTo(plain.subList(1, plain.size()));
+    assertThat(String.join(" ", growing.subList(plain.size(), growing.size())))
+        .matches("(config: +profiles: +- schedulerName: berth)? +pluginConfig: +- name: QueueCapacity +args: +" + ARGUMENT + " #[^:]*");
   }
 
   @Test

@@ -309,15 +309,6 @@ final class GpuPackingScenarioTest {
     assertThat(outcome.report().get("pending")).hasSize(perIndex ? 2 : 0);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"gpu-cluster.yaml", "gpu-autoscaled.yaml"})
-  void theChartsValuesHaveTheProfileOfTheConfiguration(String file) throws IOException {
-    String config = Files.readString(Path.of("../examples/config", file));
-
-    assertThat(Path.of("../charts/berth/examples", file)).content()
-        .contains("config:\n" + config.substring(config.indexOf("profiles:")).indent(2));
-  }
-
   @Test
   void aTraceReportsTheMeanPeakAndFinalAllocation() throws IOException {
     Files.writeString(folder.resolve("openb_node_list.csv"), "sn,cpu_milli,memory_mib,gpu,model\nn0,8000,1024,2,T4\n");

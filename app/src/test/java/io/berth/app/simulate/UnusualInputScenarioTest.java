@@ -112,8 +112,10 @@ class UnusualInputScenarioTest {
 
   @Test
   void theValuesOfTheChartAreNoConfiguration() {
-    assertThat(Ran.berth("simulate", "../examples/manifests/shop", "--config", "../charts/berth/examples/gpu-cluster.yaml").err())
-        .hasLineCount(1).contains("looks like values for the Helm chart; pass the part under config");
+    for (String file : new String[] {"examples/gpu-cluster.yaml", "values.yaml"}) {
+      assertThat(Ran.berth("simulate", "../examples/manifests/shop", "--config", "../charts/berth/" + file).err())
+          .hasLineCount(1).contains("looks like values for the Helm chart; pass the part under config", "the plugin GpuCluster");
+    }
   }
 
   @Test

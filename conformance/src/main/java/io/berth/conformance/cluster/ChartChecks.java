@@ -395,7 +395,7 @@ public final class ChartChecks {
   private void wrongUpgrade() throws IOException, InterruptedException {
     DeploymentSpec old = release.pods("scheduler").get(0).deployment().getSpec();
     ReplicaSet running = createReplicaSet(old);
-    release.helm("upgrade", chart, "--values", chart + "/examples/all-features.yaml", "--set-json",
+    release.helm("upgrade", chart, "--values", chart + "/examples/all-features.yaml", "--set", "gpuCluster=false", "--set-json",
         "config.profiles=[{\"schedulerName\": \"berth\", \"plugins\": {\"multiPoint\": {\"enabled\": [{\"name\": \"QueueCapacty\"}]}}}]");
     try (ChartPod wrong = release.start(client.apps().deployments().inNamespace(NAMESPACE).withName("berth-scheduler").require())) {
       expect(wrong.awaitEnd() == 2 && wrong.log().contains("QueueCapacty"), "the new replica does not name the fault: " + wrong.log());

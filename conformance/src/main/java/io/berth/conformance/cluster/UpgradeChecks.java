@@ -123,7 +123,8 @@ public final class UpgradeChecks {
   /** Installs or upgrades the release. Only the times differ from the chart's example. */
   private void configure(String source, String usageWindow) throws IOException, InterruptedException {
     YamlFile values = YamlFile.read(Path.of(source, "examples/gpu-cluster.yaml"));
-    values.argsOf("FairShare").put("usageWindow", usageWindow).remove("defaultReclaimMinRuntime");
+    values.root().set("config", YamlFile.parse("profiles: [{schedulerName: berth}]"));
+    values.argsOf("FairShare").put("usageWindow", usageWindow).put("defaultReclaimMinRuntime", "0s");
     values.argsOf("StaleGangEviction").put("stalenessGracePeriod", "30m");
     values.argsOf("Backfill").put("holdAfter", "1s").put("lostMemberHold", "30m");
     values.root().withObjectProperty("webhook").put("enabled", false);

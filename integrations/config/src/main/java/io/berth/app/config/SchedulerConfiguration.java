@@ -164,8 +164,9 @@ public record SchedulerConfiguration(
     if (tree == null) {
       return null;
     }
-    if (!tree.containsKey("kind") && tree.get("config") instanceof Map) {
-      problems.error(Problem.ofFile(file.toString(), "looks like values for the Helm chart", "pass the part under config, with its apiVersion and kind"));
+    if (!tree.containsKey("kind") && (tree.get("config") instanceof Map || tree.containsKey("gpuCluster"))) {
+      problems.error(Problem.ofFile(file.toString(), "looks like values for the Helm chart",
+          "pass the part under config, with its apiVersion and kind; gpuCluster stands for the plugin " + GpuCluster.NAME));
       return null;
     }
     try {
