@@ -6,7 +6,6 @@ profiles:
   plugins:
     multiPoint:
       enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}, {name: Licences}]
-      disabled: [{name: PrioritySort}]
   pluginConfig:
   - name: Licences
     args: {count: 2}

@@ -1,7 +1,6 @@
 package io.berth.examples;
 
 import io.berth.cluster.Fabric8Cluster;
-import io.berth.framework.FeatureGates;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Profile;
 import io.berth.framework.VictimEligibility;
@@ -29,9 +28,8 @@ public final class FourParts {
         // OPSche: moves running pods to make room for pending ones.
         .enable(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
         .build();
-    // Claim nomination: a preemptor's devices are held for it.
-    FeatureGates gates = FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true);
-    return Scheduler.builder().cluster(cluster).profile(profile).featureGates(gates).storedState("kube-system", "berth-state");
+    // Claim nomination, which holds a preemptor's devices for it, is on with queues or plans.
+    return Scheduler.builder().cluster(cluster).profile(profile).storedState("kube-system", "berth-state");
   }
 
   public static void main(String[] args) throws InterruptedException {

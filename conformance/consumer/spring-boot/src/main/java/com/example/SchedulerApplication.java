@@ -10,7 +10,6 @@ import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringApplication;
@@ -35,8 +34,7 @@ public class SchedulerApplication {
   Scheduler berth(KubernetesClient client, MeterRegistry registry) {
     Profile withQueues = DefaultProfile.builder("berth")
         .enable(QueueCapacity.NAME, QueueCapacity.factory())
-        .disable("PrioritySort")
-        .enable(FairShare.NAME, FairShare.factory(Map.of("reclaimPolicy", "leastLostWork")))
+        .enable(FairShare.NAME, FairShare.factory())
         .build();
     return Scheduler.builder()
         .cluster(Fabric8Cluster.of(client))

@@ -49,7 +49,7 @@ final class PointsScenarioTest {
 
   @Test
   void eachNamespaceGetsOneOfTwoPlaces() {
-    cluster(node("n1").cpu("2")).without("PrioritySort").using(new NamespacesTakeTurns())
+    cluster(node("n1").cpu("2")).using(new NamespacesTakeTurns())
         .arrives(pod("a1").namespace("a").cpu("1"), pod("a2").namespace("a").cpu("1"), pod("b1").namespace("b").cpu("1"))
         .then(stage -> assertThat(nodesOf(stage, "a/a1", "b/b1")).hasSize(2)).run();
   }
