@@ -30,7 +30,7 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
     try (var world = new World(Path.of(args[0]), List.of(args).subList(4, args.length));
         var definitions = new WebhookInstallation(world.client(), berth);
         var cluster = new SharedCluster(world)) {
-      definitions.apply();
+      definitions.apply("--crds");
       for (String rights : List.of("queues-rbac.yaml", "opsche-rbac.yaml", "state-rbac.yaml")) {
         world.client().resourceList(Files.readString(berth.script().resolveSibling("examples/config").resolve(rights))).create();
       }

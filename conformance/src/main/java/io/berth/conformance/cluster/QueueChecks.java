@@ -33,7 +33,7 @@ public final class QueueChecks {
     Path config = withStatus.writeTo(berth.folder().resolve("queues.yaml"));
     try (var world = new World(Path.of(args[0]), List.of(args).subList(4, args.length));
         var definitions = new WebhookInstallation(world.client(), berth)) {
-      definitions.apply();
+      definitions.apply("--crds");
       world.client().resourceList(Files.readString(examples.resolve("queues-rbac.yaml"))).create();
       world.node("n1", "8");
       var queues = new QueueChecks(world.client());
