@@ -12,6 +12,7 @@ profiles:
       - name: QueueCapacity
         args:
           defaultQueue: default-queue # as in KAI; without it, a pod that has no PodGroup yet would pass all limits
+          extraResources: [] # as in KAI, a TPU or another accelerator does not count as a GPU
           writeQueueStatus: false # KAI's queue controller writes it
       - name: FairShare
         args:

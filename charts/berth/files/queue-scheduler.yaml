@@ -21,6 +21,13 @@ spec:
     expression: >-
       '^(.*/gpu(-milli)?|nvidia[.]com/(gpu[.]shared|pgpu|mig-([0-9]+c[.])?[0-9]+g[.].*)|gpu[.]intel[.]com/(i915|xe)'
       + '|amd[.]com/(gpu_[pv]f|[sdtqc]px_nps[0-9]))$'
+  - name: gpuModels
+    expression: >-
+      '(?i)^(nvidia|amd)[.]com/(.*[-_.])?'
+      + '(tesla|geforce|quadro|titan|[rg]tx|radeon|instinct|a2|[lt]4|(g[abhpv]|tu|ad|mi|[abhklpv])[1-9][0-9])'
+  - name: partsOfGpus
+    expression: >-
+      '(?i)/.*(mem|cores|core$|tiles|monitoring|direct|audio|switch|usb)'
   - {name: kind, expression: request.kind.kind}
   - {name: before, expression: dyn(oldObject)}
   - {name: after, expression: dyn(object)}
@@ -55,7 +62,8 @@ spec:
       || variables.annotations.exists(key, key in ['gpu-fraction', 'gpu-memory'] || key.contains('.gpu-memory.'))
       || [variables.pod.spec.containers, variables.pod.spec.?initContainers.orValue([])].exists(containers, containers.exists(container,
       container.?resources.?limits.orValue({}).exists(name,
-      (name.matches(variables.gpuNames) || name in variables.extraResources || name.startsWith('deviceclass.resource.kubernetes.io/'))
+      (name.matches(variables.gpuNames) || name in variables.extraResources || name.startsWith('deviceclass.resource.kubernetes.io/')
+      || (name.matches(variables.gpuModels) && !name.matches(variables.partsOfGpus)))
       && string(container.resources.limits[name]) != '0')))
   - name: isSystemPod
     expression: >-

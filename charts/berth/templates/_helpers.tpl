@@ -91,7 +91,8 @@ metadata:
   {{- end }}
   {{- range $names }}{{ $_ := set $found . true }}{{ end }}
   {{- range $argument, $value := $arguments }}
-    {{- if and $value (has (splitList "." $argument | first) $names) }}{{ $_ := set $found $argument $value }}{{ end }}
+    {{- $isSet := or $value (eq $argument "QueueCapacity.extraResources") }}
+    {{- if and $isSet (has (splitList "." $argument | first) $names) }}{{ $_ := set $found $argument $value }}{{ end }}
   {{- end }}
 {{- end }}
 {{- /* The default gates are all alpha. */}}

@@ -9,7 +9,8 @@
 {{- if or $required.enabled $required.namespaces }}
   {{- $tenants := $required.namespaces | default list | toJson | quote }}
   {{- $text = print $text (.Files.Get "files/queue-scheduler.yaml" | replace "${tenants}" $tenants) }}
-  {{- $extra := get (include "berth.plugins" . | fromJson) "QueueCapacity.extraResources" | default list | toJson | quote }}
+  {{- $known := list "aws.amazon.com/neuron" "google.com/tpu" "habana.ai/gaudi" "huawei.com/Ascend310" "huawei.com/Ascend310P" "huawei.com/Ascend910" }}
+  {{- $extra := include "berth.plugins" . | fromJson | dig "QueueCapacity.extraResources" $known | toJson | quote }}
   {{- $text = replace "${extraResources}" $extra $text }}
 {{- end }}
 {{- $label := get (include "berth.plugins" . | fromJson) "QueueCapacity.queueLabel" | default "kai.scheduler/queue" }}

@@ -37,14 +37,14 @@ public final class GpuPacking {
 
   private GpuPacking() {}
 
-  /** Returns the plugin for the usual extended resources of GPUs, and for DRA drivers with {@code gpu} in their names. */
+  /** Returns the plugin for the extended resources and DRA drivers of GPUs, and of known accelerators such as TPUs. */
   public static PluginFactory factory() {
     return factory(Map.of());
   }
 
   /**
    * Returns the plugin with the arguments of a configuration file. {@code extraResources} lists further extended resources and DRA drivers
-   * to pack, such as {@code google.com/tpu}. {@code keepServersTogether} puts servers and sessions on few nodes, also when they reclaim.
+   * to pack, instead of the known accelerators. {@code keepServersTogether} puts servers and sessions on few nodes, also when they reclaim.
    *
    * @throws io.berth.framework.config.InvalidArgsException with all problems of the arguments
    */

@@ -98,7 +98,7 @@ public final class JobRules {
     return new JobRules(shared, changed, otherSchedulers == null ? null : change.apply(otherSchedulers));
   }
 
-  /** Returns a copy in which these extended resources and DRA drivers count as GPUs too, such as {@code google.com/tpu}. */
+  /** Returns a copy in which these extended resources and DRA drivers count as GPUs too, instead of the known accelerators such as TPUs. */
   public JobRules withExtraResources(Collection<String> names) {
     return new JobRules(new Shared(shared.queueLabel, GpuNames.checked(names), shared.nodePoolLabel, shared.resizesCountNominatedPods),
         byScheduler, otherSchedulers);

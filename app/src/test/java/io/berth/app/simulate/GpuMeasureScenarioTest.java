@@ -128,14 +128,31 @@ final class GpuMeasureScenarioTest {
     assertThat(outcome.gpusInUse()).containsEntry("q", BigDecimal.ONE).containsEntry("r", BigDecimal.ONE);
   }
 
-  @Test
-  void anAcceleratorGetsOneWarningUntilItIsNamed() throws IOException {
-    GpuInput input = limitedTo(2).queue("r", "quota: 0").nodes(2, "google.com/tpu: 4").pods("q-", 4, "google.com/tpu: 1", "");
-    assertThat(input.simulateQueues().queueWarnings()).singleElement().asString().contains("google.com/tpu", "extraResources");
+  private Path withExtraResources(String list) throws IOException {
+    return Files.writeString(folder.resolve("config.yaml"), """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles:
+          - schedulerName: berth
+            plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}], disabled: [{name: PrioritySort}]}}
+            pluginConfig: [{name: QueueCapacity, args: {extraResources: %s}}]
+        """.formatted(list));
+  }
 
-    Path config = Files.writeString(folder.resolve("config.yaml"),
-        Files.readString(GpuInput.GPU_CLUSTER) + "    pluginConfig: [{name: QueueCapacity, args: {extraResources: [google.com/tpu]}}]\n");
-    GpuInput.Outcome named = input.simulateQueues(config);
+  @Test
+  void tpusRunBesideAGpuLimitOfZeroOnlyWithAnEmptyListOfExtraResources() throws IOException {
+    GpuInput input = limitedTo(0).nodes(1, "google.com/tpu: 4").pods("q-", 4, "google.com/tpu: 1", "");
+
+    assertThat(input.simulateQueues().report().get("pending").toString()).contains("q-3", "raise spec.resources.gpu.limit");
+    assertThat(input.simulateQueues(withExtraResources("[]")).nodesOf("q-")).hasSize(4);
+  }
+
+  @Test
+  void anUnknownAcceleratorGetsOneWarningUntilItIsNamed() throws IOException {
+    GpuInput input = limitedTo(2).queue("r", "quota: 0").nodes(2, "example.com/npu: 4").pods("q-", 4, "example.com/npu: 1", "");
+    assertThat(input.simulateQueues().queueWarnings()).singleElement().asString().contains("example.com/npu", "extraResources");
+
+    GpuInput.Outcome named = input.simulateQueues(withExtraResources("[example.com/npu]"));
     assertThat(named.nodesOf("q-")).hasSize(2);
     assertThat(named.gpuShares().get("q")).isEqualByComparingTo("2");
     assertThat(named.queueWarnings()).isEmpty();
@@ -206,11 +223,13 @@ final class GpuMeasureScenarioTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"nvidia.com/a100, 1", "nvidia.com/TU104GL_Tesla_T4, 1", "amd.com/mi300x, 1", "nvidia.com/sriov_p0, 0",
-    "nvidia.com/hostdev, 0"})
-  void gpusThatAreNamedByModelGetAWarning(String resource, int warnings) {
-    assertThat(limitedTo(0).node("n0", resource + ": 8").pod("q-0", resource + ": 1", "").simulateQueues().queueWarnings())
-        .hasSize(warnings).allMatch(warning -> warning.contains(resource));
+  @CsvSource({"nvidia.com/a100, 2", "nvidia.com/TU104GL_Tesla_T4, 2", "amd.com/mi300x, 2", "google.com/tpu, 2", "habana.ai/gaudi, 2",
+    "nvidia.com/sriov_p0, 4", "nvidia.com/hostdev, 4"})
+  void aLimitAppliesToGpusThatAreNamedByModelAndToKnownAccelerators(String resource, int placed) {
+    GpuInput.Outcome outcome = limitedTo(2).node("n0", resource + ": 8").pods("q-", 4, resource + ": 1", "").simulateQueues();
+
+    assertThat(outcome.nodesOf("q-")).hasSize(placed);
+    assertThat(outcome.queueWarnings()).isEmpty();
   }
 
   @Test

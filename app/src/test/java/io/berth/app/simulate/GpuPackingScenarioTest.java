@@ -215,13 +215,20 @@ final class GpuPackingScenarioTest {
   }
 
   @Test
+  void knownAcceleratorsArePackedWithoutArguments() {
+    Outcome outcome = new GpuInput().nodes(2, "google.com/tpu: 8").pods("t", 2, "cpu: 1, google.com/tpu: 1", "").simulate(PACKING);
+
+    assertThat(outcome.nodesOf("t")).hasSize(2).containsOnly(outcome.nodesOf("t").get(0));
+  }
+
+  @Test
   void otherResourcesAndDriversArePackedIfTheyAreNamed() throws IOException {
-    GpuInput input = new GpuInput().nodes(2, "google.com/tpu: 8").pods("t", 2, "cpu: 1, google.com/tpu: 1", "")
+    GpuInput input = new GpuInput().nodes(2, "example.com/npu: 8").pods("t", 2, "cpu: 1, example.com/npu: 1", "")
         .deviceClass("npu.example.com", "").deviceNode("a", "npu.example.com", 8, "").deviceNode("b", "npu.example.com", 8, "")
         .claiming("c0", "count: 1", "").claiming("c1", "count: 1", "");
 
     Outcome unnamed = input.simulate(PACKING);
-    Outcome named = input.simulate(withArgs("{name: GpuPacking, args: {extraResources: [google.com/tpu, npu.example.com]}}"));
+    Outcome named = input.simulate(withArgs("{name: GpuPacking, args: {extraResources: [example.com/npu, npu.example.com]}}"));
 
     assertThat(unnamed.nodesOf("")).hasSize(4).doesNotHaveDuplicates();
     assertThat(Set.copyOf(named.nodesOf(""))).hasSize(2);

@@ -22,8 +22,14 @@ import org.jspecify.annotations.Nullable;
  * @param extra the resources and drivers that count whatever their names, such as {@code google.com/tpu}
  */
 public record GpuNames(Set<String> extra) {
-  /** The names that count without configuration. */
-  public static final GpuNames USUAL = new GpuNames(Set.of());
+  /**
+   * The names that count without configuration: GPUs, and the known accelerators of which one unit is one device. The chart's template
+   * {@code queue-policy.yaml} repeats the resources.
+   */
+  public static final GpuNames USUAL = new GpuNames(Set.of("google.com/tpu", "tpu.google.com", "aws.amazon.com/neuron", "neuron.aws.com",
+      "habana.ai/gaudi", "gaudi.intel.com", "huawei.com/Ascend310", "huawei.com/Ascend310P", "huawei.com/Ascend910"));
+
+  private static final GpuNames ONLY_GPUS = new GpuNames(Set.of());
 
   private static final Pattern ONE_GPU =
       Pattern.compile(".*/gpu|nvidia\\.com/(gpu\\.shared|pgpu)|gpu\\.intel\\.com/(i915|xe)|amd\\.com/(gpu_[pv]f|[sdtqc]px_nps\\d)");
@@ -34,14 +40,14 @@ public record GpuNames(Set<String> extra) {
   /** Names such as {@code nvidia.com/a100}. The domain alone does not tell, since NVIDIA's network cards have it too. */
   private static final Pattern MODEL = Pattern.compile("(?i)(nvidia|amd)\\.com/(.*[-_.])?"
       + "(tesla|geforce|quadro|titan|[rg]tx|radeon|instinct|a2|[lt]4|(g[abhpv]|tu|ad|mi|[abhklpv])[1-9]\\d).*");
-  private static final Pattern NO_DEVICE = Pattern.compile("(?i).*/.*(mem|cores|core$|tiles|monitoring|direct).*");
+  private static final Pattern NO_DEVICE = Pattern.compile("(?i).*/.*(mem|cores|core$|tiles|monitoring|direct|audio|switch|usb).*");
   private static final Map<ResourceName, BigDecimal> USUAL_UNITS = new ConcurrentHashMap<>();
 
   public GpuNames {
     extra = Set.copyOf(extra);
   }
 
-  /** Reads a plugin's argument {@code extraResources}, and reports the entries that are invalid. */
+  /** Reads a plugin's argument {@code extraResources}, which replaces the usual accelerators, and reports the entries that are invalid. */
   public static GpuNames read(ArgsReader reader) {
     List<String> named = reader.strings("extraResources");
     for (int i = 0; i < named.size(); i++) {
@@ -49,7 +55,7 @@ public record GpuNames(Set<String> extra) {
         reader.problems().add("extraResources[" + i + "]", invalid(named.get(i)));
       }
     }
-    return new GpuNames(Set.copyOf(named));
+    return reader.has("extraResources") ? new GpuNames(Set.copyOf(named)) : USUAL;
   }
 
   /** Returns the names with these extra ones, and logs a warning for each that no resource or driver can have. */
@@ -94,7 +100,7 @@ public record GpuNames(Set<String> extra) {
     String name = resource.name();
     if (!resource.isExtended()) {
       String deviceClass = name.substring(DeviceClassResolver.RESOURCE_DEVICE_CLASS_PREFIX.length());
-      return USUAL.suggestsGpus(deviceClass) ? BigDecimal.ONE : BigDecimal.ZERO;
+      return ONLY_GPUS.suggestsGpus(deviceClass) ? BigDecimal.ONE : BigDecimal.ZERO;
     }
     Matcher mig = MIG.matcher(name);
     if (mig.matches()) {
@@ -103,7 +109,8 @@ public record GpuNames(Set<String> extra) {
     if (name.endsWith(THOUSANDTHS)) {
       return BigDecimal.valueOf(1, 3);
     }
-    return ONE_GPU.matcher(name).matches() ? BigDecimal.ONE : BigDecimal.ZERO;
+    boolean isModel = MODEL.matcher(name).matches() && !NO_DEVICE.matcher(name).matches();
+    return isModel || ONE_GPU.matcher(name).matches() ? BigDecimal.ONE : BigDecimal.ZERO;
   }
 
   /** Returns the GPUs among these resources. */
@@ -121,7 +128,7 @@ public record GpuNames(Set<String> extra) {
   /** Returns whether an extended resource or a driver has the name of an accelerator, but does not count. */
   public boolean isUncountedAccelerator(String name) {
     boolean counts = name.contains("/") ? isResource(ResourceName.of(name)) : isDriver(name);
-    return !counts && (ACCELERATOR.matcher(name).matches() || MODEL.matcher(name).matches()) && !NO_DEVICE.matcher(name).matches();
+    return !counts && ACCELERATOR.matcher(name).matches() && !NO_DEVICE.matcher(name).matches();
   }
 
   /** Returns whether an extended resource is a MIG profile, which counts as one GPU for each of its slices. */

@@ -25,7 +25,10 @@ class GpuNamesTest {
     "example.com/gpu-milli, 0.001",
     "nvidia.com/mig-3g.20gb, 3",
     "nvidia.com/gpumem, 0",
-    "google.com/tpu, 0",
+    "nvidia.com/a100, 1",
+    "nvidia.com/GA102_High_Definition_Audio_Controller, 0",
+    "google.com/tpu, 1",
+    "aws.amazon.com/neuroncore, 0",
     "cpu, 0"})
   void aUnitOfAResourceCountsByItsName(String resource, BigDecimal gpus) {
     assertThat(GpuNames.USUAL.perUnit(ResourceName.of(resource))).isEqualByComparingTo(gpus);
@@ -33,14 +36,15 @@ class GpuNamesTest {
 
   @Test
   void otherResourcesAndDriversCountOnceTheyAreNamed() {
-    ArgsReader args = ArgsReader.of("Args", Map.of("extraResources", List.of("google.com/tpu", "tpu.google.com")));
+    ArgsReader args = ArgsReader.of("Args", Map.of("extraResources", List.of("example.com/npu", "npu.example.com")));
     GpuNames named = GpuNames.read(args);
-    Resources requests = Resources.builder().add(ResourceName.of("google.com/tpu"), 4).add(ResourceName.of("nvidia.com/gpu"), 1).build();
+    Resources requests = Resources.builder().add(ResourceName.of("example.com/npu"), 4).add(ResourceName.of("nvidia.com/gpu"), 1).build();
 
     assertThat(GpuNames.USUAL.count(requests)).isEqualByComparingTo("1");
-    assertThat(GpuNames.USUAL.isUncountedAccelerator("tpu.google.com")).isTrue();
+    assertThat(GpuNames.USUAL.isUncountedAccelerator("npu.example.com")).isTrue();
     assertThat(named.count(requests)).isEqualByComparingTo("5");
-    assertThat(named.isUncountedAccelerator("tpu.google.com")).isFalse();
+    assertThat(named.isUncountedAccelerator("npu.example.com")).isFalse();
+    assertThat(named.isUncountedAccelerator("tpu.google.com")).as("the list replaces the known accelerators").isTrue();
   }
 
   @Test

@@ -121,10 +121,10 @@ class GpuPoolTest {
   @Test
   void theDevicesOfAnotherDriverAreGpusOnlyIfItIsNamed() {
     var supply = new GpuSupply();
-    supply.setSlice("tpus", slice(device("tpu-0").build()).withDriver("tpu.google.com").build());
+    supply.setSlice("npus", slice(device("npu-0").build()).withDriver("npu.example.com").build());
     assertThat(supply.on("n1")).isZero();
 
-    supply.setNames(new GpuNames(Set.of("tpu.google.com")));
+    supply.setNames(new GpuNames(Set.of("npu.example.com")));
 
     assertThat(supply.on("n1")).isEqualByComparingTo("1");
   }
