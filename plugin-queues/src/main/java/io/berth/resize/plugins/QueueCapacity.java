@@ -179,6 +179,7 @@ public final class QueueCapacity
     }
     if (!args.nodeProvisionTime.isZero()) {
       limits.remedies().nodeWaits().expectNodesWithin(args.nodeProvisionTime, limits.nodeDemand());
+      MinResources.of(handle).expectNodes();
     }
     if (args.writeQueueStatus) {
       queues.publisher().writeStatus(args.queueStatusInterval);

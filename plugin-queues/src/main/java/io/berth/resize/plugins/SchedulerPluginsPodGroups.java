@@ -25,7 +25,7 @@ public final class SchedulerPluginsPodGroups extends SpecGroupSource<SpecObject.
 
   static final String LABEL = "scheduling.x-k8s.io/pod-group";
 
-  private SchedulerPluginsPodGroups(Handle handle, boolean autoscaled) {
+  private SchedulerPluginsPodGroups(Handle handle, @Nullable Boolean autoscaled) {
     super(handle, NAME, SpecObject.SchedulerPluginsPodGroup.KIND, SchedulerPluginsPodGroups::build, autoscaled);
   }
 
@@ -41,13 +41,13 @@ public final class SchedulerPluginsPodGroups extends SpecGroupSource<SpecObject.
 
   /**
    * Returns the plugin's factory. With the argument {@code autoscaled}, one group at a time starts although the nodes lack its
-   * {@code minResources}.
+   * {@code minResources}. That is the default if {@link QueueCapacity} has a {@code nodeProvisionTime}.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
-    boolean autoscaled = reader.bool(MinResources.AUTOSCALED, false);
+    Boolean autoscaled = MinResources.readAutoscaled(reader);
     reader.finish();
     return (GangFactory) handle -> new SchedulerPluginsPodGroups(handle, autoscaled);
   }

@@ -41,7 +41,7 @@ abstract class SpecGroupSource<T extends SpecObject>
   private final Lister<DeviceClass> deviceClasses;
 
   /** Follows the kind. {@code build} throws IllegalArgumentException for an invalid spec. */
-  SpecGroupSource(Handle handle, String name, ResourceKind<T> kind, Function<T, PodGroupInfo> build, boolean autoscaled) {
+  SpecGroupSource(Handle handle, String name, ResourceKind<T> kind, Function<T, PodGroupInfo> build, @Nullable Boolean autoscaled) {
     this.name = name;
     groups = new GroupObjects<>(handle, name, kind, SpecObject::getSpec, build);
     warnings = new GroupWarnings(handle);

@@ -69,7 +69,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
   /** The keys of the groups that name a priority class. */
   private final Set<String> ranked = new TreeSet<>();
 
-  private VolcanoPodGroups(Handle handle, boolean writePhase, boolean autoscaled) {
+  private VolcanoPodGroups(Handle handle, boolean writePhase, @Nullable Boolean autoscaled) {
     super(handle, NAME, SpecObject.VolcanoPodGroup.KIND, VolcanoPodGroups::build, autoscaled);
     this.handle = handle;
     this.writePhase = writePhase;
@@ -89,14 +89,15 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
   /**
    * Returns the plugin's factory. With the argument {@code writePhase} it sets the phase of all PodGroups, for which some operators wait
    * before they create pods. That is off by default, because Volcano's own scheduler writes the same field. With
-   * {@code autoscaled}, one group at a time starts although the nodes lack its {@code minResources}.
+   * {@code autoscaled}, one group at a time starts although the nodes lack its {@code minResources}. That is the default if
+   * {@link QueueCapacity} has a {@code nodeProvisionTime}.
    *
    * @throws io.berth.framework.config.InvalidArgsException if an argument is unknown or invalid
    */
   public static PluginFactory factory(Map<String, ?> args) {
     ArgsReader reader = ArgsReader.of(NAME + "Args", args);
     boolean writePhase = reader.bool("writePhase", false);
-    boolean autoscaled = reader.bool(MinResources.AUTOSCALED, false);
+    Boolean autoscaled = MinResources.readAutoscaled(reader);
     reader.finish();
     return (GangFactory) handle -> new VolcanoPodGroups(handle, writePhase, autoscaled);
   }

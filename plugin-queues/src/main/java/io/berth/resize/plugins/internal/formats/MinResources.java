@@ -9,6 +9,7 @@ import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
+import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.disruption.internal.RoomPrecedence;
@@ -67,7 +68,8 @@ public final class MinResources {
   private final Handle handle;
   /** By the name of a source, the function that returns the key of a pod's group. */
   private final Map<String, Function<PodInfo, @Nullable String>> sources = new TreeMap<>();
-  private final Set<String> autoscaledSources = new HashSet<>();
+  /** The argument {@link #AUTOSCALED} of the sources that were given it. */
+  private final Map<String, Boolean> autoscaledSources = new HashMap<>();
   private final Map<String, Resources> minimums = new HashMap<>();
   /** The groups that have had a pod placed, possibly only in a trial, with the end of their time once it is known. */
   private final Map<String, Optional<Instant>> started = new LinkedHashMap<>();
@@ -77,6 +79,7 @@ public final class MinResources {
   private final Batch changed;
   private final List<Runnable> onRelease = new ArrayList<>();
   private @Nullable Usage<String> books;
+  private boolean clusterGrows;
   private Reclaimable reclaimable = (pod, needed, name, candidates) -> BigInteger.ZERO;
 
   /** Returns the amount of a resource that the pod's job could reclaim from the candidates, if it needs these amounts. */
@@ -101,6 +104,16 @@ public final class MinResources {
     return handle.shared(MinResources.class, () -> new MinResources(handle));
   }
 
+  /** Reads a source's argument {@link #AUTOSCALED}, which is {@code null} if it is not given. */
+  public static @Nullable Boolean readAutoscaled(ArgsReader reader) {
+    return reader.has(AUTOSCALED) ? reader.bool(AUTOSCALED, false) : null;
+  }
+
+  /** Makes {@link #AUTOSCALED} true for the sources that were not given it. Call it while plugins are created. */
+  public void expectNodes() {
+    clusterGrows = true;
+  }
+
   public void findBorrowersWith(Reclaimable function) {
     reclaimable = function;
   }
@@ -109,12 +122,12 @@ public final class MinResources {
    * Applies the rule to the groups of a source. Call it when the source is created.
    *
    * @param autoscaled whether one group at a time starts without its room, so that its later pods ask an autoscaler for nodes. The room is
-   *     then kept for as long as they are pending
+   *     then kept for as long as they are pending. If {@code null}, {@link #expectNodes} decides
    */
   public <T extends SpecObject> void follow(
-      String source, Informer<T> groups, Function<PodInfo, @Nullable String> groupKey, boolean autoscaled) {
-    if (autoscaled) {
-      autoscaledSources.add(source);
+      String source, Informer<T> groups, Function<PodInfo, @Nullable String> groupKey, @Nullable Boolean autoscaled) {
+    if (autoscaled != null) {
+      autoscaledSources.merge(source, autoscaled, Boolean::logicalOr);
     }
     if (sources.putIfAbsent(source, groupKey) != null) {
       return;
@@ -211,7 +224,7 @@ public final class MinResources {
     Instant end = known.orElseGet(() -> usage.charges(group).stream().map(charge -> charge.pod().startTime()).filter(Objects::nonNull)
         .min(Comparator.naturalOrder()).filter(now::isAfter).orElse(now).plus(KEPT_FOR));
     boolean runs = usage.allocatedPods(group) > 0 && minimums.containsKey(group);
-    boolean asksForNodes = autoscaledSources.contains(sourceOf(group)) && !usage.pending(group).isEmpty();
+    boolean asksForNodes = isAutoscaled(group) && !usage.pending(group).isEmpty();
     if (runs && !lacking(group).isEmpty() && (now.isBefore(end) || asksForNodes)) {
       if (known.isEmpty()) {
         started.put(group, Optional.of(end));
@@ -292,7 +305,7 @@ public final class MinResources {
       return PreFilterDecision.SKIP;
     }
     String group = requireNonNull(groupOf(pod));
-    boolean autoscaled = autoscaledSources.contains(sourceOf(group));
+    boolean autoscaled = isAutoscaled(group);
     PodGroupState gang = handle.podGroups().of(pod);
     List<PodInfo> core = gang == null ? List.of(pod) : gang.missingCore();
     Resources own = !start.toCome.isEmpty() ? books().pending(group)
@@ -320,6 +333,10 @@ public final class MinResources {
       }
     }
     return PreFilterDecision.SKIP;
+  }
+
+  private boolean isAutoscaled(String group) {
+    return autoscaledSources.getOrDefault(sourceOf(group), clusterGrows);
   }
 
   /** Returns the room that is kept for the groups which could use any of these nodes. */
