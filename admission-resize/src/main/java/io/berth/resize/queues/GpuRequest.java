@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param devices the number of shared devices
  * @param claims the keys of the pod's claims, named or generated
  * @param resourcesClaim the claim that the scheduler has made for the pod's extended resources, or {@code null}
- * @param error why the annotations are invalid and count as zero, or {@code null}
+ * @param error why the pod cannot be placed with its annotations, or {@code null}
  */
 record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String> claims, @Nullable ResourcesClaim resourcesClaim,
     @Nullable String error) {
@@ -50,9 +50,18 @@ record GpuRequest(BigDecimal fraction, long memoryMiB, long devices, List<String
     long devices = number(pod, AnnotationKeys.GPU_FRACTION_DEVICES, COUNT, "a positive whole number", errors).longValueExact();
     ResourcesClaim made = resourcesClaim(pod, namespace);
     var request = errors.isEmpty()
-        ? new GpuRequest(fraction, fraction.signum() > 0 ? 0 : memory, Math.max(1, devices), claims(pod, namespace), made, null)
+        ? new GpuRequest(fraction, fraction.signum() > 0 ? 0 : memory, Math.max(1, devices), claims(pod, namespace), made,
+            lackOfBinder(pod))
         : new GpuRequest(BigDecimal.ZERO, 0, 1, claims(pod, namespace), made, String.join("; ", errors));
     return request.equals(NONE) ? NONE : request;
+  }
+
+  /** A pod that needs KAI's binder would evict other pods, take its queue's room, and then never start. */
+  private static @Nullable String lackOfBinder(Pod pod) {
+    Map<String, String> annotations = pod.getMetadata().getAnnotations();
+    String fraction =
+        QueuePod.value(annotations, AnnotationKeys.SHARED_GPU_CONFIG_MAP).isEmpty() ? null : SharedGpus.annotationOf(annotations);
+    return fraction == null ? null : SharedGpus.warning(fraction);
   }
 
   boolean isFraction() {

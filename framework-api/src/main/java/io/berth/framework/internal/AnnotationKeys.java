@@ -26,6 +26,8 @@ public final class AnnotationKeys {
   public static final String GPU_FRACTION = "gpu-fraction";
   public static final String GPU_FRACTION_DEVICES = "gpu-fraction-num-devices";
   public static final String GPU_MEMORY = "gpu-memory";
+  /** Set by KAI's admission on a pod with a fraction, whose container then needs ConfigMaps that only KAI's binder creates. */
+  public static final String SHARED_GPU_CONFIG_MAP = "runai/shared-gpu-configmap";
   public static final String PREEMPTION_DELAY = "kai.scheduler/preemption-delay";
   public static final String COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index";
   public static final String SESSION = "berth.io/session";
@@ -60,7 +62,7 @@ public final class AnnotationKeys {
 
   private static final Set<String> ALL = Set.of(
       KAI_POD_GROUP, VOLCANO_POD_GROUP, VOLCANO_TASK, MIN_MEMBER, TOPOLOGY, REQUIRED_PLACEMENT, PREFERRED_PLACEMENT,
-      EXCLUSIVE_TOPOLOGY, EXCLUSIVE_BY_NODE_SELECTOR, CUSTOM_REPLACED_ALONE, COMPLETION_INDEX,
+      EXCLUSIVE_TOPOLOGY, EXCLUSIVE_BY_NODE_SELECTOR, CUSTOM_REPLACED_ALONE, COMPLETION_INDEX, SHARED_GPU_CONFIG_MAP,
       SKIP_POD_GROUPER, STALENESS_GRACE_PERIOD, GPU_FRACTION, GPU_FRACTION_DEVICES, GPU_MEMORY, PREEMPTION_DELAY, SESSION,
       SAFE_TO_DISRUPT, DO_NOT_DISRUPT, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, SCALE_DOWN_DISABLED, MIRROR_POD,
       INDEX_FAILURE_COUNT, VPA_UPDATES, VPA_IN_PLACE_UPDATED, DESIRED_REPLICAS, REVISION, INFERRED, CUSTOM_WORKLOAD, CUSTOM_MINIMUM,
