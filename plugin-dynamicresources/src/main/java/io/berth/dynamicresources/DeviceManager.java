@@ -50,6 +50,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
   private final CelCompiler cel = new CelCompiler(CelFeatures.STORED);
   private final Allocator allocator;
   private final SliceFeed slices;
+  private final DoublyOfferedGpus doublyOffered;
   private final Lister<DeviceClass> classes;
   private final ClaimRelease release;
   private final Reservations reservations;
@@ -66,7 +67,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     allocator = new Allocator(features, this::deviceClass, cel, () -> shareId(random), AllowedAlternatives.of(handle));
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     slices = new SliceFeed(handle, features);
-    DoublyOfferedGpus.watch(handle);
+    doublyOffered = DoublyOfferedGpus.watch(handle);
     claims.addListener(specialClaims);
     release = new ClaimRelease(claims, specialClaims::of, handle);
     changes = handle.nodeChanges();
@@ -118,6 +119,10 @@ final class DeviceManager implements DeviceBooks, DeviceState {
 
   PackingLink linkOf(String profile) {
     return links.computeIfAbsent(profile, name -> new PackingLink(this));
+  }
+
+  DoublyOfferedGpus doublyOffered() {
+    return doublyOffered;
   }
 
   WrittenClaims specialClaims() {

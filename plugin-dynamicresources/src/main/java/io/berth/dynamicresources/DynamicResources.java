@@ -57,6 +57,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.TrialExtensions;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -133,6 +134,7 @@ public final class DynamicResources
   private final ClaimPreFilter preFilter;
   private final ClaimFilter filter;
   private final NodeResourceClaims nodeResources;
+  private final OneGpuOffer oneOffer;
   private final GateAdvice gateAdvice;
   private final WideDeviceAdvice wideAdvice;
   private final AllowedAlternatives allowed;
@@ -168,6 +170,7 @@ public final class DynamicResources
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, UndecidedNodes.of(handle));
     nodeResources = new NodeResourceClaims(handle, manager, podClaims, trial, filter);
+    oneOffer = new OneGpuOffer(handle, manager);
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
     allowed = AllowedAlternatives.of(handle);
@@ -252,6 +255,7 @@ public final class DynamicResources
           ClusterEventWithHint.of(EventResource.NODE, ActionType.UPDATE_NODE_DECLARED_FEATURE, ClaimHints::afterDeclaredFeaturesChange));
     }
     events.addAll(nodeResources.events());
+    events.addAll(oneOffer.events());
     return events;
   }
 
@@ -277,7 +281,7 @@ public final class DynamicResources
       return PreFilterDecision.reject(outcome.rejection());
     }
     if (outcome.state().isEmpty()) {
-      return PreFilterDecision.SKIP;
+      return oneOffer.resourcesAtStake(pod).isEmpty() ? PreFilterDecision.SKIP : PreFilterDecision.ALL_NODES;
     }
     if (!claimLister.isAvailable()) {
       return PreFilterDecision.reject(Status.unresolvable("ResourceClaims cannot be listed, so it is unknown which devices are free"));
@@ -298,7 +302,8 @@ public final class DynamicResources
     if (claims == null) {
       return NO_STATE;
     }
-    return claims.isEmpty() ? Status.SUCCESS : nodeResources.filter(state, claims, pod, node);
+    Status status = claims.isEmpty() ? Status.SUCCESS : nodeResources.filter(state, claims, pod, node);
+    return status.isSuccess() ? oneOffer.filter(pod, node) : status;
   }
 
   @Override
@@ -312,6 +317,10 @@ public final class DynamicResources
   @Override
   public @Nullable Object filterSignature(CycleState state, PodInfo pod) {
     ClaimsState claims = state.find(ClaimsState.KEY);
+    List<ResourceName> atStake = oneOffer.resourcesAtStake(pod);
+    if (!atStake.isEmpty()) {
+      return claims != null && claims.isEmpty() ? atStake : null;
+    }
     return claims == null || NodeResourceClaims.concern(state) ? null : signatures.of(state, claims, pod);
   }
 

@@ -29,6 +29,10 @@ final class PackingLink {
     orders = orderOfPod;
   }
 
+  boolean isPacking() {
+    return orders != null;
+  }
+
   /** Returns the order of devices for the pod, or {@code null} for upstream's. */
   @Nullable DeviceOrder orderFor(PodInfo pod) {
     return orders == null ? null : orders.apply(pod);

@@ -37,6 +37,11 @@ record PackingTheme() implements Theme {
       }
 
       @Override
+      public boolean packsGpus() {
+        return packs;
+      }
+
+      @Override
       public void enable(Profile.Builder profile) {
         if (packs) {
           profile.enable(GpuPacking.NAME, GpuPacking.factory(Map.of("keepServersTogether", keepsServersTogether)));

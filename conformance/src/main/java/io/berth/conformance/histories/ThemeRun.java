@@ -104,6 +104,11 @@ public interface ThemeRun {
     return themes.stream().map(ThemeRun::lateness).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
   }
 
+  /** Returns whether the theme enables {@code GpuPacking}. */
+  default boolean packsGpus() {
+    return false;
+  }
+
   /** Returns whether the theme needs controllers that replace evicted pods. */
   default boolean needsControllers() {
     return false;

@@ -11,6 +11,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.KnownCluster;
 import io.berth.scenario.World;
@@ -189,6 +190,9 @@ final class DraRun implements ThemeRun {
     if (question.surely() && question.seen().isSchedulers() && lapsing.areNamedBy(question.pod())) {
       return "its claim may be about to be allocated anew";
     }
+    if (question.surely() && usesOneOffer(question.pod()) && DoubleOffers.mayConflict(question)) {
+      return "the node's pods may use the other offer of its GPUs";
+    }
     Situation situation = situation(question);
     if (question.surely() && situation.mayFail()) {
       return "the attempt may fail";
@@ -212,6 +216,25 @@ final class DraRun implements ThemeRun {
         .filter(other -> !mayLoseHold(Objects.requireNonNull(world), other)).map(other -> alone.apply(other.pod()))
         .filter(other -> other.objection() == null).forEach(other -> other.wanting().forEach(own.allocation()::want));
     return own.answer();
+  }
+
+  private boolean usesOneOffer(Pod pod) {
+    String profile = Objects.requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
+    return others.stream().anyMatch(ThemeRun::packsGpus) || (handle != null && ExtendedRoomRules.of(handle).applyTo(profile));
+  }
+
+  /** Returns whether a pod or slice has left a node that has a device plugin, and so may have ended a conflict between its offers. */
+  private boolean mayEndConflict(KnownCluster.Told told) {
+    KnownCluster known = Objects.requireNonNull(world).known();
+    if (known == null) {
+      return false;
+    }
+    if (told.object() instanceof ResourceSlice slice) {
+      Node node = slice.getSpec().getNodeName() == null ? null : known.node(slice.getSpec().getNodeName());
+      return node != null && Devices.hasGpus(node);
+    }
+    return told.before() instanceof Pod
+        && known.all(ResourceKind.NODES).stream().anyMatch(node -> DoubleOffers.existOn(node, Seen.by(known)));
   }
 
   private static boolean usesDevices(Pod pod) {
@@ -261,6 +284,9 @@ final class DraRun implements ThemeRun {
       return false;
     }
     if (told == null || told.object() instanceof ResourceClaim || told.object() instanceof DeviceTaintRule) {
+      return true;
+    }
+    if (usesOneOffer(pod.pod()) && mayEndConflict(told)) {
       return true;
     }
     if (told.object() instanceof ResourceSlice) {

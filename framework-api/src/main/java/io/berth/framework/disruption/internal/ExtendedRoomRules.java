@@ -41,7 +41,12 @@ public final class ExtendedRoomRules {
 
   /** Returns whether the pod's profile has these rules. */
   public boolean applyTo(PodInfo pod) {
-    return profiles.contains(pod.schedulerName());
+    return applyTo(pod.schedulerName());
+  }
+
+  /** Returns whether the profile has these rules. */
+  public boolean applyTo(String profile) {
+    return profiles.contains(profile);
   }
 
   /** Returns whether the pod is in a gang, or its profile has these rules. Any other waits for a hanging pod, as upstream. */
