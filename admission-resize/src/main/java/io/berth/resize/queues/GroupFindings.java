@@ -32,9 +32,6 @@ final class GroupFindings {
   private void preemptibility(List<QueuePod> pods, QueueAccounting accounting) {
     pods.stream().flatMap(pod -> Stream.ofNullable(accounting.membership(pod).warning())).distinct().sorted()
         .forEach(warning -> add("UnknownPreemptibility", warning));
-    if ("semi-preemptible".equals(group.spec().preemptibility()) && group.corePods().isEmpty()) {
-      add("NoCorePods", "all pods of this semi-preemptible group are preemptible; name the core in status.schedulingState.corePods");
-    }
   }
 
   private void infeasibleResizes(List<QueuePod> pods) {

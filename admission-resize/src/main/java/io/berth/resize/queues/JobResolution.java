@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.LabelWarnings;
 import io.berth.framework.internal.LeaderLabels;
+import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobResolution {
   private static final int NON_PREEMPTIBLE_PRIORITY = 100;
+  private static final String SEMI_PREEMPTIBLE = "semi-preemptible";
   /** The annotation by which a simulation marks a Deployment that stands for a custom workload. */
   private static final String STAND_IN = AnnotationKeys.CUSTOM_WORKLOAD;
   private static final Map<String, String> DEFAULT_CLASSES =
@@ -74,21 +76,23 @@ final class JobResolution {
     }
   }
 
-  PodJob resolve(JobRules rules, QueueTree tree) {
+  PodJob resolve(JobRules rules, QueueTree tree, GangCores cores) {
     JobRules.Unlabelled unlabelled = rules.unlabelled(own.scheduler());
     boolean groupMissing = group == null && !own.podGroup().isEmpty();
     Value queue = queue(rules.queueLabel(), unlabelled, tree);
     Value mode = groupMissing ? new Value("preemptible", queue.source) : preemptibility();
     Priority priority = priority(mode.text.isEmpty());
-    boolean preemptible = isPreemptible(mode.text, priority);
-    String modeSource = mode.text.isEmpty() ? defaultPreemptibility(priority) : mode.source;
-    checkPreemptibilityLabel(mode);
+    GangCores.Minimum core = mode.text.equals(SEMI_PREEMPTIBLE) ? minimumAsCore() : null;
+    boolean preemptible = core == null ? isPreemptible(mode.text, priority) : !cores.includes(pod, core);
+    String modeSource = mode.text.isEmpty() ? defaultPreemptibility(priority)
+        : mode.source + (core == null ? "" : preemptible ? ", beyond the gang's minimum" : ", within the gang's minimum");
+    checkPreemptibilityLabel(mode, core);
     String leader = leaderLabel();
     return new PodJob(new Membership(own.podGroup(), groupMissing, queue.text, preemptible, warning), priority.value,
         leader.isEmpty() ? PodJob.Role.WORKER : PodJob.Role.LEADER, chain, queue.owner, project,
         unlabelled != null && unlabelled.holds(pod, rules.gpuNames()),
         new PodJob.Sources(queue.source, priority.source, modeSource, leader.isEmpty() ? "no label marks a head or master" : leader),
-        labelWarnings);
+        labelWarnings, core);
   }
 
   private Value queue(String key, JobRules.@Nullable Unlabelled unlabelled, QueueTree tree) {
@@ -114,11 +118,22 @@ final class JobResolution {
     return ofGroup("preemptibility", group == null ? null : group.spec().preemptibility()).or(() -> label("kai.scheduler/preemptibility"));
   }
 
+  /** Returns {@code null} if the PodGroup names its core, or no minimum of pods is known. That of a JobSet counts its replicated jobs. */
+  private GangCores.@Nullable Minimum minimumAsCore() {
+    if (group != null) {
+      return group.corePods().isEmpty() ? GangCores.Minimum.of(own.groupKey(), group.spec()) : null;
+    }
+    OwnerRef gang = PodJob.gangOwner(chain);
+    String pods = PodJob.gangAnnotations(chain).getOrDefault(KaiPodGroup.MIN_MEMBER, "");
+    return gang == null || gang.kind().equals("JobSet") || !pods.matches("\\d{1,9}") ? null
+        : new GangCores.Minimum(gang.key(), Integer.parseInt(pods), null, List.of());
+  }
+
   private boolean isPreemptible(String mode, Priority priority) {
     return switch (mode) {
       case "preemptible" -> true;
       case "non-preemptible" -> false;
-      case "semi-preemptible" -> group == null || !group.corePods().contains(pod.name());
+      case SEMI_PREEMPTIBLE -> group != null && !group.corePods().contains(pod.name());
       case "" -> priority.level < NON_PREEMPTIBLE_PRIORITY;
       default -> {
         warning = "unknown preemptibility " + Finding.quote(mode)
@@ -129,9 +144,14 @@ final class JobResolution {
   }
 
   /** The values of a PodGroup have {@link GroupFindings} instead. */
-  private void checkPreemptibilityLabel(Value mode) {
-    boolean hasCore = mode.text.equals("semi-preemptible") && group != null && !group.corePods().isEmpty();
-    if (mode.isLabel() && !hasCore && !mode.text.equals("preemptible") && !mode.text.equals("non-preemptible")) {
+  private void checkPreemptibilityLabel(Value mode, GangCores.@Nullable Minimum core) {
+    if (mode.text.equals(SEMI_PREEMPTIBLE)) {
+      if (group == null && core == null) {
+        labelWarnings.put(LabelWarnings.NO_PROTECTION, "the value " + Finding.quote(mode.text)
+            + " of the label kai.scheduler/preemptibility makes all pods non-preemptible, since the job has no minimum of pods; give it"
+            + " a PodGroup of KAI or, unless it is a JobSet, the annotation " + KaiPodGroup.MIN_MEMBER);
+      }
+    } else if (mode.isLabel() && !mode.text.equals("preemptible") && !mode.text.equals("non-preemptible")) {
       labelWarnings.put(LabelWarnings.NO_PROTECTION, "the value " + Finding.quote(mode.text)
           + " of the label kai.scheduler/preemptibility makes all pods preemptible; to protect them, use non-preemptible");
     }

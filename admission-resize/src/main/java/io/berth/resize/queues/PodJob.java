@@ -45,9 +45,10 @@ public final class PodJob {
   private final boolean queueRequired;
   private final Sources sources;
   private final Map<String, String> labelWarnings;
+  private final GangCores.@Nullable Minimum core;
 
   PodJob(Membership membership, int priority, Role role, Owners.Chain owners, @Nullable OwnerRef queueOwner, String project,
-      boolean queueRequired, Sources sources, Map<String, String> labelWarnings) {
+      boolean queueRequired, Sources sources, Map<String, String> labelWarnings, GangCores.@Nullable Minimum core) {
     this.membership = membership;
     this.priority = priority;
     this.role = role;
@@ -58,6 +59,7 @@ public final class PodJob {
     this.queueRequired = queueRequired;
     this.sources = sources;
     this.labelWarnings = Map.copyOf(labelWarnings);
+    this.core = core;
   }
 
   /** Creates a job with the present owners, and with the queue, priority and preemptibility that a lost owner gave. */
@@ -72,6 +74,7 @@ public final class PodJob {
     this.queueRequired = present.queueRequired;
     this.sources = new Sources(former.sources.queue, former.sources.priority, former.sources.preemptibility, present.sources.role);
     this.labelWarnings = present.labelWarnings;
+    this.core = null;
   }
 
   /**
@@ -94,6 +97,11 @@ public final class PodJob {
   /** Returns whether the values are those of a former job, because their owner is lost or cannot be read. */
   boolean isKept() {
     return ownerLost;
+  }
+
+  /** Returns the minimum of a semi-preemptible gang, if that decides the pod's preemptibility. */
+  GangCores.@Nullable Minimum core() {
+    return core;
   }
 
   @Nullable OwnerRef queueOwner() {
@@ -145,22 +153,31 @@ public final class PodJob {
    * but for a CronJob its Job. Returns {@code null} if there is none.
    */
   public @Nullable OwnerRef gangOwner() {
-    int at = gangOwnerIndex();
+    return gangOwner(owners);
+  }
+
+  static @Nullable OwnerRef gangOwner(Owners.Chain owners) {
+    int at = gangOwnerIndex(owners);
     return at < 0 ? null : owners.owners().get(at > 0 && owners.owners().get(at).ref().kind().equals("CronJob") ? at - 1 : at).ref();
   }
 
   /** Returns the annotations of the owner that makes the job a gang; empty if there is none. */
   public Map<String, String> gangAnnotations() {
-    int at = gangOwnerIndex();
+    return gangAnnotations(owners);
+  }
+
+  static Map<String, String> gangAnnotations(Owners.Chain owners) {
+    int at = gangOwnerIndex(owners);
     return at < 0 ? Map.of() : owners.owners().get(at).annotations();
   }
 
-  private int gangOwnerIndex() {
-    int at = highestWith(KaiPodGroup.MIN_MEMBER);
-    return at >= 0 ? at : Math.max(highestWith(AnnotationKeys.REQUIRED_PLACEMENT), highestWith(AnnotationKeys.PREFERRED_PLACEMENT));
+  private static int gangOwnerIndex(Owners.Chain owners) {
+    int at = highestWith(owners, KaiPodGroup.MIN_MEMBER);
+    return at >= 0 ? at
+        : Math.max(highestWith(owners, AnnotationKeys.REQUIRED_PLACEMENT), highestWith(owners, AnnotationKeys.PREFERRED_PLACEMENT));
   }
 
-  private int highestWith(String annotation) {
+  private static int highestWith(Owners.Chain owners, String annotation) {
     int at = owners.owners().size() - 1;
     while (at >= 0 && !owners.owners().get(at).annotations().containsKey(annotation)) {
       at--;

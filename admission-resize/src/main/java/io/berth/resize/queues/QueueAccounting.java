@@ -70,6 +70,7 @@ public final class QueueAccounting {
   private final PodIndex nominatedByQueue = new PodIndex();
   private final PodIndex terminatingByQueue = new PodIndex();
   private final ClaimPayers payers = new ClaimPayers();
+  private final GangCores cores = new GangCores();
   private int placedFractions;
   private JobRules rules = JobRules.defaults();
 
@@ -138,7 +139,7 @@ public final class QueueAccounting {
   }
 
   private PodJob resolve(QueuePod pod) {
-    PodJob job = new JobResolution(pod, groups, owners).resolve(rules, tree);
+    PodJob job = new JobResolution(pod, groups, owners).resolve(rules, tree, cores);
     Charge known = charges.get(pod.key());
     PodJob former = known != null && known.pod().uid().equals(pod.uid()) ? known.job() : kept.get(pod);
     return former == null ? job : job.after(former, pod.placed());
@@ -574,6 +575,28 @@ public final class QueueAccounting {
     setPod(pod.key(), pod);
   }
 
+  /**
+   * Records that a counted pod has been bound or is being deleted, for a caller that puts only pods which are not equal.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  public void updateProgress(Pod pod) {
+    String key = QueuePod.keyOf(pod);
+    Charge known = charges.get(key);
+    QueuePod later = known == null ? null : known.pod().withProgressOf(pod);
+    if (known == null || later == null) {
+      return;
+    }
+    if (known.job().core() != null) {
+      setPod(key, later);
+    } else { // no charge changes, so the listener is not called
+      var after = new Charge(later, known.job(), known.usage(), known.inputs());
+      charges.put(key, after);
+      terminatingByQueue.move(key, Charge.queueIfTerminating(known), Charge.queueIfTerminating(after));
+    }
+  }
+
   /** Removes the pod with this {@code namespace/name}. */
   public void removePod(String key) {
     setPod(key, null);
@@ -604,10 +627,12 @@ public final class QueueAccounting {
     return keys.stream().map(key -> requireNonNull(charges.get(key)).pod()).toList();
   }
 
-  /** Charges pods anew after one of their inputs has changed. */
+  /** Charges pods anew after one of their inputs has changed, and then those that have thereby joined or left the core of a gang. */
   private void recharge(List<String> keys) {
-    for (String key : keys) {
-      setJob(key, resolve(requireNonNull(charges.get(key)).pod()));
+    for (List<String> due = keys; !due.isEmpty(); due = cores.update()) {
+      for (String key : due) {
+        setJob(key, resolve(requireNonNull(charges.get(key)).pod()));
+      }
     }
   }
 
@@ -626,11 +651,12 @@ public final class QueueAccounting {
   private void setPod(String key, @Nullable QueuePod pod) {
     if (pod != null && !pod.ended()) {
       update(pod, job(pod));
-      return;
+    } else {
+      List<String> handedOver = payers.move(key, uses(charges.get(key)), List.of());
+      chargeOtherUsers(handedOver, key);
+      book(key, null);
     }
-    List<String> handedOver = payers.move(key, uses(charges.get(key)), List.of());
-    chargeOtherUsers(handedOver, key);
-    book(key, null);
+    recharge(cores.update());
   }
 
   private void update(QueuePod pod, PodJob job) {
@@ -662,6 +688,7 @@ public final class QueueAccounting {
     Inputs old = before == null ? Inputs.NONE : before.inputs();
     Inputs now = after == null ? Inputs.NONE : after.inputs();
     placedFractions += (after != null && after.isPlacedFraction() ? 1 : 0) - (before != null && before.isPlacedFraction() ? 1 : 0);
+    moveInCores(key, before, after);
     byGroup.move(key, old.group, now.group);
     byOwner.move(key, old.owners, now.owners);
     byProject.move(key, old.project, now.project);
@@ -685,6 +712,17 @@ public final class QueueAccounting {
     }
     now.group.forEach(listener::groupChanged);
     listener.podChanged(key);
+  }
+
+  private void moveInCores(String key, @Nullable Charge before, @Nullable Charge after) {
+    GangCores.Minimum old = before == null ? null : before.job().core();
+    GangCores.Minimum now = after == null ? null : after.job().core();
+    if (old != null && !old.equals(now)) {
+      cores.remove(key, old);
+    }
+    if (after != null && now != null) {
+      cores.put(after.pod(), now, after.job().membership().preemptible());
+    }
   }
 
   private Charge charge(QueuePod pod, PodJob job) {

@@ -16,6 +16,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodCondition;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.HashMap;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class QueuePod {
   private final boolean ended;
   private final boolean nominated;
   private final boolean terminating;
+  /** The time of the binding as the API server has written it, which sorts as text. Empty if unknown, {@code null} without a binding. */
+  private final @Nullable String boundAt;
   private final QueueAmounts requests;
   private final List<ResourceName> extendedResources;
   private final @Nullable Resources infeasibleTarget;
@@ -59,6 +62,7 @@ public final class QueuePod {
     this.ended = "Succeeded".equals(phase) || "Failed".equals(phase);
     this.nominated = nominated;
     this.terminating = pod.isMarkedForDeletion();
+    this.boundAt = bindingTime(pod);
     this.requests = QueueAmounts.of(resources.onNode());
     this.extendedResources = resources.onNode().names().stream().filter(ResourceName::isDraExtended).toList();
     this.infeasibleTarget = PodRequests.isPodResizeInfeasible(pod) ? resources.incoming() : null;
@@ -71,12 +75,17 @@ public final class QueuePod {
   }
 
   private QueuePod(QueuePod pod, String node, QueueAmounts requests, GpuRequest gpus) {
+    this(pod, node, requests, gpus, pod.terminating, pod.boundAt);
+  }
+
+  private QueuePod(QueuePod pod, String node, QueueAmounts requests, GpuRequest gpus, boolean terminating, @Nullable String boundAt) {
     this.key = pod.key;
     this.uid = pod.uid;
     this.node = node;
     this.ended = pod.ended;
     this.nominated = pod.nominated;
-    this.terminating = pod.terminating;
+    this.terminating = terminating;
+    this.boundAt = boundAt;
     this.requests = requests;
     this.extendedResources = requests.isZero() ? List.of() : pod.extendedResources;
     this.infeasibleTarget = pod.infeasibleTarget;
@@ -93,6 +102,27 @@ public final class QueuePod {
   /** Returns a copy that belongs to the same job, and is charged nothing. */
   public QueuePod withoutRequests() {
     return new QueuePod(this, node, QueueAmounts.ZERO, GpuRequest.NONE);
+  }
+
+  /** Returns a copy with the binding and the deletion of a later version of the pod, or {@code null} if neither has changed. */
+  @Nullable QueuePod withProgressOf(Pod later) {
+    String time = bindingTime(later);
+    boolean isSame = Objects.equals(time, boundAt) && later.isMarkedForDeletion() == terminating;
+    return isSame || !uid.equals(later.getMetadata().getUid()) ? null
+        : new QueuePod(this, node, requests, gpus, later.isMarkedForDeletion(), time);
+  }
+
+  private static @Nullable String bindingTime(Pod pod) {
+    if (pod.getSpec() == null || requireNonNullElse(pod.getSpec().getNodeName(), "").isEmpty()) {
+      return null;
+    }
+    List<PodCondition> conditions = pod.getStatus() == null ? List.of() : requireNonNullElse(pod.getStatus().getConditions(), List.of());
+    for (PodCondition condition : conditions) {
+      if ("PodScheduled".equals(condition.getType())) {
+        return requireNonNullElse(condition.getLastTransitionTime(), "");
+      }
+    }
+    return "";
   }
 
   /** Reads a scheduler's pod, with the effective requests that the scheduler has computed. */
@@ -187,9 +217,14 @@ public final class QueuePod {
     return nominated && node.isEmpty();
   }
 
-  /** Returns whether the pod is being deleted. Like a nomination, that changes no charge, and is no part of equality. */
+  /** Returns whether the pod is being deleted. Like a nomination and the binding, that is no part of equality. */
   boolean isTerminating() {
     return terminating;
+  }
+
+  /** Returns the time of the binding, or {@code null} if the pod is pending, only reserved, or being deleted. */
+  @Nullable String runsSince() {
+    return placed() && !terminating ? boundAt : null;
   }
 
   boolean ended() {

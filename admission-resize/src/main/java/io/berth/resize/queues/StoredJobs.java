@@ -30,7 +30,7 @@ final class StoredJobs {
     PodJob asJob() {
       String source = "stored for " + owner;
       return new PodJob(new Membership("", false, queue, preemptible, null), priority, PodJob.Role.WORKER, Owners.Chain.NONE, owner, "",
-          false, new PodJob.Sources(source, source, source, source), Map.of());
+          false, new PodJob.Sources(source, source, source, source), Map.of(), null);
     }
   }
 

@@ -99,7 +99,8 @@ final class TrimmedWatches implements ClusterEvents {
     var status = new PodStatus();
     status.setPhase(whole.getPhase());
     status.setNominatedNodeName(whole.getNominatedNodeName());
-    status.setConditions(stream(whole.getConditions()).filter(condition -> "PodResizePending".equals(condition.getType())).toList());
+    status.setConditions(stream(whole.getConditions())
+        .filter(condition -> "PodResizePending".equals(condition.getType()) || "PodScheduled".equals(condition.getType())).toList());
     status.setResources(requests(whole.getResources()));
     status.setAllocatedResources(resizable(whole.getAllocatedResources()));
     status.setNodeAllocatableResourceClaimStatuses(whole.getNodeAllocatableResourceClaimStatuses());

@@ -6,7 +6,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Valid input that cannot have the effect which its author expects is reported. */
 class IneffectiveInputScenarioTest {
@@ -34,12 +33,12 @@ class IneffectiveInputScenarioTest {
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(strings = {"semi-preemptible", "nonpreemptible"})
-  void aPreemptibilityThatProtectsNoPodIsAWarning(String value) {
+  @CsvSource({"semi-preemptible, non-preemptible", "nonpreemptible, preemptible"})
+  void aPreemptibilityThatDoesNotWorkAsNamedIsAWarning(String value, String effect) {
     Ran ran = withLabel("kai.scheduler/preemptibility: " + value, "", "");
 
     assertThat(ran.status()).isZero();
-    assertThat(ran.err()).containsOnlyOnce(value + "\" of the label kai.scheduler/preemptibility makes all pods preemptible");
+    assertThat(ran.err()).containsOnlyOnce(value + "\" of the label kai.scheduler/preemptibility makes all pods " + effect);
   }
 
   @Test

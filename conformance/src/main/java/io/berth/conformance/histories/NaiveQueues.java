@@ -5,13 +5,16 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.PodConditions;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +31,7 @@ final class NaiveQueues {
   private final Map<String, KaiPodGroup> groups = new HashMap<>();
   private final Map<String, Pod> placed = new HashMap<>();
   private final Map<String, List<String>> pathsByUid = new HashMap<>();
+  private final List<Pod> bound;
   private final QueueReader reader;
   private final NaiveGpus gpus;
   /** The pods of lost nodes that are not counted here, but that the scheduler may still count. */
@@ -41,7 +45,8 @@ final class NaiveQueues {
         .forEach(queue -> poolLabels.put(queue.getMetadata().getName(), queue.getMetadata().getLabels().get(NodeSpec.DISK)));
     seen.all(KaiPodGroup.KIND).forEach(group -> groups.put(ObjectRef.of(KaiPodGroup.KIND, group).key(), group));
     reserved.forEach(pod -> placed.put(pod.uid(), pod.pod()));
-    seen.all(ResourceKind.PODS).stream().filter(PodStates::hasNode).forEach(pod -> placed.put(pod.getMetadata().getUid(), pod));
+    bound = seen.all(ResourceKind.PODS).stream().filter(PodStates::hasNode).toList();
+    bound.forEach(pod -> placed.put(pod.getMetadata().getUid(), pod));
     doubtful = placed.values().stream().filter(pod -> reader.mayBeWrittenOff(pod) && !reader.isWrittenOff(pod)).toList();
     placed.values().removeIf(reader::mayBeWrittenOff);
   }
@@ -263,6 +268,16 @@ final class NaiveQueues {
         .map(KaiPodGroup.SchedulingState::corePods).orElse(List.of());
     boolean byClass =
         (mode == null || mode.isEmpty()) && (group != null || groupName(pod) == null) && reader.jobClass(pod).orElse(0) >= 100;
-    return byClass || "non-preemptible".equals(mode) || ("semi-preemptible".equals(mode) && core.contains(pod.getMetadata().getName()));
+    return byClass || "non-preemptible".equals(mode)
+        || ("semi-preemptible".equals(mode) && (core.isEmpty() ? isInMinimum(pod) : core.contains(pod.getMetadata().getName())));
+  }
+
+  /** Returns whether the pod is among the first bound pods of its group, or the group still lacks some. */
+  private boolean isInMinimum(Pod pod) {
+    List<String> first = bound.stream().filter(other -> !other.isMarkedForDeletion() && job(other).equals(job(pod)))
+        .sorted(Comparator.comparing((Pod other) -> PodConditions.boundAt(other).orElse(Instant.MIN))
+            .thenComparing(other -> other.getMetadata().getName()))
+        .limit(minMember(pod)).map(other -> other.getMetadata().getUid()).toList();
+    return !pod.isMarkedForDeletion() && (first.size() < minMember(pod) || first.contains(pod.getMetadata().getUid()));
   }
 }

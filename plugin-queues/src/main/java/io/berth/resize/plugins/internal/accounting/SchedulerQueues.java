@@ -134,6 +134,7 @@ public final class SchedulerQueues implements QueueListener {
     // The trimmed pod is the key, so the books report every change that matters to a queue.
     books = handle.usage(this::read, pod -> Resources.EMPTY);
     books.addListener(this::charged);
+    ObjectChanges.follow(handle.informer(ResourceKind.PODS), (before, pod) -> Stream.ofNullable(pod).forEach(accounting::updateProgress));
     held.onChange(this::holdChanged);
     NodeConfinement.of(handle).provide(this::nodePoolOf);
     alternatives = new ClaimAlternatives(handle, this, held);
@@ -565,6 +566,9 @@ public final class SchedulerQueues implements QueueListener {
   /** A pending pod or deferred resize has another place in the order now, and may have other victims. */
   @Override
   public void jobChanged(QueuePod pod) {
+    if (handle.planning().isInTrial()) {
+      return; // the trial has changed the core of a semi-preemptible gang, and will restore it
+    }
     subscribers.forEach(each -> each.jobChanged(pod));
     Charge<QueuePod> known = books == null ? null : books.charge(pod.uid());
     if (known != null) {
