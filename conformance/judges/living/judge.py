@@ -110,6 +110,11 @@ class Run:
             other.bound == request.at and other.placed > request.index or other.arrived == request.at and other.born > request.index
             for other in self.of(pod.load))
 
+    def wanted_before(self, load, request):
+        """The replicas that the scheduler could know of: a scaling later in the request's instant does not count."""
+        is_scaled_later = self.scaled.get((load.name, request.at), -1) > request.index
+        return load.wanted(request.at - is_scaled_later)
+
     def present(self, request):
         return [pod for pod in self.pods if pod.placed < request.index < pod.freed]
 
@@ -264,13 +269,14 @@ def judge(world, report):
                 found['churn'] = f'the third eviction of the replica {pod.name} in {at - earlier[1].leaves:.0f} s'
         for load in {pod.load.name: pod.load for pod in victims}.values():
             left = len(run.ready_before(load, request)) - sum(pod.load is load for pod in victims)
-            if load.budget and left < load.wanted(at) - 1:
-                found['budget'] = f'which leaves {load.name} with {left} of {load.wanted(at)} pods'
+            wanted = run.wanted_before(load, request)
+            if load.budget and left < wanted - 1:
+                found['budget'] = f'which leaves {load.name} with {left} of {wanted} pods'
             if left == 0:
                 back = min([pod.bound for pod in run.of(load) if pod.placed > request.index] + [END])
                 figures.update({'outages': 1, 'outages for a spare pod': spare})
-                if load.wanted(at) > 1 and all(load.priority >= pod.load.priority for pod in winners):
-                    found['outage'] = f'which leaves {load.name} with none of its {load.wanted(at)} pods, for {back - at:.0f} s and their start'
+                if wanted > 1 and all(load.priority >= pod.load.priority for pod in winners):
+                    found['outage'] = f'which leaves {load.name} with none of its {wanted} pods, for {back - at:.0f} s and their start'
         figures.update(found.keys())
         broken += [(promise, at, f'{story}, {why}') for promise, why in found.items()]
     return figures, broken
