@@ -216,7 +216,8 @@ public final class Profile {
         throw new IllegalArgumentException("plugin " + other + " is not enabled; enabled: " + plugins.keySet());
       }
       warnIfTaken(plugin);
-      Map<String, EnabledPlugin> before = new LinkedHashMap<>(plugins);
+      Map<String, EnabledPlugin> before = new LinkedHashMap<>();
+      companions.inOrder(plugins).forEach(enabled -> before.put(enabled.name(), enabled));
       before.remove(plugin.name());
       plugins.clear();
       before.forEach(

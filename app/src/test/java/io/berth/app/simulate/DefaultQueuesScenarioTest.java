@@ -41,6 +41,15 @@ class DefaultQueuesScenarioTest {
   }
 
   @Test
+  void aGroupOfAnotherFormatComesBeforeTheMinimumOfTheOwner() throws IOException {
+    GpuStory story = GpuStory.nodes(1).queue("a", 8).withOnly("QueueCapacity", "VolcanoPodGroups")
+        .add("{apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup, metadata: {name: both}, spec: {minMember: 3}}")
+        .at("0s", job("both", "a", 2).gang(3).podAnnotated("scheduling.k8s.io/group-name: both"));
+
+    assertThat(GpuOutcome.of(story, "1m", folder).starts("both")).containsExactly(0, 0, 0);
+  }
+
+  @Test
   void withKaisPolicyWeightsAloneStillEvict() throws IOException {
     assertThat(withFairShare(loanBesideLongJobs().withArg("FairShare", "reclaimPolicy: kai"), "550m").starts("loan")).containsExactly(540);
   }

@@ -84,7 +84,8 @@ final class QueuesCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1h, 'queue research uses 16'", "3h, have not reached their reclaimMinRuntime", "soon, use a duration"})
+  @CsvSource({"1h, 'queue research uses 16'", "3h, have not reached their reclaimMinRuntime",
+    "130m, have not reached their reclaimMinRuntime", "soon, use a duration"})
   void minimumRunTimesAreMeasuredAgainstTheTimeOfTheDump(String minimum, String expected) throws IOException {
     String queues = Files.readString(Path.of(EXAMPLE, "queues.yaml")).replace("spec:", "spec:\n  reclaimMinRuntime: " + minimum);
     String cluster = Files.readString(Path.of(EXAMPLE, "cluster.yaml"))

@@ -37,6 +37,29 @@ class UnlabelledBorrowersScenarioTest {
     assertThat(outcome.starts("unlabelled")).containsExactly(0, 70);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"leastLostWork", "kai"})
+  void theOwnerAlsoGetsTheCpusOfTheBorrower(String policy) throws IOException {
+    GpuOutcome outcome = play(GpuStory.nodes(1).withArg("FairShare", "reclaimPolicy: " + policy).at("0s", unlabelled(8).cpus(48))
+        .at("1h", job("owner", "a", 8).cpus(48)));
+
+    assertThat(outcome.starts("owner")).containsExactly(60);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 1", "0, 0"})
+  void aLauncherWithoutGpusGoesOnlyWithWorkersThatHaveSome(int gpusOfWorker, int starts) throws IOException {
+    String member = "scheduling.k8s.io/group-name: mpi";
+    GpuOutcome outcome = play(GpuStory.nodes(1).withOnly("GpuCluster", "VolcanoPodGroups")
+        .add("{apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup, metadata: {name: mpi}, spec: {minMember: 3}}")
+        .at("0s", job("launcher", "", 0).podAnnotated(member), unlabelled(gpusOfWorker).cpus(24).pods(2).podAnnotated(member))
+        .at("1h", job("owner", "a", 8).cpus(32)));
+
+    assertThat(outcome.starts("launcher")).startsWith(0);
+    assertThat(outcome.starts("owner")).hasSize(starts);
+    assertThat(outcome.minutes("preempted", "launcher")).hasSize(starts);
+  }
+
   @Test
   void theMinimumRunTimeApplies() throws IOException {
     assertThat(play(GpuStory.nodes(1).at("0s", unlabelled(8)).at("10s", job("owner", "a", 8))).starts("owner")).containsExactly(2);

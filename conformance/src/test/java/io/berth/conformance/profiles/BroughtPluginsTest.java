@@ -34,15 +34,20 @@ class BroughtPluginsTest {
 
   @TempDir private Path folder;
   private final List<String> warnings = new ArrayList<>();
+  private PluginRegistry registry = PluginRegistry.builtIn().plugin("Mine", MINE).offByDefault("Mine");
 
   private Profile read(String enabled, String disabled, String pluginConfig) throws IOException {
+    return read("{plugins: {multiPoint: {enabled: [%s], disabled: [%s]}}, pluginConfig: [%s]}"
+        .formatted(named(enabled), named(disabled), pluginConfig));
+  }
+
+  private Profile read(String profile) throws IOException {
     Path file = Files.writeString(folder.resolve("config.yaml"), """
         apiVersion: kubescheduler.config.k8s.io/v1
         kind: KubeSchedulerConfiguration
-        profiles: [{plugins: {multiPoint: {enabled: [%s], disabled: [%s]}}, pluginConfig: [%s]}]
-        """.formatted(named(enabled), named(disabled), pluginConfig));
-    return SchedulerConfiguration.load(file, PluginRegistry.builtIn().plugin("Mine", MINE).offByDefault("Mine"), warnings::add).profiles()
-        .get(0);
+        profiles: [%s]
+        """.formatted(profile));
+    return SchedulerConfiguration.load(file, registry, warnings::add).profiles().get(0);
   }
 
   private static String named(String plugins) {
@@ -84,6 +89,33 @@ class BroughtPluginsTest {
 
     assertThat(defaultQueueOf(DefaultProfile.builder("berth").enable(GpuCluster.NAME, factory).build())).isEqualTo("q");
     assertThatThrownBy(() -> GpuCluster.factory(Map.of("OPSche", Map.of()))).hasMessageContaining("has no plugin OPSche");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{name: QueueCapacity, args: {foldReports: false}}"})
+  void aFileKeepsTheArgumentsOfARegisteredPreset(String pluginConfig) throws IOException {
+    registry = registry.with(GpuCluster.NAME, args -> GpuCluster.factory(Map.of("QueueCapacity", Map.of("defaultQueue", "q"))));
+
+    assertThat(defaultQueueOf(read("", "", pluginConfig))).isEqualTo("q");
+  }
+
+  @Test
+  void theFileAlsoAppliesToWhatAPluginOfSinglePointsBrings() throws IOException {
+    String points = "preFilter: {enabled: [{name: QueueCapacity}]}, multiPoint: {disabled: [{name: QueueCapacity}%s]}";
+
+    assertThat(added(read("{plugins: {" + points.formatted(", {name: StaleGangEviction}") + "}}")))
+        .containsExactly("QueueCapacity", "KaiPodGroups");
+    assertThatThrownBy(
+        () -> read("{plugins: {" + points.formatted("") + "}, pluginConfig: [{name: StaleGangEviction, args: {period: 1m}}]}"))
+        .hasMessageContaining("period");
+  }
+
+  @Test
+  void aPluginCanBeEnabledBeforeABroughtOne() {
+    Profile profile = Profile.builder("berth").enable(GpuCluster.NAME, GpuCluster.factory())
+        .enableBefore(QueueCapacity.NAME, new Profile.EnabledPlugin("Mine", MINE, 1)).build();
+
+    assertThat(added(profile)).startsWith("Mine").endsWith(GPU_CLUSTER.toArray(String[]::new));
   }
 
   @Test

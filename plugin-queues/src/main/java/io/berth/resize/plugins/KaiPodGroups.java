@@ -18,6 +18,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.podgroup.internal.RayPods;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
@@ -46,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Places KAI's PodGroups as gangs, with their subgroups and topology constraints. The pods of an owner with the annotation
- * {@value KaiPodGroup#MIN_MEMBER} are a gang too. {@link QueueCapacity} brings this plugin, and reads the owners for it.
+ * {@value KaiPodGroup#MIN_MEMBER} are a gang too, unless they are in a gang of another format. {@link QueueCapacity} brings this plugin,
+ * and reads the owners for it.
  */
 public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, LifecycleExtensions {
   /** The plugin's name in a profile. */
@@ -59,6 +61,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   private static final Set<String> OPERATORS = Set.of("kubeflow.org", "trainer.kubeflow.org", "ray.io", "jobset.x-k8s.io",
       "leaderworkerset.x-k8s.io", "grove.io", "nvidia.com", "serving.knative.dev", "amlarc.azureml.com");
 
+  private final Handle handle;
   private final SchedulerQueues queues;
   private final Informer<SpecObject.KaiTopology> topologies;
   private final GroupObjects<KaiPodGroup> groups;
@@ -83,6 +86,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
   }
 
   private KaiPodGroups(Handle handle, String gracePeriod, boolean waitForPodGrouper) {
+    this.handle = handle;
     this.gracePeriod = gracePeriod;
     this.waitForPodGrouper = waitForPodGrouper;
     jobSets = new JobSets(handle, job -> handle.podGroups().changed(NAME, OWNER_LINK + job));
@@ -282,7 +286,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
               + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
     }
     OwnerRef owner = job.gangOwner();
-    if (owner == null) {
+    if (owner == null || (handle.podGroups() instanceof PodGroupIndex index && index.hasGroupBesides(NAME, pod))) {
       return Resolution.NONE;
     }
     Map<String, String> annotations = job.gangAnnotations();

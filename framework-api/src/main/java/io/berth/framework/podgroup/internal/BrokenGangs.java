@@ -52,6 +52,8 @@ public final class BrokenGangs {
   /** Longer than a controller usually needs to replace a member, or to delete all of them. A grace period is added. */
   private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
   private static final Duration NEVER = Duration.ofSeconds(-1);
+  /** The one format that has a grace period by itself. The others need the plugin {@code StaleGangEviction}. */
+  private static final String KAI_SOURCE = "KaiPodGroups";
 
   private final Handle handle;
   private final GroupWarnings warnings;
@@ -161,7 +163,7 @@ public final class BrokenGangs {
   }
 
   private Duration gracePeriodOf(IndexedGroup gang, PodInfo member) {
-    if (!periodByProfile.containsKey(member.schedulerName())) {
+    if (!periodByProfile.containsKey(member.schedulerName()) && !gang.sourceName().equals(KAI_SOURCE)) {
       return NEVER;
     }
     String ofGroup = gang.stalenessGracePeriodOf(member);

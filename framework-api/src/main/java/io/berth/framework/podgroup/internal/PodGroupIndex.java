@@ -586,6 +586,12 @@ public final class PodGroupIndex implements PodGroups {
     });
   }
 
+  /** Returns whether a source of another name puts the pod into a group that constrains it, or holds it back. */
+  public boolean hasGroupBesides(String source, PodInfo pod) {
+    return sourcesOf(pod).stream().filter(other -> !other.name().equals(source)).map(other -> ask(other, pod))
+        .anyMatch(claim -> !(claim instanceof PodGroupSource.Resolution.None) && !constrainsNothing(claim));
+  }
+
   /** A RayJob's submitter that counted would make a needed worker look spare. */
   private static boolean countsTowardsMinimum(PodGroupSource.Resolution claim) {
     return claim instanceof PodGroupSource.Resolution.Member found && (found.leaf().minPods() > 0 || found.root().minPods() > 0);

@@ -11,6 +11,7 @@ import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.StaleGangEviction;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,20 +53,26 @@ public final class GpuCluster {
     if (!unknown.isEmpty()) {
       throw new IllegalArgumentException(NAME + " has no plugin " + String.join(" or ", unknown) + "; give arguments to one of " + PLUGINS);
     }
-    Map<String, Map<String, ?>> given = Map.copyOf(argsByPlugin);
+    Map<String, Map<String, ?>> args = new HashMap<>(ARGUMENTS);
+    argsByPlugin.forEach((name, given) -> args.put(name, merge(ARGUMENTS, name, given)));
     PluginRegistry registry = PluginRegistry.builtIn();
-    return new Factory(PLUGINS.stream()
-        .map(name -> new EnabledPlugin(name, registry.factory(name, withDefaults(name, given.getOrDefault(name, Map.of()))), 1)).toList());
+    return new Factory(
+        PLUGINS.stream().map(name -> new EnabledPlugin(name, registry.factory(name, args.getOrDefault(name, Map.of())), 1)).toList(), args);
   }
 
-  /** Returns the arguments of any plugin in a profile with this one. */
-  static Map<String, ?> withDefaults(String plugin, Map<String, ?> given) {
-    Map<String, Object> args = new LinkedHashMap<>(ARGUMENTS.getOrDefault(plugin, Map.of()));
+  /** Returns the arguments that a factory gives the six plugins. A factory of another class gives none. */
+  static Map<String, Map<String, ?>> argsByPlugin(PluginFactory factory) {
+    return factory instanceof Factory preset ? preset.argsByPlugin : Map.of();
+  }
+
+  /** Returns the given arguments of a plugin, and those of its defaults that they lack. */
+  static Map<String, ?> merge(Map<String, Map<String, ?>> defaultsByPlugin, String plugin, Map<String, ?> given) {
+    Map<String, Object> args = new LinkedHashMap<>(defaultsByPlugin.getOrDefault(plugin, Map.of()));
     args.putAll(given);
     return args;
   }
 
-  private record Factory(List<EnabledPlugin> companions) implements FeatureFactory {
+  private record Factory(List<EnabledPlugin> companions, Map<String, Map<String, ?>> argsByPlugin) implements FeatureFactory {
     @Override
     public Plugin create(Handle handle) {
       return new Preset(NAME);

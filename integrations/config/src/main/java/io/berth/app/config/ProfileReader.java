@@ -50,10 +50,12 @@ final class ProfileReader {
   private final UnknownParts unknown;
   private final PluginRegistry registry;
   private final Set<String> enabledEverywhere = new LinkedHashSet<>();
+  private final Map<String, Set<ExtensionPoint>> onlyAt = new HashMap<>();
   private final Map<String, ArgsReader> configured = new LinkedHashMap<>();
   private final List<String> warnings = new ArrayList<>();
   private boolean ignoresVolumes;
-  private boolean isGpuCluster;
+  /** The arguments that {@link GpuCluster} gives its plugins, by name. */
+  private Map<String, Map<String, ?>> presetArgs = Map.of();
 
   /**
    * A reader of one profile.
@@ -87,10 +89,13 @@ final class ProfileReader {
     reader.objects("pluginConfig").forEach(this::pluginConfig);
     ArgsReader plugins = reader.object("plugins");
     PluginSet everywhere = plugins == null ? PluginSet.EMPTY : set(plugins, "multiPoint");
-    isGpuCluster = everywhere.enabled.stream().anyMatch(plugin -> plugin.name.equals(GpuCluster.NAME));
+    if (enables(everywhere, GpuCluster.NAME)) {
+      presetArgs = GpuCluster.argsByPlugin(registry.factory(GpuCluster.NAME, Map.of()));
+    }
     multiPoint(profile, everywhere);
     if (plugins != null) {
       points(profile, pointSets(plugins, everywhere));
+      companions(profile, everywhere.disabled);
       PLACEMENT_POINTS.forEach(point -> placementPoint(plugins, point));
       podGroupPostFilter(profile, plugins);
     }
@@ -109,8 +114,9 @@ final class ProfileReader {
   /** Without storage objects, the guard's reason is more helpful than that of a volume plugin. */
   private static void putGuardFirst(Profile.Builder profile) {
     List<Profile.EnabledPlugin> plugins = profile.build().plugins();
-    plugins.stream().filter(plugin -> plugin.name().equals(VolumePlugins.GUARD)).findFirst().ifPresent(guard ->
-        plugins.subList(0, plugins.indexOf(guard)).stream().map(Profile.EnabledPlugin::name).filter(VolumePlugins.names()::contains)
+    plugins.stream().filter(plugin -> plugin.name().equals(VolumePlugins.GUARD)).findFirst()
+        .ifPresent(guard -> plugins.subList(0, plugins.indexOf(guard)).stream().map(Profile.EnabledPlugin::name)
+            .filter(VolumePlugins.names()::contains)
             .findFirst().ifPresent(first -> profile.enableBefore(first, guard)));
   }
 
@@ -162,6 +168,11 @@ final class ProfileReader {
     profile.enable(plugin.name, factory(plugin.name), plugin.weight);
   }
 
+  private boolean enables(PluginSet multiPoint, String name) {
+    return multiPoint.enabled.stream().anyMatch(plugin -> plugin.name.equals(name))
+        || (registry.defaults().contains(name) && !multiPoint.disabled.contains(ALL) && !multiPoint.disabled.contains(name));
+  }
+
   /** The default plugins that are not switched off, those that are named again in their place, then the others. */
   private void multiPoint(Profile.Builder profile, PluginSet set) {
     var again = new LinkedHashMap<String, Named>();
@@ -180,9 +191,10 @@ final class ProfileReader {
 
   /** Applies the file's {@code disabled} and arguments to the plugins that others have brought. {@code *} disables none of those. */
   private void companions(Profile.Builder profile, Set<String> disabled) {
-    disabled.stream().filter(name -> profile.isEnabled(name) && !enabledEverywhere.contains(name)).forEach(profile::disable);
+    disabled.stream().filter(name -> profile.isEnabled(name) && !enabledEverywhere.contains(name) && !onlyAt.containsKey(name))
+        .forEach(profile::disable);
     for (Profile.EnabledPlugin plugin : profile.build().plugins()) {
-      if (enabledEverywhere.add(plugin.name())) {
+      if (!onlyAt.containsKey(plugin.name()) && enabledEverywhere.add(plugin.name())) {
         profile.replace(plugin.name(), factory(plugin.name()));
       }
     }
@@ -221,7 +233,6 @@ final class ProfileReader {
   }
 
   private void points(Profile.Builder profile, Map<ExtensionPoint, PluginSet> sets) {
-    var onlyAt = new HashMap<String, Set<ExtensionPoint>>();
     for (ExtensionPoint point : ExtensionPoint.values()) {
       PluginSet set = sets.get(point);
       var named = new HashSet<String>();
@@ -322,7 +333,7 @@ final class ProfileReader {
   private PluginFactory factory(String name) {
     try {
       Map<String, ?> given = unknown.adjustArgs(name, args.getOrDefault(name, Map.of()));
-      return registry.factory(name, isGpuCluster ? GpuCluster.withDefaults(name, given) : given);
+      return registry.factory(name, GpuCluster.merge(presetArgs, name, given));
     } catch (InvalidArgsException e) {
       e.problems().forEach(problem -> reader.problems().add(reader.path("pluginConfig") + " of " + name, problem));
       return handle -> {

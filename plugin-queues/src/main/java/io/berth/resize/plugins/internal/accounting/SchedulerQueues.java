@@ -367,14 +367,19 @@ public final class SchedulerQueues implements QueueListener {
    * cannot be read may well have a queue, so it does not count.
    */
   public boolean borrowsWithoutQueue(PodInfo pod) {
+    return isPreemptibleWithoutQueue(pod)
+        && accounting.demand(requireNonNull(books.charge(pod.uid())).key(), pod.nodeName()).get(QueueResource.GPU).signum() > 0;
+  }
+
+  /** Returns whether the pod would {@linkplain #borrowsWithoutQueue borrow without a queue} if it had GPUs. */
+  public boolean isPreemptibleWithoutQueue(PodInfo pod) {
     Charge<QueuePod> known = profilesThatBorrow.contains(pod.schedulerName()) ? books.charge(pod.uid()) : null;
     if (known == null) {
       return false;
     }
     PodJob job = accounting.job(known.key());
     return !job.usesQueues() && job.membership().preemptible() && knowsOwners(job) && !isPlaceholder(pod) && !pod.isSystemCritical()
-        && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet") && !SharedGpus.isReservation(pod.pod())
-        && accounting.demand(known.key(), pod.nodeName()).get(QueueResource.GPU).signum() > 0;
+        && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet") && !SharedGpus.isReservation(pod.pod());
   }
 
   /** Returns the accounting's entry for this very pod, or {@code null}. */

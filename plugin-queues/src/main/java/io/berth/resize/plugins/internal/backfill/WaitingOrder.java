@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -264,8 +265,10 @@ final class WaitingOrder {
   /** Returns the lines of some queues, in their order. A line has all waiting pods by priority and age, however young or paused. */
   List<Iterator<PodInfo>> lines(Predicate<String> amongQueues) {
     readChanged();
-    return lines.entrySet().stream().filter(line -> amongQueues.test(line.getKey())).map(Map.Entry::getValue)
-        .sorted(Comparator.comparing(NavigableSet::first, order)).map(line -> line.stream().map(Waiter::pod).iterator()).toList();
+    // The order of queues is not transitive, which a heap tolerates and a sort does not.
+    PriorityQueue<NavigableSet<Waiter>> heap = new PriorityQueue<>(Comparator.comparing(NavigableSet::first, order));
+    lines.entrySet().stream().filter(line -> amongQueues.test(line.getKey())).map(Map.Entry::getValue).forEach(heap::add);
+    return Stream.generate(heap::remove).limit(heap.size()).map(line -> line.stream().map(Waiter::pod).iterator()).toList();
   }
 
   /** Returns all pods that were known at the last {@link #refresh}, the oldest first. */

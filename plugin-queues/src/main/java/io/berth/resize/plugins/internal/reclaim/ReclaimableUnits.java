@@ -97,7 +97,7 @@ final class ReclaimableUnits {
 
   boolean isReclaimable(RunningPod pod) {
     QueuePod counted = queues.counted(pod.info());
-    return counted == null ? isPlaceholder(pod.info()) || queues.borrowsWithoutQueue(pod.info())
+    return counted == null ? isPlaceholder(pod.info()) || inventory.borrowsWithoutQueue(pod.info())
         : isKnown(pod.queue()) && queues.accounting().membership(counted).preemptible();
   }
 
@@ -141,7 +141,7 @@ final class ReclaimableUnits {
       ReplacedPods.Reclaimed own = shared.replaced.earlierReclaims(pod.info());
       most = own.times() > most.times() && shared.args.savesWork() && !LongRunning.isPlainServer(pod.info()) ? own : most;
     }
-    QueuePod counted = queues.borrowsWithoutQueue(unit.firstPod()) ? QueuePod.of(unit.firstPod()) : queues.counted(unit.firstPod());
+    QueuePod counted = inventory.borrowsWithoutQueue(unit.firstPod()) ? QueuePod.of(unit.firstPod()) : queues.counted(unit.firstPod());
     Instant started = counted != null && unit.unit().endsJob() ? inventory.running().startOfJob(counted) : Instant.MIN;
     return new Entry(unit.withLastResorts(failed), started, protectionAfter(most.times()), most.first());
   }

@@ -391,8 +391,12 @@ public final class SharedFairShare implements QueueListener {
 
   /** Returns the placed pods that {@linkplain SchedulerQueues#borrowsWithoutQueue borrow without a queue}, by node and name. */
   Stream<PodInfo> borrowersWithoutQueue() {
-    return unqueuedClaimants.keySet().stream().flatMap(uid -> Stream.ofNullable(states.charge(uid))).map(Charge::pod)
-        .filter(queues::borrowsWithoutQueue).sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
+    return borrowingCharges().map(Charge::pod).sorted(Comparator.comparing(PodInfo::nodeName).thenComparing(PodInfo::key));
+  }
+
+  private Stream<Charge<PodState>> borrowingCharges() {
+    return unqueuedClaimants.keySet().stream().flatMap(uid -> Stream.ofNullable(states.charge(uid)))
+        .filter(charge -> queues.borrowsWithoutQueue(charge.pod()));
   }
 
   /** Must be called before a division. The first one may be made inside the scheduling queue, where no trial should run. */
@@ -441,6 +445,11 @@ public final class SharedFairShare implements QueueListener {
         .collect(Collectors.groupingBy(pod -> pools.ofNode(pod.node())))
         .forEach((pool, pods) -> totals.merge(pool, QueueAmounts.ZERO.plusGpus(queues.tainted().openClaimedBy(pods).negate()),
             QueueAmounts::plus));
+    // A reclaim also frees a borrower's CPUs and memory. Without them, an owner's share could be too small to use its quota of GPUs.
+    borrowingCharges().filter(charge -> total.includes(charge.pod().nodeName())).forEach(charge -> {
+      QueueAmounts used = QueueAmounts.of(charge.amount());
+      totals.merge(pools.ofNode(charge.pod().nodeName()), used.plusGpus(used.get(QueueResource.GPU).negate()), QueueAmounts::plus);
+    });
     strays.correct(totals, total::includes);
     return totals;
   }

@@ -57,6 +57,7 @@ public final class Inventory {
   private final Map<PodInfo, Optional<PodRoom>> leaving = new HashMap<>();
   private final Map<Reservation, List<PodRoom>> winners = new HashMap<>();
   private final Map<IndexedGroup, Boolean> beyondRepair = new HashMap<>();
+  private final Map<IndexedGroup, Boolean> borrowingGangs = new HashMap<>();
   private final RunningJobs running;
   private Groups groups;
   private GangOutlook.Assumed assumed = GangOutlook.Assumed.NODES_RETURN;
@@ -195,9 +196,16 @@ public final class Inventory {
     return requireNonNull(budgets).open(purpose).left(budget);
   }
 
+  /** Returns whether a placed pod borrows without a queue, or goes with a gang that does, as the launcher of GPU workers does. */
+  public boolean borrowsWithoutQueue(PodInfo pod) {
+    return queues.borrowsWithoutQueue(pod)
+        || (queues.isPreemptibleWithoutQueue(pod) && handle.podGroups().of(pod) instanceof IndexedGroup gang
+            && borrowingGangs.computeIfAbsent(gang, unused -> gang.placed().stream().anyMatch(queues::borrowsWithoutQueue)));
+  }
+
   List<String> pathOf(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
-    return counted == null ? List.of(queues.borrowsWithoutQueue(pod) ? QuotaStanding.UNLABELLED : RunningPod.NO_QUEUE)
+    return counted == null ? List.of(borrowsWithoutQueue(pod) ? QuotaStanding.UNLABELLED : RunningPod.NO_QUEUE)
         : paths.computeIfAbsent(queues.accounting().membership(counted).queue(),
             queue -> Stream.concat(Stream.of(queue), queues.pathOf(pod).skip(1)).toList());
   }

@@ -12,7 +12,6 @@ import io.berth.app.workload.internal.PodStates;
 import io.berth.app.workload.internal.Workloads;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.PodConditions;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -25,6 +24,7 @@ import io.berth.whatif.internal.input.InputReader;
 import io.berth.whatif.internal.input.NodeTemplate;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.UndatedPods;
 import io.berth.whatif.internal.input.UnderWay;
 import io.berth.whatif.internal.input.WorkloadsUnderWay;
 import io.berth.whatif.internal.questions.CapacityQuestion;
@@ -36,10 +36,8 @@ import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.Answer;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,9 +49,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The input of a command as a cluster whose scheduler knows everything and places nothing. */
 public final class FrozenCluster implements AutoCloseable {
-  /** A plan is about the present. If a pod without any times had only just started, the default minimum run time would keep it in place. */
-  private static final Duration AGE_OF_UNDATED_PODS = Duration.ofMinutes(5);
-
   private final SimulationInput input;
   private final UnderWay underWay;
   private final World world;
@@ -84,8 +79,7 @@ public final class FrozenCluster implements AutoCloseable {
       if (read != null) {
         SimulationInput input = read.input();
         world = world.withClockFor(input).reportingTo(renderer); // grace periods and minimum run times count from the input's times
-        Instant earlier = world.time().now().minus(AGE_OF_UNDATED_PODS);
-        input.running().forEach(manifest -> dateIfUndated((Pod) manifest.object(), earlier));
+        UndatedPods.date(input, world.time().now());
         frozen = load(input, world, progress, problems, renderer);
       }
       return frozen;
@@ -93,15 +87,6 @@ public final class FrozenCluster implements AutoCloseable {
       if (frozen == null) {
         world.close();
       }
-    }
-  }
-
-  private static void dateIfUndated(Pod pod, Instant boundAt) {
-    PodStatus status = Objects.requireNonNullElseGet(pod.getStatus(), PodStatus::new);
-    if (pod.getMetadata().getCreationTimestamp() == null && status.getStartTime() == null
-        && PodConditions.find(pod, "PodScheduled") == null) {
-      pod.setStatus(status.edit().addNewCondition().withType("PodScheduled").withStatus("True")
-          .withLastTransitionTime(boundAt.toString()).endCondition().build());
     }
   }
 

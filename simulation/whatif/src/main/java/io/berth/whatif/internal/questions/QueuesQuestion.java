@@ -25,6 +25,7 @@ import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;
+import io.berth.whatif.internal.input.UndatedPods;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Rendering;
 import io.berth.whatif.internal.report.Report;
@@ -77,12 +78,12 @@ public record QueuesQuestion(@Nullable Profile kubeScheduler) {
       return Optional.empty();
     }
     try (World world = World.of(besideKubeScheduler(configuration, input), input, RecordingPlayer.SEED).reportingTo(renderer)) {
+      UndatedPods.date(input, world.time().now());
       Simulation simulation = Simulation.load(input, world, progress, problems);
       if (simulation == null) {
         return Optional.empty();
       }
       world.beforeStart(() -> world.goTo(world.time().now())); // the first division must see the claims that templates give
-      world.awaitTimedRefusals(); // or a borrower that has just started would hide each reclaim
       simulation.start();
       simulation.settle();
       Report report = simulation.report(new Simulation.Wishes(List.of(), false, Plan.simple(), false));
