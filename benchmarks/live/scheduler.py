@@ -22,7 +22,7 @@ class Scheduler:
         self._audit_offset = 0
         self._since = time.monotonic()
         config = berth.parents[1] / "examples/config/gpu-cluster.yaml"  # its own, since a release refuses the arguments of a later one
-        command = [berth, "run", "--kubeconfig", plane.scheduler_kubeconfig, "--config", config, "--port", "0"]
+        command = [berth, "run", "--kubeconfig", plane.scheduler_kubeconfig, "--config", config, "--port", "0", "--leader-elect=false"]
         with self._log.open("w") as log:
             self._process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                                              env={"JAVA_TOOL_OPTIONS": CHART_OPTIONS, **os.environ})

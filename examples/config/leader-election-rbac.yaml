@@ -1,4 +1,4 @@
-# The rights that leader election needs, for a scheduler named berth. Change the subject to your scheduler's identity.
+# The rights that leader election needs, for a scheduler named berth. Change that name and the subject to your scheduler's.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: berth-leader-election, namespace: kube-system}

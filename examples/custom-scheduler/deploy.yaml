@@ -15,11 +15,15 @@ metadata: {name: my-scheduler-volumes}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:volume-scheduler"}
 subjects: [{kind: ServiceAccount, name: my-scheduler, namespace: kube-system}]
 ---
-# The rights of your plugins: list and watch for each lister. TeamQuota reads one ConfigMap.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: my-scheduler, namespace: kube-system}
-rules: [{apiGroups: [""], resources: [configmaps], resourceNames: [team-quota], verbs: [list, watch]}]
+rules:
+# Leader election. The Lease has the scheduler's name.
+- {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+- {apiGroups: [coordination.k8s.io], resources: [leases], resourceNames: [my-scheduler], verbs: [get, update]}
+# The rights of your plugins: list and watch for each lister. TeamQuota reads one ConfigMap.
+- {apiGroups: [""], resources: [configmaps], resourceNames: [team-quota], verbs: [list, watch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -31,7 +35,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata: {name: my-scheduler, namespace: kube-system}
 spec:
-  replicas: 1 # More replicas need --leader-elect and rights on a Lease.
+  replicas: 1 # Further replicas stand by.
   strategy: {type: Recreate}
   selector: {matchLabels: {app: my-scheduler}}
   template:

@@ -1,6 +1,5 @@
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
-leaderElection: {leaderElect: false}
 profiles:
 - schedulerName: my-scheduler
   plugins:

@@ -14,8 +14,7 @@ public final class ElectedScheduler {
   /** Runs until the application stops or the Lease is lost. The stage fails if the Lease cannot be used. */
   public static CompletionStage<Void> run(Fabric8Cluster cluster, Profile profile, CompletionStage<?> stop) {
     var election = LeaderElection.of(cluster, LeaseOptions.of("my-namespace", "my-scheduler"));
-    var scheduler = Scheduler.builder().cluster(election.cluster()).profile(profile)
-        .storedState("my-namespace", "my-scheduler-state").build();
+    var scheduler = Scheduler.builder().cluster(election.cluster()).profile(profile).build();
     scheduler.startStandby();
     election.start();
     var lost = election.elected().thenRun(scheduler::start).thenCompose(started -> election.lost());

@@ -29,7 +29,7 @@ public final class FourParts {
         .enable(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
         .build();
     // Claim nomination, which holds a preemptor's devices for it, is on with queues or plans.
-    return Scheduler.builder().cluster(cluster).profile(profile).storedState("kube-system", "berth-state");
+    return Scheduler.builder().cluster(cluster).profile(profile);
   }
 
   public static void main(String[] args) throws InterruptedException {

@@ -100,7 +100,6 @@ final class ConfigurationFileTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      leaderElection: {leaderElect: true}                                          | leaderElect has no effect
       delayCacheUntilActive: true                                                  | delayCacheUntilActive has no effect
       clientConnection: {kubeconfig: other}                                        | kubeconfig has no effect
       clientConnection: {burst: 5}                                                 | qps and burst have no effect

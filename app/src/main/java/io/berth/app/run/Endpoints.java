@@ -68,7 +68,7 @@ final class Endpoints implements AutoCloseable {
     var endpoints = new Endpoints(endpoint.address(), answers);
     try {
       if (endpoint.port() >= 0) {
-        endpoints.serve(endpoint.port(), null, request -> Optional.empty());
+        endpoints.serve(endpoint.port(), null, endpoints::refusalOnPlainPort);
       }
       if (endpoint.secure() != null) {
         endpoints.serveSecurely(endpoint.secure(), guard);
@@ -78,6 +78,13 @@ final class Endpoints implements AutoCloseable {
       endpoints.close();
       throw new UnusableException(String.valueOf(e.getMessage()));
     }
+  }
+
+  /** The plain port has no authentication, so other machines must not learn the names of pods from it. */
+  private Optional<Reply> refusalOnPlainPort(Request request) {
+    return address.isLoopbackAddress() || request.path().equals("/metrics")
+        ? Optional.empty()
+        : Optional.of(Reply.text(403, "the plain port serves /waiting only on a loopback address; use --secure-port"));
   }
 
   private void serveSecurely(SecurePort secure, Function<Request, Optional<Reply>> guard) throws IOException, UnusableException {

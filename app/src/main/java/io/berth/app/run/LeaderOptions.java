@@ -12,8 +12,8 @@ final class LeaderOptions {
       arity = "0..1",
       fallbackValue = "true",
       paramLabel = "BOOLEAN",
-      description = "Schedule only while this process holds a Lease, so that several replicas can run "
-          + "(default: leaderElection.leaderElect of --config, else false).")
+      description = "Schedule only while this process holds a Lease, so that no two processes bind pods "
+          + "(default: leaderElection.leaderElect of --config, else true).")
   private @Nullable Boolean elect;
 
   @Option(
@@ -28,14 +28,9 @@ final class LeaderOptions {
       description = "The namespace of the Lease (default: leaderElection.resourceNamespace, else kube-system).")
   private @Nullable String namespace;
 
-  /** Returns whether neither the command line nor the file says if a leader is elected. */
-  boolean isUndecided(LeaderElectionSettings file) {
-    return elect == null && file.leaderElect().isEmpty();
-  }
-
   /** Returns the Lease to compete for, or {@code null} if there is no election. */
   @Nullable LeaseOptions lease(LeaderElectionSettings file, String firstProfile) throws UnusableException {
-    if (!(elect == null ? file.leaderElect().orElse(false) : elect)) {
+    if (!(elect == null ? file.leaderElect().orElse(true) : elect)) {
       return null;
     }
     try {

@@ -3,18 +3,10 @@ package io.berth.app.run;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.cluster.LeaderElection;
 import io.berth.cluster.LeaseOptions;
-import io.berth.framework.Profile;
 import io.berth.framework.cluster.Cluster;
 import io.berth.scheduler.Scheduler;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +18,6 @@ import org.slf4j.LoggerFactory;
 /** The process's part in a leader election: its scheduler stands by until it is elected, and the process ends when the Lease is lost. */
 final class Leadership {
   private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
-  private static final String KUBE_SCHEDULER_LEASE = "kube-system/kube-scheduler";
-  private static final Duration RECENT = Duration.ofMinutes(1);
   private static final long RELEASE_SECONDS = 5;
 
   private final LeaseOptions lease;
@@ -78,7 +68,7 @@ final class Leadership {
   Optional<String> loss() throws UnusableException {
     String problem = unusable;
     if (problem != null && lost == null) {
-      throw new UnusableException(problem + ", or run one process with --leader-elect=false");
+      throw new UnusableException(problem + ", or make sure that only one process runs and pass --leader-elect=false");
     }
     return Optional.ofNullable(lost);
   }
@@ -86,27 +76,5 @@ final class Leadership {
   /** Gives the Lease back. Call it only when no write is in flight. */
   void release() {
     election.release().toCompletableFuture().completeOnTimeout(null, RELEASE_SECONDS, TimeUnit.SECONDS).join();
-  }
-
-  /**
-   * Returns a warning if kube-scheduler has recently renewed its Lease, and would place the same pods as one of these profiles. Blocks.
-   * Without the right to read that Lease there is no warning.
-   */
-  static Optional<String> rivalWarning(KubernetesClient client, List<Profile> profiles, @Nullable LeaseOptions own, Instant now) {
-    if (profiles.stream().noneMatch(profile -> profile.schedulerName().equals(Profile.DEFAULT_SCHEDULER_NAME))
-        || KUBE_SCHEDULER_LEASE.equals(String.valueOf(own))) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.ofNullable(client.raw("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler"))
-          .map(text -> client.getKubernetesSerialization().unmarshal(text, GenericKubernetesResource.class))
-          .filter(found -> found.get("spec", "renewTime") instanceof String time && Instant.parse(time).plus(RECENT).isAfter(now))
-          .map(found -> found.<String>get("spec", "holderIdentity")).filter(holder -> !holder.isEmpty())
-          .map(holder -> holder + " holds the Lease " + KUBE_SCHEDULER_LEASE + ", so kube-scheduler is running. Both schedulers place the "
-              + "pods of " + Profile.DEFAULT_SCHEDULER_NAME + ", which can overfill nodes; choose another name with --scheduler-name or in "
-              + "--config, or stop kube-scheduler");
-    } catch (KubernetesClientException | DateTimeParseException unknown) {
-      return Optional.empty();
-    }
   }
 }

@@ -42,8 +42,8 @@ import picocli.CommandLine.Spec;
     description = {
       "",
       "Follows the cluster through its API server and binds each pod whose spec.schedulerName is one of the given names, until it is "
-          + "told to stop (SIGINT or SIGTERM). It survives restarts of the API server. Several processes with the same name need "
-          + "--leader-elect; without it they give nodes and devices away twice.",
+          + "told to stop (SIGINT or SIGTERM). Of several processes with the same name, only the one that holds a Lease schedules; the "
+          + "others stand by.",
       ""
     },
     footer = {
@@ -73,7 +73,7 @@ public final class RunCommand implements Callable<Integer> {
       names = "--scheduler-name",
       paramLabel = "NAME",
       description = "Serve the pods that ask for this scheduler, with the default profile; may be given several times "
-          + "(default-scheduler when neither this nor --config is given).")
+          + "(default: default-scheduler, which is refused while kube-scheduler runs).")
   private List<String> schedulerNames = new ArrayList<>();
 
   @Option(names = "--config", paramLabel = "FILE", description = "A KubeSchedulerConfiguration with the profiles to use.")
@@ -146,8 +146,9 @@ public final class RunCommand implements Callable<Integer> {
 
   private int run(SchedulerConfiguration configuration, Termination termination) throws InterruptedException {
     var state = leader.stateName(process.leaderElection(), configuration.profiles().get(0).schedulerName());
+    boolean named = !schedulerNames.isEmpty() || process.namesScheduler();
     try (RunningScheduler running = RunningScheduler.start(
-        configuration, preBindTimeout(), kubeconfig, process, lease(configuration), state, serving.endpoint(spec))) {
+        configuration, named, preBindTimeout(), kubeconfig, process, lease(configuration), state, serving.endpoint(spec))) {
       say("serving pods that ask for " + names(configuration) + " on " + running.describe());
       while (!termination.awaitRequest(BETWEEN_LOOKS)) {
         String problem = running.lostLease().map(loss -> "no longer the leader: " + loss)
@@ -166,10 +167,6 @@ public final class RunCommand implements Callable<Integer> {
   }
 
   private @Nullable LeaseOptions lease(SchedulerConfiguration configuration) throws UnusableException {
-    if (config != null && leader.isUndecided(process.leaderElection())) {
-      console.err().println("warning: " + config + ": leaderElection.leaderElect is not set, and unlike kube-scheduler Berth then elects "
-          + "no leader: set it to true for several replicas, or to false if only one process runs");
-    }
     return leader.lease(process.leaderElection(), configuration.profiles().get(0).schedulerName());
   }
 

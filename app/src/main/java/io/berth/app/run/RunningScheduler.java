@@ -56,9 +56,14 @@ final class RunningScheduler implements AutoCloseable {
     this.where = endpoint == null ? server : server + "; " + listen(endpoint, client);
   }
 
-  /** Connects, and starts a scheduler when the cluster answers. */
+  /**
+   * Connects, and starts a scheduler when the cluster answers.
+   *
+   * @param named whether the user has chosen the scheduler's name
+   */
   static RunningScheduler start(
       SchedulerConfiguration configuration,
+      boolean named,
       Duration preBindTimeout,
       @Nullable Path kubeconfig,
       ProcessSettings process,
@@ -67,6 +72,13 @@ final class RunningScheduler implements AutoCloseable {
       @Nullable Endpoint endpoint)
       throws UnusableException {
     KubernetesClient client = ClusterAccess.connect(kubeconfig, process, System.getenv());
+    try {
+      KubeSchedulerCheck.run(client, configuration.profiles(), named, lease, Instant.now())
+          .ifPresent(LoggerFactory.getLogger(KubeSchedulerCheck.class)::warn);
+    } catch (UnusableException e) {
+      client.close();
+      throw e;
+    }
     RunningScheduler running = new RunningScheduler(configuration, preBindTimeout, client, process, lease, state, endpoint);
     if (running.leadership == null) {
       running.scheduler.start();
@@ -74,8 +86,6 @@ final class RunningScheduler implements AutoCloseable {
       running.leadership.start(running.scheduler);
     }
     var check = new Thread(() -> {
-      Leadership.rivalWarning(client, configuration.profiles(), lease, Instant.now())
-          .ifPresent(LoggerFactory.getLogger(Leadership.class)::warn);
       if (KaiWarnings.competesWithKai(configuration.profiles())) {
         running.kaiWarnings.checkInstallation(client::raw);
       }
@@ -89,6 +99,7 @@ final class RunningScheduler implements AutoCloseable {
       throws UnusableException {
     try {
       return new MeteredScheduler(configuration, registry, metrics, Clock.systemUTC(), builder -> builder.cluster(cluster)
+          .requireElection(leadership != null) // --leader-elect=false overrides the file
           .storedState(state.namespace(), state.name()).preBindTimeout(preBindTimeout).observer(kaiWarnings));
     } catch (IllegalArgumentException e) {
       close();

@@ -19,7 +19,7 @@ final class ServingOptions {
       names = "--address",
       paramLabel = "ADDRESS",
       description = "Where to serve /healthz, /livez, /readyz, /waiting and /metrics (default: ${DEFAULT-VALUE}; "
-          + "0.0.0.0 for a pod's probes).")
+          + "0.0.0.0 for a pod's probes). Off loopback, only --secure-port serves /waiting.")
   private String address = "127.0.0.1";
 
   @Option(

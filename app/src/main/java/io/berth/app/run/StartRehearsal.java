@@ -73,7 +73,7 @@ final class StartRehearsal {
     HttpServer server = HttpServer.create(new InetSocketAddress(LOOPBACK, 0), 0);
     server.createContext("/", this::answer);
     server.start();
-    try (var running = RunningScheduler.start(configuration, Duration.ZERO, kubeconfig(folder, server), ProcessSettings.DEFAULT,
+    try (var running = RunningScheduler.start(configuration, true, Duration.ZERO, kubeconfig(folder, server), ProcessSettings.DEFAULT,
         LeaseOptions.of("default", "berth"), new LeaderOptions.StateName("default", "state"),
         new Endpoint(LOOPBACK, -1, secure))) {
       boolean succeeded = finished.completeOnTimeout(false, PATIENCE.toSeconds(), TimeUnit.SECONDS).join();

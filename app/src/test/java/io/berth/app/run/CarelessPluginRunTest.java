@@ -77,7 +77,8 @@ final class CarelessPluginRunTest {
     try (MockApiServer server = new MockApiServer()) {
       server.serve("/api/v1/nodes", node("n1").capacity("cpu", "2", "pods", "10").obj());
       server.serve("/api/v1/pods", pod("held").obj(), pod("slow").obj());
-      Process process = start("run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port", "0", "--prebind-timeout", "1s");
+      Process process = start("run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port", "0", "--prebind-timeout", "1s",
+          "--leader-elect=false");
       try (BufferedReader output = process.inputReader(UTF_8)) {
         await(output, "plugin Careless is blocking the scheduler's thread");
         process.getOutputStream().close();

@@ -128,7 +128,7 @@ final class ConnectionAlertsTest {
       var secure = new Endpoints.SecurePort(0, Files.writeString(own.resolve("tls.crt"), certificate.certificatePem()),
           Files.writeString(own.resolve("tls.key"), certificate.keyPem()));
       http = HttpClient.newBuilder().sslContext(certificate.clientContext()).build();
-      running = RunningScheduler.start(SchedulerConfiguration.ofDefaults(List.of("berth")), ZERO, server.kubeconfig(own),
+      running = RunningScheduler.start(SchedulerConfiguration.ofDefaults(List.of("berth")), true, ZERO, server.kubeconfig(own),
           ProcessSettings.DEFAULT, LeaseOptions.of("team", "berth"), new LeaderOptions.StateName("team", "berth-state"),
           new Endpoint(InetAddress.getLoopbackAddress(), 0, secure));
     }

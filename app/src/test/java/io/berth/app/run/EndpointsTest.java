@@ -24,9 +24,13 @@ final class EndpointsTest {
 
   @BeforeEach
   void listen() throws UnusableException {
+    listenOn(InetAddress.getLoopbackAddress());
+  }
+
+  private void listenOn(InetAddress address) throws UnusableException {
     endpoints =
         Endpoints.listen(
-            new RunCommand.Endpoint(InetAddress.getLoopbackAddress(), 0),
+            new RunCommand.Endpoint(address, 0),
             new Endpoints.Answers(() -> problem, () -> waitsFor, () -> "pods 3\n", path -> Reply.text(200, path)),
             request -> Optional.empty());
   }
@@ -40,6 +44,19 @@ final class EndpointsTest {
   void allIsWellWhenNothingIsWrong() throws Exception {
     assertThat(get("/healthz")).isEqualTo("200 ok");
     assertThat(get("/livez")).isEqualTo("200 ok");
+    assertThat(get("/readyz")).isEqualTo("200 ok");
+    assertThat(get("/metrics")).isEqualTo("200 pods 3\n");
+  }
+
+  @Test
+  void thePlainPortServesWaitingPodsOnlyOnLoopback() throws Exception {
+    assertThat(get("/waiting/team")).isEqualTo("200 /waiting/team");
+
+    endpoints.close();
+    listenOn(InetAddress.getByName("0.0.0.0"));
+
+    assertThat(get("/waiting")).startsWith("403 ").contains("--secure-port");
+    assertThat(get("/waiting/team")).startsWith("403 ");
     assertThat(get("/readyz")).isEqualTo("200 ok");
     assertThat(get("/metrics")).isEqualTo("200 pods 3\n");
   }
@@ -71,7 +88,7 @@ final class EndpointsTest {
   }
 
   private String get(String path) throws IOException, InterruptedException {
-    URI uri = URI.create(endpoints.urls().get(0) + path);
+    URI uri = URI.create(endpoints.urls().get(0).replace("0.0.0.0", "127.0.0.1") + path);
     var answer = HttpClient.newHttpClient().send(HttpRequest.newBuilder(uri).timeout(Duration.ofMinutes(1)).build(), BodyHandlers.ofString());
     return answer.statusCode() + " " + answer.body();
   }

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +32,7 @@ final class MockApiServer implements AutoCloseable {
   private final Map<String, Integer> refusals = new ConcurrentHashMap<>();
   private final Map<String, UnaryOperator<String>> writeAnswers = new ConcurrentHashMap<>();
   private final BlockingQueue<RecordedRequest> writes = new LinkedBlockingQueue<>();
+  private final Map<String, CompletableFuture<String>> awaitedReads = new ConcurrentHashMap<>();
   private volatile boolean down;
 
   MockApiServer() {
@@ -64,6 +66,11 @@ final class MockApiServer implements AutoCloseable {
     writeAnswers.put(paths + "(\\?.*)?", answer);
   }
 
+  /** Returns the path of the first read from now on that matches the regular expression. */
+  CompletableFuture<String> firstRead(String paths) {
+    return awaitedReads.computeIfAbsent(paths, unused -> new CompletableFuture<>());
+  }
+
   /** Answers every request as a load balancer without a backend does. */
   void goDown() {
     down = true;
@@ -83,6 +90,7 @@ final class MockApiServer implements AutoCloseable {
       writes.add(request);
       return response.setResponseCode(201).setBody("{}");
     }
+    awaitedReads.keySet().stream().filter(request.getPath()::matches).forEach(paths -> firstRead(paths).complete(request.getPath()));
     if (request.getPath().contains("watch=true")) {
       return response.setResponseCode(101).withWebSocketUpgrade(new WebSocketListener() {});
     }

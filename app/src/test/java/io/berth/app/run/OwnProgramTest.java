@@ -92,7 +92,8 @@ final class OwnProgramTest {
   @Test
   void runBindsAsThePluginDecidesAndServesItsMetrics() throws Exception {
     try (MockApiServer server = cluster()) {
-      Process process = launch(OwnScheduler.class, "run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port", "0");
+      Process process =
+          launch(OwnScheduler.class, "run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port", "0", "--leader-elect=false");
       try {
         String serving = process.inputReader().lines().filter(line -> line.startsWith("berth: serving")).findFirst().orElseThrow();
         assertThat(server.nextWrite("/web/binding").getUtf8Body()).contains("\"small\"");

@@ -10,6 +10,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +38,7 @@ final class RunCommandTest {
   }
 
   @Test
-  void takesTheKubeconfigFromTheConfigurationAndWarnsOfLeaderElection(@TempDir Path folder) throws IOException {
+  void takesTheKubeconfigFromTheConfiguration(@TempDir Path folder) throws IOException {
     Path config = Files.writeString(folder.resolve("config.yaml"), """
         apiVersion: kubescheduler.config.k8s.io/v1
         kind: KubeSchedulerConfiguration
@@ -45,8 +48,7 @@ final class RunCommandTest {
 
     assertThat(berth("run", "--config", config.toString())).isEqualTo(2);
 
-    assertThat(err.toString())
-        .contains("leaderElect is not set", "error: clientConnection.kubeconfig /does/not/exist: does not exist");
+    assertThat(err.toString()).startsWith("error: clientConnection.kubeconfig /does/not/exist: does not exist");
   }
 
   @Test
@@ -60,7 +62,8 @@ final class RunCommandTest {
   @CsvSource(delimiter = '|', value = {
       "profiles: [{pluginConfig: [{name: FairShare, args: {usageWindow: 7y}}], plugins: {multiPoint: {enabled: [{name: FairShare}]}}}] | 7y",
       "profiles: [{plugins: {multiPoint: {enabled: [{name: KaiPodGroups}]}}}] | KaiPodGroups needs QueueCapacity",
-      "leaderElection: {leaderElect: true, leaseDuration: 5s, renewDeadline: 10s} | leaderElection"})
+      "leaderElection: {leaderElect: true, leaseDuration: 5s, renewDeadline: 10s} | leaderElection",
+      "leaderElection: {leaseDuration: soon} | leaderElection.leaseDuration"})
   void checkFindsWhatWouldStopAScheduler(String setting, String fault, @TempDir Path folder) throws IOException {
     Path config = Files.writeString(folder.resolve("config.yaml"),
         "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n" + setting);
@@ -99,15 +102,45 @@ final class RunCommandTest {
 
   @Tag("slow")
   @Test
-  void withoutRightsOnLeasesItExitsAndNamesThem(@TempDir Path folder) throws IOException {
+  void itElectsByDefaultAndNamesTheMissingRightsAndTheWayOut(@TempDir Path folder) throws IOException {
     try (MockApiServer server = new MockApiServer()) {
       server.refuse(".*/leases/mine", 403);
 
-      assertThat(berth("run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port=-1", "--scheduler-name=mine", "--leader-elect"))
-          .isEqualTo(2);
+      assertThat(berth("run", "--kubeconfig", server.kubeconfig(folder).toString(), "--port=-1", "--scheduler-name=mine")).isEqualTo(2);
     }
 
     assertThat(err.toString())
-        .contains("error: the Lease kube-system/mine cannot be used", "get, create and update on leases.coordination.k8s.io");
+        .contains("error: the Lease kube-system/mine cannot be used", "get, create and update on leases.coordination.k8s.io")
+        .contains("--leader-elect=false");
+  }
+
+  /** Its own Lease is refused, so a process that passes the check ends with that error. */
+  @ParameterizedTest
+  @CsvSource(delimiter = '|', textBlock = """
+      ''                                 |                                                | so kube-scheduler is running
+      --leader-elect=false               |                                                | so kube-scheduler is running
+      ''                                 | parallelism: 1                                 | so kube-scheduler is running
+      ''                                 | profiles: [{percentageOfNodesToScore: 5}]      | so kube-scheduler is running
+      ''                                 | profiles: [{schedulerName: default-scheduler}] | default-scheduler cannot be used
+      --scheduler-name=default-scheduler |                                                | default-scheduler cannot be used
+      """)
+  void besideKubeSchedulerItStartsOnlyWithAChosenName(String option, @Nullable String file, String error, @TempDir Path folder)
+      throws IOException {
+    try (MockApiServer server = new MockApiServer()) {
+      server.serveObject("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler",
+          "{\"spec\":{\"holderIdentity\":\"master-1\",\"renewTime\":\"2999-01-01T00:00:00.000000Z\"}}");
+      server.refuse(".*/leases/default-scheduler", 403);
+      List<String> args = new ArrayList<>(List.of("run", "--kubeconfig=" + server.kubeconfig(folder), "--port=-1"));
+      args.addAll(option.isEmpty() ? List.of() : List.of(option));
+      if (file != null) {
+        args.add("--config=" + Files.writeString(folder.resolve("config.yaml"),
+            "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n" + file));
+      }
+
+      assertThat(berth(args.toArray(String[]::new))).isEqualTo(2);
+
+      assertThat(err.toString()).containsPattern("error: .*" + error);
+      assertThat(server.hasWrites()).isFalse();
+    }
   }
 }

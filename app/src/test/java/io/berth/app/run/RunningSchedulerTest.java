@@ -83,7 +83,7 @@ final class RunningSchedulerTest {
       Endpoint endpoint = new Endpoint(InetAddress.getLoopbackAddress(), 0);
 
       try (var running =
-          RunningScheduler.start(configuration, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, endpoint)) {
+          RunningScheduler.start(configuration, true, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, endpoint)) {
         server.nextWrite("/binding");
         String metrics = running.describe().replaceFirst(".*; ", "");
 
@@ -237,16 +237,46 @@ final class RunningSchedulerTest {
       server.serveObject("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-scheduler",
           "{\"spec\":{\"holderIdentity\":\"master-1\",\"renewTime\":\"1970-01-01T00:00:00.000000Z\"}}");
 
-      Optional<String> warning = Leadership.rivalWarning(client, SchedulerConfiguration.ofDefaults(List.of(profile)).profiles(),
+      Optional<String> warning = KubeSchedulerCheck.run(client, SchedulerConfiguration.ofDefaults(List.of(profile)).profiles(), true,
           ownLease == null ? null : LeaseOptions.of("kube-system", ownLease), Instant.ofEpochSecond(age));
 
       assertThat(warning.isPresent()).isEqualTo(warns);
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"404, false", "403, true"})
+  void withoutANameItStartsIfKubeSchedulerHasNoLeaseAndWarnsIfThatIsUnknown(int status, boolean warns) throws Exception {
+    try (MockApiServer server = new MockApiServer(); var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
+      server.refuse(".*/leases/kube-scheduler", status);
+      var profiles = SchedulerConfiguration.ofDefaults(List.of("default-scheduler")).profiles();
+
+      assertThat(KubeSchedulerCheck.run(client, profiles, false, null, Instant.EPOCH).isPresent()).isEqualTo(warns);
+    }
+  }
+
+  @Test
+  void theCommandLineCanTurnOffTheElectionOfAFile() throws Exception {
+    var electing = SchedulerConfiguration.load(Files.writeString(folder.resolve("config.yaml"), """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        leaderElection: {leaderElect: true}
+        profiles: [{schedulerName: berth}]
+        """));
+    try (MockApiServer server = new MockApiServer()) {
+      server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
+      server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
+
+      try (var running = RunningScheduler.start(electing, true, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, null)) {
+        assertThat(server.nextWrite("/binding").getUtf8Body()).contains("ours");
+        assertThat(running.end()).isEmpty();
+      }
+    }
+  }
+
   private static RunningScheduler start(Path kubeconfig, @Nullable LeaseOptions lease, @Nullable Endpoint endpoint)
       throws UnusableException {
-    return RunningScheduler.start(BERTH, ZERO, kubeconfig, ProcessSettings.DEFAULT, lease, STATE, endpoint);
+    return RunningScheduler.start(BERTH, true, ZERO, kubeconfig, ProcessSettings.DEFAULT, lease, STATE, endpoint);
   }
 
   private static String get(String uri) throws IOException, InterruptedException {

@@ -46,7 +46,12 @@ final class BerthProcess implements AutoCloseable {
     }
 
     BerthProcess start(String schedulerName, String log) throws IOException {
-      return launch(log, "run", "--scheduler-name", schedulerName, "--port", "0");
+      return runAlone(log, "--scheduler-name", schedulerName);
+    }
+
+    /** Starts a scheduler without an election, which needs no rights on a Lease and outlives an outage of the API server. */
+    BerthProcess runAlone(String log, String... options) throws IOException {
+      return launch(log, "run", Stream.concat(Stream.of("--leader-elect=false", "--port=0"), Stream.of(options)).toArray(String[]::new));
     }
 
     /** Starts these controllers of upstream's kube-controller-manager, at most until this program ends. */

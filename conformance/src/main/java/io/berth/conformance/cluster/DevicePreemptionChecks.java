@@ -72,7 +72,7 @@ public final class DevicePreemptionChecks {
     List<HasMetadata> objects = world.client().resourceList(OBJECTS).create();
     startController();
     try (BerthProcess scheduler =
-        berth.launch("nomination.log", "run", "--scheduler-name", NAME, "--port", "0", "--feature-gates", "DRAPreemption=true")) {
+        berth.runAlone("nomination.log", "--scheduler-name", NAME, "--feature-gates", "DRAPreemption=true")) {
       checks.check("claim nomination: a pod preempts one victim for its device", this::preempts);
       checks.check("claim nomination: with the claim controller killed, it evicts no second victim", () -> waits(scheduler));
       checks.check("claim nomination: with the controller back, it gets the device", () -> isPlaced(scheduler));

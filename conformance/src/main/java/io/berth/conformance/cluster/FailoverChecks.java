@@ -81,7 +81,7 @@ public final class FailoverChecks {
   }
 
   private void lacksRights() throws IOException, InterruptedException {
-    try (var process = ControlledCluster.start(stage.berth(), "denied.log", "{leaderElect: true, resourceNamespace: default}", false)) {
+    try (var process = ControlledCluster.start(stage.berth(), "denied.log", "{resourceNamespace: default}", false)) {
       Checks.expectEquals(2, process.awaitEnd(), "exit status");
       Checks.expect(process.said().contains("grant get, create and update on leases"), process.said());
     }
@@ -90,7 +90,7 @@ public final class FailoverChecks {
   private Replica start(boolean proxied) throws IOException {
     FaultProxy proxy = proxied ? new FaultProxy(stage.berth().kubeconfig()) : null;
     BerthProcess.Command command = proxy == null ? stage.berth() : proxy.reachedBy(stage.berth());
-    return new Replica(ControlledCluster.start(command, "replica-" + ++started + ".log", "{leaderElect: true}", false), proxy);
+    return new Replica(ControlledCluster.start(command, "replica-" + ++started + ".log", "{}", false), proxy);
   }
 
   /** Starts a standby, begins a preemption, disturbs the leader, and returns that leader. */

@@ -52,7 +52,7 @@ final class NodeResourceChecks {
     world.client().resourceList(OBJECTS).create();
     Process controller = berth.startControllers(kubeconfig, "resourceclaim-controller");
     try (BerthProcess unused =
-        berth.launch("cores.log", "run", "--scheduler-name", NAME, "--port", "0", "--feature-gates", "DRANodeAllocatableResources=true")) {
+        berth.runAlone("cores.log", "--scheduler-name", NAME, "--feature-gates", "DRANodeAllocatableResources=true")) {
       checks.check("claimed CPUs: the pod is bound with the status that the kubelet needs", this::isBoundWithStatus);
       checks.check("claimed CPUs: a second pod waits for the first one's CPUs", this::waitsForCpus);
       checks.check("claimed CPUs: what a failed attempt has left in a status is cleared", this::clearsStaleEntries);

@@ -76,7 +76,7 @@ public final class PlanChecks {
   }
 
   private BerthProcess start(String log, Path file) throws IOException {
-    return berth.launch(log, "run", "--config", file.toString(), "--port", "0");
+    return berth.runAlone(log, "--config", file.toString());
   }
 
   /** Puts three pods of one CPU on node NAME-large. A pod of four CPUs fits only after they have all moved to NAME-small. */

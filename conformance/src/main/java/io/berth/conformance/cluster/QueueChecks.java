@@ -38,7 +38,7 @@ public final class QueueChecks {
       world.node("n1", "8");
       var queues = new QueueChecks(world.client());
       queues.createObjects();
-      try (BerthProcess scheduler = berth.launch("berth.log", "run", "--config", config.toString(), "--port", "0")) {
+      try (BerthProcess scheduler = berth.runAlone("berth.log", "--config", config.toString())) {
         queues.run(checks, scheduler);
       }
       new ReleaseRights(world, berth).run(checks);

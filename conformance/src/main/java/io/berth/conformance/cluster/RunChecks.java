@@ -9,12 +9,15 @@ import io.berth.simulator.record.UnreadableRecordingException;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +54,8 @@ final class RunChecks {
       world.node("node-" + i, "4");
     }
     checks.check("run: exit status 2 and one line when the server does not answer", this::unreachable);
+    checks.check("run: elects by default, and names the way out if it lacks the rights", this::lacksLeaseRights);
+    checks.check("run: without a name, it refuses to start beside kube-scheduler", this::besideKubeScheduler);
     try (var watch = world.cluster().watch(ResourceKind.PODS, bindings);
         BerthProcess process = berth.start(SCHEDULER, "berth.log")) {
       checks.check("run: ready", () -> ready(process));
@@ -87,6 +92,28 @@ final class RunChecks {
       expectEquals(2, process.awaitEnd(), "the exit status");
       expect(process.said().lines().count() == 1, "it said more than a line: " + process.said());
       expect(process.said().contains("API server cannot be used"), process.said());
+    }
+  }
+
+  private void lacksLeaseRights() throws IOException, InterruptedException {
+    // The user system:kube-scheduler may use every Lease of kube-system.
+    try (BerthProcess process =
+        berth.launch("no-lease.log", "run", "--scheduler-name", SCHEDULER, "--leader-elect-resource-namespace=default", "--port", "0")) {
+      expectEquals(2, process.awaitEnd(), "the exit status");
+      expect(process.said().contains("--leader-elect=false"), process.said());
+    }
+  }
+
+  private void besideKubeScheduler() throws IOException, InterruptedException {
+    var lease = world.client().resource(new LeaseBuilder()
+        .withNewMetadata().withNamespace("kube-system").withName("kube-scheduler").endMetadata()
+        .withNewSpec().withHolderIdentity("master-1").withRenewTime(ZonedDateTime.now(ZoneOffset.UTC)).endSpec().build());
+    lease.create();
+    try (BerthProcess process = berth.launch("rival.log", "run", "--port", "0")) {
+      expectEquals(2, process.awaitEnd(), "the exit status");
+      expect(process.said().contains("error: master-1 holds the Lease"), process.said());
+    } finally {
+      lease.delete();
     }
   }
 

@@ -47,7 +47,7 @@ final class WorkloadChecks {
     client.nodes().withName("n1").edit(node -> node.edit().editSpec().withTaints(List.of()).endSpec().build());
     world.controlPlane("controller-manager", "--controllers=deployment,replicaset,job,serviceaccount");
     String config = "--config=" + examples.resolve("queues.yaml");
-    try (BerthProcess scheduler = berth.launch("queues.log", "run", config, "--port", "0")) {
+    try (BerthProcess scheduler = berth.runAlone("queues.log", config)) {
       checks.check("a Deployment that has the queue label only on itself is held at the limit", () -> {
         client.resource("""
             ---

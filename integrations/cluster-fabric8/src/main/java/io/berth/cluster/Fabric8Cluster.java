@@ -10,6 +10,7 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ApiServerSession;
 import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -21,6 +22,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Read {@code Scheduler} next. In tests, {@code InMemoryCluster} takes the place of this class.
  */
-public final class Fabric8Cluster implements ClusterSession {
+public final class Fabric8Cluster implements ClusterSession, ApiServerSession {
   /** How many times more writes than events may be under way. */
   private static final int EVENTS_SHARE = 4;
 
@@ -66,6 +68,7 @@ public final class Fabric8Cluster implements ClusterSession {
   private final Transport transport;
   private final ServerProbe probe;
   private final Supplier<@Nullable String> fence;
+  private final @Nullable LeaseName lease;
   /** The open watches of this session and of those that were opened from it. */
   private final Set<Reflector<?>> reflectors;
   private final Clock clock;
@@ -90,12 +93,13 @@ public final class Fabric8Cluster implements ClusterSession {
   }
 
   Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Watchdog.Delays delays) {
-    this(client, clock, answers, instance, new Transport(client, delays), () -> null, ConcurrentHashMap.newKeySet());
+    this(client, clock, answers, instance, new Transport(client, delays), () -> null, null, ConcurrentHashMap.newKeySet());
   }
 
   private Fabric8Cluster(KubernetesClient client, Clock clock, Executor answers, String instance, Transport transport,
-      Supplier<@Nullable String> fence, Set<Reflector<?>> reflectors) {
+      Supplier<@Nullable String> fence, @Nullable LeaseName lease, Set<Reflector<?>> reflectors) {
     this.fence = fence;
+    this.lease = lease;
     this.reflectors = reflectors;
     this.client = client;
     this.clock = clock;
@@ -146,7 +150,18 @@ public final class Fabric8Cluster implements ClusterSession {
   /** Returns a cluster on the same client with a write queue of its own. The limit and the order of writes apply to each session. */
   @Override
   public ClusterSession openSession() {
-    return new Fabric8Cluster(client, clock, answers, instance, transport, fence, reflectors);
+    return new Fabric8Cluster(client, clock, answers, instance, transport, fence, lease, reflectors);
+  }
+
+  /**
+   * Returns the Lease of the election that this cluster belongs to.
+   *
+   * @hidden not API
+   */
+  @SuppressWarnings("InvalidBlockTag") // Error Prone does not know the standard tag @hidden
+  @Override
+  public Optional<LeaseName> requiredLease() {
+    return Optional.ofNullable(lease);
   }
 
   /** Sets the listener for the requests of this cluster, its sessions and its {@linkplain LeaderElection elections}. */
@@ -155,8 +170,8 @@ public final class Fabric8Cluster implements ClusterSession {
   }
 
   /** Returns a session whose writes leave only while the function returns {@code null}. */
-  Fabric8Cluster fencedBy(Supplier<@Nullable String> refusal) {
-    return new Fabric8Cluster(client, clock, answers, instance, transport, refusal, ConcurrentHashMap.newKeySet());
+  Fabric8Cluster fencedBy(LeaseName required, Supplier<@Nullable String> refusal) {
+    return new Fabric8Cluster(client, clock, answers, instance, transport, refusal, required, ConcurrentHashMap.newKeySet());
   }
 
   LeaseLock leaseLock(LeaseOptions options) {

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.berth.cluster.LeaseLock.Lease;
 import io.berth.framework.cluster.Cluster;
+import io.berth.framework.internal.ApiServerSession.LeaseName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +72,8 @@ public final class LeaderElection {
     this.lock = unfenced.leaseLock(options);
     this.nextAttempt = unfenced.watchdog();
     this.deadline = unfenced.watchdog();
-    this.cluster = unfenced.fencedBy(() -> isLeader() ? null : "this process does not hold the Lease " + options);
+    this.cluster = unfenced.fencedBy(new LeaseName(options.namespace(), options.name()),
+        () -> isLeader() ? null : "this process does not hold the Lease " + options);
   }
 
   /** Returns an election that has not started. */

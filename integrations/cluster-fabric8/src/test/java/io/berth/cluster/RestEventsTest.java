@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ApiServerSession.LeaseName;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.events.v1.Event;
 import io.fabric8.kubernetes.client.Config;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class RestEventsTest {
+  private static final LeaseName LEASE = new LeaseName("team", "berth");
   private static final String EVENTS = "POST /apis/events.k8s.io/v1/namespaces/default/events";
   private static final PodInfo POD = pod("a").uid("u1").info();
 
@@ -118,7 +120,7 @@ final class RestEventsTest {
   void waitingEventsLeaveWhenTheLastBindingEndsAlthoughOneEventHangs() throws IOException, InterruptedException {
     try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")); var client = clientOf(silent)) {
       var sent = new Semaphore(0);
-      Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(() -> {
+      Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(LEASE, () -> {
         sent.release();
         return null;
       });
@@ -164,7 +166,7 @@ final class RestEventsTest {
   private int requestsInFlight(int bindings, int events) throws IOException {
     try (var silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")); var client = clientOf(silent)) {
       var sent = new AtomicInteger();
-      Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(() -> {
+      Fabric8Cluster session = new Fabric8Cluster(client, clock, Runnable::run, "host1", new ManualDelays()).fencedBy(LEASE, () -> {
         sent.incrementAndGet();
         return null;
       });

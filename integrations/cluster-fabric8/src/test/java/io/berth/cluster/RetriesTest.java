@@ -9,6 +9,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.ApiServerSession.LeaseName;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RetriesTest {
+  private static final LeaseName LEASE = new LeaseName("team", "berth");
   private static final ObjectRef<Pod> POD = ObjectRef.of(ResourceKind.PODS, pod("a").obj());
   private static final String BINDING = "POST /api/v1/namespaces/default/pods/a/binding";
   private static final String STATUS = "PATCH /api/v1/namespaces/default/pods/a/status";
@@ -85,7 +87,7 @@ final class RetriesTest {
   void aRepetitionMustPassTheFenceAgain() throws InterruptedException {
     var leads = new AtomicBoolean(true);
     server.answerOnce(BINDING, 429, BUSY, "Retry-After", "5");
-    CompletionStage<WriteOutcome<Pod>> bound = cluster.fencedBy(() -> leads.get() ? null : "too late").bind(POD, "n1");
+    CompletionStage<WriteOutcome<Pod>> bound = cluster.fencedBy(LEASE, () -> leads.get() ? null : "too late").bind(POD, "n1");
     delays.awaitRunning(FIVE);
 
     leads.set(false);

@@ -36,6 +36,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -100,9 +101,8 @@ record EngineParts(
     Supplier<Handle> anyHandle = () -> roomHandles.values().iterator().next();
     var storedState = new StoredState(anyHandle);
     var room = new RoomTracker(name -> requireNonNullElseGet(roomHandles.get(name), anyHandle), uid -> cache.pod(uid) != null, storedState);
-    if (builder.stateStorage != null) {
-      storedState.keepIn(builder.stateStorage.apply(Objects.requireNonNull(builder.cluster)));
-    }
+    ClusterSession session = Objects.requireNonNull(builder.cluster).openSession();
+    Optional.ofNullable(builder.storage(session)).ifPresent(storedState::keepIn);
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
     nominator.pinBy(room::pinnedNode);
     var lifecycle = new Lifecycle(thread);
@@ -134,7 +134,7 @@ record EngineParts(
     });
     pods.afterRemoval(room::removalHandled);
     return new EngineParts(
-        Objects.requireNonNull(builder.cluster).openSession(),
+        session,
         Profile.featureGates(builder.profiles.values(), builder.featureGates),
         requests,
         metrics,

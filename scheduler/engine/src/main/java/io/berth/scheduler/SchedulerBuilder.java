@@ -6,6 +6,8 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ClusterWrites;
+import io.berth.framework.internal.ApiServerSession;
+import io.berth.framework.internal.ApiServerSession.LeaseName;
 import io.berth.framework.internal.state.ConfigMapStorage;
 import io.berth.framework.internal.state.StateStorage;
 import io.berth.framework.metrics.SchedulerMetrics;
@@ -41,6 +43,7 @@ public final class SchedulerBuilder {
   SchedulerOptions options = SchedulerOptions.defaults();
   Duration preBindTimeout = Duration.ZERO;
   boolean strict;
+  private boolean requiresElection;
   @Nullable Function<ClusterWrites, StateStorage> stateStorage;
 
   SchedulerBuilder() {}
@@ -72,16 +75,18 @@ public final class SchedulerBuilder {
 
   /**
    * Names the ConfigMap that keeps, across restarts, what no other object of the cluster shows: the protection of reclaimed jobs, the
-   * brakes on evictions, and past usage. Only a scheduler with queues or plans reads and writes it. Without this call such a scheduler
-   * forgets all that at each restart, and logs a warning unless its time is {@linkplain Timers#isVirtual virtual}.
+   * brakes on evictions, and past usage. Only a scheduler with queues or plans reads and writes it.
+   *
+   * <p>On a {@code Fabric8Cluster}, the default is that of {@code berth run}: the name of the election's Lease with {@code -state}, in the
+   * Lease's namespace. Without an election it is the first profile's name with {@code -state}, in {@code kube-system}. Any other cluster
+   * has no default. A scheduler without a stored state logs a warning, unless its time is {@linkplain Timers#isVirtual virtual}.
    *
    * <p>The scheduler reads the ConfigMap once after {@link Scheduler#start}, and writes it after changes and when it is closed. So close
    * the client after the scheduler; {@link Scheduler#close} says when it waits for that write. The scheduler needs the rights {@code get}
    * and {@code update}, and {@code create} if the ConfigMap is missing. If it cannot read or write, it logs a warning and goes on
    * scheduling.
    *
-   * <p>Replicas of one scheduler share the ConfigMap; different schedulers must not. {@code berth run} uses the namespace of its Lease, and
-   * the Lease's name with {@code -state}.
+   * <p>Replicas of one scheduler share the ConfigMap; different schedulers must not.
    *
    * @throws IllegalArgumentException if the namespace or the name is blank
    */
@@ -91,6 +96,15 @@ public final class SchedulerBuilder {
           "storedState needs the namespace and the name of a ConfigMap, not \"" + namespace + "/" + name + "\"");
     }
     stateStorage = writes -> new ConfigMapStorage(writes, namespace, name);
+    return this;
+  }
+
+  /**
+   * Sets whether {@link #build} refuses a cluster other than that of a {@code LeaderElection}. A configuration file with
+   * {@code leaderElect: true} turns this on. Turn it off if the application elects a leader by other means, or in a test.
+   */
+  public SchedulerBuilder requireElection(boolean value) {
+    requiresElection = value;
     return this;
   }
 
@@ -200,6 +214,11 @@ public final class SchedulerBuilder {
     EngineParts parts = EngineParts.of(this);
     boolean built = false;
     try {
+      if (requiresElection && !(parts.cluster() instanceof ApiServerSession session && session.requiredLease().isPresent())) {
+        throw new IllegalArgumentException("the configuration has leaderElect: true, but the cluster belongs to no election, so two "
+            + "replicas would both bind pods; build the scheduler on LeaderElection.cluster(), or call requireElection(false) if only "
+            + "one process can run it");
+      }
       var scheduler = new Scheduler(new Engine(this, parts));
       built = true;
       return scheduler;
@@ -208,6 +227,19 @@ public final class SchedulerBuilder {
         parts.lifecycle().abandon(parts.cluster(), parts::releaseResources);
       }
     }
+  }
+
+  /** Returns the storage that was named, or else the default for the scheduler's session; {@code null} if there is neither. */
+  @Nullable StateStorage storage(Cluster session) {
+    Cluster writes = Objects.requireNonNull(cluster);
+    if (stateStorage != null) {
+      return stateStorage.apply(writes);
+    }
+    if (session instanceof ApiServerSession remote) {
+      LeaseName lease = remote.requiredLease().orElse(new LeaseName("kube-system", profiles.keySet().iterator().next()));
+      return new ConfigMapStorage(writes, lease.namespace(), lease.name() + "-state");
+    }
+    return null;
   }
 
   EffectiveRequests requests() {

@@ -33,8 +33,8 @@ public final class LeaderElectionSettings {
       settings.leaderElect = election.has("leaderElect") ? election.bool("leaderElect", false) : null;
       settings.resourceName = text(election, "resourceName");
       settings.resourceNamespace = text(election, "resourceNamespace");
-      // Earlier releases took any text here, so a file that does not ask for an election stays valid.
-      boolean strict = Boolean.TRUE.equals(settings.leaderElect);
+      // As upstream, the other fields are not validated if there is no election.
+      boolean strict = !Boolean.FALSE.equals(settings.leaderElect);
       settings.leaseDuration = duration(election, "leaseDuration", strict);
       settings.renewDeadline = duration(election, "renewDeadline", strict);
       settings.retryPeriod = duration(election, "retryPeriod", strict);
@@ -61,7 +61,7 @@ public final class LeaderElectionSettings {
     return value == null || value.isZero() ? null : value;
   }
 
-  /** Returns {@code leaderElect}. Unlike kube-scheduler, Berth elects no leader if it is not set. */
+  /** Returns {@code leaderElect}. If it is not set, {@code berth run} elects a leader, as kube-scheduler does. */
   public Optional<Boolean> leaderElect() {
     return Optional.ofNullable(leaderElect);
   }

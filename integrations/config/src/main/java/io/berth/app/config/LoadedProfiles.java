@@ -5,26 +5,40 @@ import java.util.AbstractList;
 import java.util.List;
 
 /**
- * The profiles of a file, with the warnings that apply only once a real process is built from them. The list carries them because the
+ * The profiles of a file, with what applies only once a real process is built from them. The list carries that because the
  * components of {@link SchedulerConfiguration} are public API, and a record has no other fields. Immutable.
  */
 final class LoadedProfiles extends AbstractList<Profile> {
+  /**
+   * The part of a file that concerns an embedded scheduler.
+   *
+   * @param warnings those that have not been reported yet
+   * @param leaderElect whether the file has {@code leaderElect: true}
+   */
+  record ForProcess(List<String> warnings, boolean leaderElect) {
+    static final ForProcess NOTHING = new ForProcess(List.of(), false);
+
+    ForProcess {
+      warnings = List.copyOf(warnings);
+    }
+  }
+
   private final List<Profile> profiles;
-  private final List<String> processWarnings;
+  private final ForProcess process;
 
-  private LoadedProfiles(List<Profile> profiles, List<String> processWarnings) {
+  private LoadedProfiles(List<Profile> profiles, ForProcess process) {
     this.profiles = List.copyOf(profiles);
-    this.processWarnings = List.copyOf(processWarnings);
+    this.process = process;
   }
 
-  /** Returns the warnings that the list carries; none for an ordinary list. */
-  static List<String> processWarningsOf(List<Profile> profiles) {
-    return profiles instanceof LoadedProfiles loaded ? loaded.processWarnings : List.of();
+  /** Returns what the list carries; nothing for an ordinary list. */
+  static ForProcess processOf(List<Profile> profiles) {
+    return profiles instanceof LoadedProfiles loaded ? loaded.process : ForProcess.NOTHING;
   }
 
-  /** Returns an immutable copy of the profiles that carries the warnings, if there are any. */
-  static List<Profile> copyOf(List<Profile> profiles, List<String> processWarnings) {
-    return processWarnings.isEmpty() ? List.copyOf(profiles) : new LoadedProfiles(profiles, processWarnings);
+  /** Returns an immutable copy of the profiles that carries the value. */
+  static List<Profile> copyOf(List<Profile> profiles, ForProcess process) {
+    return process.equals(ForProcess.NOTHING) ? List.copyOf(profiles) : new LoadedProfiles(profiles, process);
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProcessSettings {
   /** The settings of a process without a configuration file. */
-  public static final ProcessSettings DEFAULT = new ProcessSettings(null, 0, 0, List.of(), LeaderElectionSettings.DEFAULT);
+  public static final ProcessSettings DEFAULT = new ProcessSettings(null, 0, 0, List.of(), LeaderElectionSettings.DEFAULT, false);
 
   private static final double UPSTREAM_QPS = 50;
   private static final int UPSTREAM_BURST = 100;
@@ -26,8 +26,11 @@ public final class ProcessSettings {
   private final int burst;
   private final List<String> warnings;
   private final LeaderElectionSettings leaderElection;
+  private final boolean namesScheduler;
 
-  private ProcessSettings(@Nullable Path kubeconfig, double qps, int burst, List<String> warnings, LeaderElectionSettings election) {
+  private ProcessSettings(
+      @Nullable Path kubeconfig, double qps, int burst, List<String> warnings, LeaderElectionSettings election, boolean namesScheduler) {
+    this.namesScheduler = namesScheduler;
     this.leaderElection = election;
     this.kubeconfig = kubeconfig;
     this.qps = qps;
@@ -55,6 +58,11 @@ public final class ProcessSettings {
     return leaderElection;
   }
 
+  /** Returns whether the file has a {@code schedulerName}. Without one, its only profile serves the pods of kube-scheduler. */
+  public boolean namesScheduler() {
+    return namesScheduler;
+  }
+
   /** Returns a message for each field that a running scheduler cannot obey. */
   public List<String> warnings() {
     return warnings;
@@ -63,10 +71,6 @@ public final class ProcessSettings {
   /** Returns a message for each field that a scheduler in an application does not obey, because the process is the application's. */
   List<String> warningsForLibrary() {
     List<String> all = new ArrayList<>();
-    if (leaderElection.leaderElect().orElse(false)) {
-      all.add("leaderElection.leaderElect has no effect in an embedded scheduler, so two replicas would both bind pods; "
-          + "elect a leader with LeaderElection, or run one replica");
-    }
     if (leaderElection.delayCacheUntilActive()) {
       all.add("delayCacheUntilActive has no effect in an embedded scheduler; leave out the call of startStandby()");
     }
@@ -81,7 +85,7 @@ public final class ProcessSettings {
   }
 
   /** Reads the fields from the top level of a file; errors are added to the reader's problems. */
-  static ProcessSettings read(ArgsReader file) {
+  static ProcessSettings read(ArgsReader file, boolean named) {
     var warnings = new ArrayList<String>();
     LeaderElectionSettings election = LeaderElectionSettings.read(file);
     int parallelism = file.int32("parallelism", 1); // An upper bound, and a cycle uses one thread.
@@ -94,10 +98,13 @@ public final class ProcessSettings {
       }
     }
     ArgsReader connection = file.object("clientConnection");
-    return connection == null ? new ProcessSettings(null, 0, 0, warnings, election) : readConnection(connection, warnings, election);
+    return connection == null
+        ? new ProcessSettings(null, 0, 0, warnings, election, named)
+        : readConnection(connection, warnings, election, named);
   }
 
-  private static ProcessSettings readConnection(ArgsReader connection, List<String> warnings, LeaderElectionSettings election) {
+  private static ProcessSettings readConnection(
+      ArgsReader connection, List<String> warnings, LeaderElectionSettings election, boolean named) {
     checkMediaTypes(connection, "contentType", warnings);
     checkMediaTypes(connection, "acceptContentTypes", warnings);
     Path kubeconfig = readKubeconfig(connection);
@@ -107,9 +114,9 @@ public final class ProcessSettings {
       connection.problems().add(connection.path("burst"), burst + " is negative");
     }
     if (qps < 0 || (qps == 0 && burst == 0)) {
-      return new ProcessSettings(kubeconfig, 0, 0, warnings, election);
+      return new ProcessSettings(kubeconfig, 0, 0, warnings, election, named);
     }
-    return new ProcessSettings(kubeconfig, qps == 0 ? UPSTREAM_QPS : qps, burst == 0 ? UPSTREAM_BURST : burst, warnings, election);
+    return new ProcessSettings(kubeconfig, qps == 0 ? UPSTREAM_QPS : qps, burst == 0 ? UPSTREAM_BURST : burst, warnings, election, named);
   }
 
   private static @Nullable Path readKubeconfig(ArgsReader connection) {

@@ -343,6 +343,10 @@ final class ProfileReader {
   }
 
   /** No two profiles may serve the same pods. */
+  static boolean hasName(ArgsReader profile) {
+    return !Objects.requireNonNullElse(profile.string("schedulerName"), "").isEmpty();
+  }
+
   static void checkNames(List<Profile> profiles, ArgsReader reader) {
     var names = new HashSet<String>();
     for (Profile profile : profiles) {

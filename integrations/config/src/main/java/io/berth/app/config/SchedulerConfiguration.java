@@ -1,5 +1,6 @@
 package io.berth.app.config;
 
+import io.berth.app.config.LoadedProfiles.ForProcess;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
@@ -40,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  *
  * <p>Continue with {@link #schedulerBuilder} or {@link #fitCheckBuilder}, or pass it to {@code Scenario.withConfiguration}. A file has no
- * feature gates; set them with {@link #withGates}. A scheduler that is built this way elects no leader.
+ * feature gates; set them with {@link #withGates}. With {@code leaderElect: true}, build the scheduler on the cluster of a
+ * {@code LeaderElection}.
  *
  * <p>Source: kube-scheduler/config/v1/types.go, v0.38.0-rc.0.
  *
@@ -61,7 +63,7 @@ public record SchedulerConfiguration(
 
   /** Copies the list. */
   public SchedulerConfiguration {
-    profiles = LoadedProfiles.copyOf(profiles, LoadedProfiles.processWarningsOf(profiles));
+    profiles = LoadedProfiles.copyOf(profiles, LoadedProfiles.processOf(profiles));
   }
 
   /** What upstream does without a file: the default profile for each of these scheduler names. */
@@ -82,7 +84,7 @@ public record SchedulerConfiguration(
 
   /**
    * Reads a file with Berth's own plugins, and logs its warnings. Those about the settings that only {@code berth run} carries out, such
-   * as {@code leaderElect}, are left to {@link #schedulerBuilder} and {@link #fitCheckBuilder}, so a scenario does not get them. Feature
+   * as {@code qps}, are left to {@link #schedulerBuilder} and {@link #fitCheckBuilder}, so a scenario does not get them. Feature
    * gates are not part of a file; see {@link #withGates}.
    *
    * @throws IllegalArgumentException with all errors, if the file is missing or invalid
@@ -96,7 +98,7 @@ public record SchedulerConfiguration(
     List<String> later = new ArrayList<>();
     SchedulerConfiguration loaded =
         load(file, plugins, warning -> LoggerFactory.getLogger(SchedulerConfiguration.class).warn("{}", warning), later::add);
-    return loaded.withProfiles(loaded.profiles, later);
+    return loaded.withProfiles(loaded.profiles, new ForProcess(later, LoadedProfiles.processOf(loaded.profiles).leaderElect()));
   }
 
   /** As {@link #load(Path, PluginRegistry)}, but passes all warnings to the consumer at once, and logs none later. */
@@ -227,7 +229,7 @@ public record SchedulerConfiguration(
       profiles.replaceAll(profile -> profile.toBuilder().requestRule(rule).build());
     }
     ProfileReader.checkNames(profiles, reader);
-    ProcessSettings settings = ProcessSettings.read(reader);
+    ProcessSettings settings = ProcessSettings.read(reader, sections.stream().anyMatch(ProfileReader::hasName));
     reader.finish();
     process.accept(settings);
     if (!leftOut.isEmpty()) {
@@ -236,8 +238,9 @@ public record SchedulerConfiguration(
           Problem.ofFile(file, "what the file says of " + String.join(", ", leftOut) + " has no effect",
               "pod groups need only the feature gate GenericWorkload"));
     }
+    var forProcess = new ForProcess(List.of(), settings.leaderElection().leaderElect().orElse(false));
     return new SchedulerConfiguration(
-        profiles, percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());
+        LoadedProfiles.copyOf(profiles, forProcess), percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());
   }
 
   private static @Nullable RequestRule readRequestRule(ArgsReader reader) {
@@ -268,18 +271,19 @@ public record SchedulerConfiguration(
 
   /**
    * Returns a builder with these profiles, gates and options. Only the cluster is missing. Logs the warnings that {@link #load(Path)} has
-   * left to it.
+   * left to it. If the file has {@code leaderElect: true}, the builder {@linkplain SchedulerBuilder#requireElection requires an election}.
    */
   public SchedulerBuilder schedulerBuilder() {
-    LoadedProfiles.processWarningsOf(profiles).forEach(LikelyMistakes.inInput()::warn);
-    SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(options());
+    ForProcess process = LoadedProfiles.processOf(profiles);
+    process.warnings().forEach(LikelyMistakes.inInput()::warn);
+    SchedulerBuilder builder = Scheduler.builder().featureGates(gates).options(options()).requireElection(process.leaderElect());
     profiles.forEach(builder::profile);
     return builder;
   }
 
   /** Returns a builder of fit checks with these profiles and gates. Logs the warnings that {@link #load(Path)} has left to it. */
   public FitCheck.Builder fitCheckBuilder() {
-    LoadedProfiles.processWarningsOf(profiles).forEach(LikelyMistakes.inInput()::warn);
+    LoadedProfiles.processOf(profiles).warnings().forEach(LikelyMistakes.inInput()::warn);
     FitCheck.Builder builder = FitCheck.builder().featureGates(gates);
     profiles.forEach(builder::profile);
     return builder;
@@ -294,12 +298,12 @@ public record SchedulerConfiguration(
 
   /** Returns a copy with other profiles. */
   public SchedulerConfiguration withProfiles(List<Profile> others) {
-    return withProfiles(others, LoadedProfiles.processWarningsOf(profiles));
+    return withProfiles(others, LoadedProfiles.processOf(profiles));
   }
 
-  private SchedulerConfiguration withProfiles(List<Profile> others, List<String> processWarnings) {
+  private SchedulerConfiguration withProfiles(List<Profile> others, ForProcess process) {
     return new SchedulerConfiguration(
-        LoadedProfiles.copyOf(others, processWarnings), percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
+        LoadedProfiles.copyOf(others, process), percentageOfNodesToScore, podInitialBackoff, podMaxBackoff, gates);
   }
 
   /** The same with other features on. */

@@ -18,7 +18,7 @@ class LoadedProfilesTest {
     Path file = Files.writeString(folder.resolve("scheduler.yaml"), """
         apiVersion: kubescheduler.config.k8s.io/v1
         kind: KubeSchedulerConfiguration
-        leaderElection: {leaderElect: true}
+        clientConnection: {qps: 5}
         """);
     List<String> reported = new ArrayList<>();
     LikelyMistakes.inInput().reportTo(reported::add);
@@ -27,7 +27,7 @@ class LoadedProfilesTest {
       assertThat(reported).isEmpty();
 
       loaded.fitCheckBuilder();
-      assertThat(reported).singleElement().asString().contains("scheduler.yaml: leaderElection.leaderElect has no effect");
+      assertThat(reported).singleElement().asString().contains("scheduler.yaml: clientConnection.qps and burst have no effect");
     } finally {
       LikelyMistakes.inInput().reportTo(LoggerFactory.getLogger(LikelyMistakes.class)::warn);
     }
