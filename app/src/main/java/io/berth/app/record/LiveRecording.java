@@ -105,7 +105,9 @@ final class LiveRecording {
     if (recorder.problem().isPresent()) {
       return;
     }
-    file.publish(); // it plays from here on, so a kill leaves what has been recorded
+    // It plays from here on, so a kill or a failure leaves what has been recorded.
+    file.keepDraft().ifPresent(draft -> console.err().println(Printable.line("berth: until it has ended, the recording is in " + draft)));
+    console.err().flush();
     long begin = console.nanoTime().getAsLong();
     while (!isOver(begin) && !termination.awaitRequest(BETWEEN_LOOKS)) {
       if (recorder.problem().isPresent()) {

@@ -48,21 +48,28 @@ final class RecordLiveTest {
     }
   }
 
-  /** The command reads its clock once the file is published, so a copy from that moment is what a kill would leave. */
+  /** The command reads its clock once the draft has its name, so a copy from that moment is what a kill would leave. */
   @Test
-  void aKillLeavesAFileThatPlays() throws Exception {
+  void aKillLeavesTheOlderFileAndADraftThatPlays() throws Exception {
     try (MockApiServer server = new MockApiServer()) {
       server.serve("/api/v1/nodes", node("n1").capacity("cpu", "2", "memory", "4Gi", "pods", "10").obj());
       server.serve("/api/v1/pods", pod("waits").req("cpu", "1").obj());
-      Path file = folder.resolve("live.berth");
+      Path file = Files.writeString(folder.resolve("live.berth"), "older");
+      Path draft = folder.resolve("live.berth.partial");
       Path killed = folder.resolve("killed");
+      Path left = folder.resolve("left");
       long[] clock = {0};
       var console = new Console(InputStream.nullInputStream(), new PrintWriter(err), new PrintWriter(err), false, () -> {
-        copyOnce(file, killed);
+        copyOnce(draft, killed);
+        copyOnce(file, left);
         return clock[0] += 1_000_000_000L;
       });
       BerthCommand.execute(console, "record", "--kubeconfig", server.kubeconfig(folder).toString(), "--for", "1s", "--out", file.toString());
 
+      assertThat(left).hasContent("older");
+      assertThat(draft).doesNotExist();
+      assertThat(RecordingReader.read(file).initial()).hasSize(2);
+      assertThat(err.toString()).contains("the recording is in " + draft);
       assertThat(berth("simulate", "--replay", killed.toString())).as(err.toString()).isZero();
       assertThat(err.toString()).contains("killed: breaks off, and is played only up to its last whole change");
       assertThat(berth("simulate", "--replay", file.toString(), "--html", killed.toString())).isEqualTo(2);

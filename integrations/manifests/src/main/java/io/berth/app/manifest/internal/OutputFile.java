@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ public final class OutputFile implements Closeable {
   private final Path target;
   private final Thread onShutdown = new Thread(this::discardDraft, "berth-output");
   private @Nullable Path draft;
+  private boolean keepsDraft;
   private OutputStream out;
 
   private OutputFile(OutputStream stream) {
@@ -108,6 +111,24 @@ public final class OutputFile implements Closeable {
     };
   }
 
+  /**
+   * Gives the draft a visible name that is not taken, such as {@code NAME.partial}. The draft then stays unless it is published, also if
+   * the process is killed.
+   *
+   * @return the draft; empty if the target is written directly
+   */
+  public synchronized Optional<Path> keepDraft() throws IOException {
+    for (int attempt = 1; draft != null && !keepsDraft; attempt++) {
+      try {
+        draft = Files.move(draft, draft.resolveSibling(target.getFileName() + (attempt == 1 ? "" : "." + attempt) + ".partial"));
+        keepsDraft = true;
+      } catch (FileAlreadyExistsException ofAnEarlierRun) {
+        // try the next name
+      }
+    }
+    return Optional.ofNullable(draft);
+  }
+
   /** Replaces the target by the bytes so far. Later bytes are appended to it. Idempotent. */
   public synchronized void publish() throws IOException {
     Path finished = draft;
@@ -117,6 +138,7 @@ public final class OutputFile implements Closeable {
     out.close();
     if (!tryToRename(finished)) {
       copyInPlace(finished);
+      keepsDraft = false;
       discardDraft();
     }
     out = Files.newOutputStream(target, StandardOpenOption.APPEND);
@@ -163,7 +185,7 @@ public final class OutputFile implements Closeable {
     }
   }
 
-  /** Ends the file, and discards it if it has not been published. */
+  /** Ends the file, and discards it if it has been neither published nor {@linkplain #keepDraft kept}. */
   @Override
   public synchronized void close() throws IOException {
     try {
@@ -181,7 +203,7 @@ public final class OutputFile implements Closeable {
   /** On Ctrl-C, the lock lets a copy that has begun come to its end. */
   private synchronized void discardDraft() {
     try {
-      if (draft != null) {
+      if (draft != null && !keepsDraft) {
         Files.deleteIfExists(draft);
       }
     } catch (IOException e) {

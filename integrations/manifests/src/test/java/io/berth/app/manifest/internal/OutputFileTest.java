@@ -38,6 +38,34 @@ class OutputFileTest {
   }
 
   @Test
+  void aKeptDraftStaysBesideTheOlderFileAndEarlierDrafts() throws IOException {
+    Path file = older();
+    for (char content : new char[] {'a', 'b'}) {
+      try (OutputFile output = OutputFile.open(file)) {
+        output.keepDraft();
+        output.stream().write(content);
+      }
+    }
+
+    assertThat(file).hasContent("older");
+    assertThat(folder.resolve("out.partial")).hasContent("a");
+    assertThat(folder.resolve("out.2.partial")).hasContent("b");
+  }
+
+  @Test
+  void aKeptDraftIsRemovedOnceItHasBeenCopiedToTheTarget() throws IOException {
+    Path link = Files.createLink(folder.resolve("link"), older());
+    try (OutputFile output = OutputFile.open(link)) {
+      output.keepDraft();
+      output.stream().write('x');
+      output.publish();
+    }
+
+    assertThat(folder.resolve("out")).hasContent("x");
+    assertThat(folder.toFile().list()).containsExactlyInAnyOrder("out", "link");
+  }
+
+  @Test
   void aSymbolicLinkStaysAndItsTargetKeepsItsPermissions() throws IOException {
     Path file = Files.setPosixFilePermissions(older(), PosixFilePermissions.fromString("rw-rw----"));
     Path link = Files.createSymbolicLink(folder.resolve("link"), Path.of("out"));
