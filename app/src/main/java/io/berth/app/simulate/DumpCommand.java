@@ -55,7 +55,7 @@ import picocli.CommandLine.Spec;
       "",
       "Lists nodes, pods, workloads, namespaces, services, classes, budgets, quotas, devices, volumes, queues, pod groups of "
           + "every format, and the kinds that your own plugins watch. Nothing is written to the cluster. "
-          + "Secrets are never read, but pods keep their environment variables.",
+          + "Secrets are never read. Environment values, commands, arguments and the last applied manifest are omitted.",
       ""
     },
     footer = {
@@ -88,6 +88,9 @@ public final class DumpCommand implements Callable<Integer> {
 
   @Option(names = "--workload-rules", paramLabel = "FILE", description = "Rules whose custom workloads are listed too; may be repeated.")
   private List<Path> ruleFiles = new ArrayList<>();
+
+  @Option(names = "--full", description = "Omit nothing, so that --apply sees every change. The file may then hold passwords.")
+  private boolean full;
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -156,7 +159,7 @@ public final class DumpCommand implements Callable<Integer> {
       print(dump, console.out());
       return;
     }
-    try (OutputFile file = OutputFile.openPrivate(out)) { // environment variables may hold passwords
+    try (OutputFile file = OutputFile.openPrivate(out)) { // a full dump may hold passwords
       var writer = new PrintWriter(file.stream(), false, StandardCharsets.UTF_8);
       print(dump, writer);
       if (writer.checkError()) {
@@ -170,7 +173,7 @@ public final class DumpCommand implements Callable<Integer> {
   }
 
   private void print(ClusterDump dump, PrintWriter writer) {
-    Map<String, Object> list = ReportTree.map("apiVersion", "v1", "kind", "List", "items", dump.items());
+    Map<String, Object> list = ReportTree.map("apiVersion", "v1", "kind", "List", "items", dump.items(full));
     if (format == null ? String.valueOf(out).toLowerCase(Locale.ROOT).endsWith(".json") : format == Format.JSON) {
       TreeWriter.json(list, writer);
     } else {

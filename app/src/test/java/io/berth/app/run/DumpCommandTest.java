@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +72,33 @@ final class DumpCommandTest {
     berth(0, "dump", kubeconfig, "--out", file);
 
     assertThat(berth(0, command, kubeconfig)).contains(answer).isEqualTo(berth(0, command, file));
+  }
+
+  @Test
+  void onlyAFullDumpHasPasswords() {
+    server.serve("/api/v1/pods", object("""
+        {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "p", "namespace": "a", "labels": {"env": "prod"},
+           "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "{\\"a\\": \\"hush-1\\"}"}},
+         "spec": {"initContainers": [{"name": "i", "command": ["sh", "-c", "login hush-2"]}],
+           "containers": [{"name": "c", "args": ["--password=hush-3"], "env": [{"name": "PASSWORD", "value": "hush-4"}],
+             "livenessProbe": {"httpGet": {"httpHeaders": [{"name": "Authorization", "value": "hush-5"}]}}}]}}"""));
+    server.serve("/apis/sparkoperator.k8s.io/v1beta2/sparkapplications", object("""
+        {"apiVersion": "sparkoperator.k8s.io/v1beta2", "kind": "SparkApplication", "metadata": {"name": "s", "namespace": "a",
+           "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "{\\"spec\\": {\\"arguments\\": [\\"hush-6\\"]}}"}},
+         "spec": {"arguments": ["hush-6"], "nodeSelector": {"env": "staging"}, "driver": {"envVars": {"name": "hush-7"}},
+           "sparkConf": {"spark.hadoop.fs.s3a.secret.key": "hush-8", "spark.executor.memory": "17g"}}}"""));
+    server.serve("/apis/ray.io/v1/rayjobs", object("""
+        {"apiVersion": "ray.io/v1", "kind": "RayJob", "metadata": {"name": "r", "namespace": "a",
+           "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "{hush-9"}},
+         "spec": {"entrypoint": "train hush-10", "runtimeEnvYAML": "env_vars: {A: hush-11}"}}"""));
+    server.serve("/apis/resource.k8s.io/v1/resourceslices", object("""
+        {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceSlice", "metadata": {"name": "d"},
+         "spec": {"devices": [{"name": "gpu", "attributes": {"env": {"string": "lab"}}}]}}"""));
+
+    assertThat(berth(0, "dump", kubeconfig)).doesNotContain("hush", "last-applied")
+        .contains("PASSWORD", "env: prod", "env: staging", "17g", "string: lab");
+    assertThat(berth(0, "dump", kubeconfig, "--full")).doesNotContain("omitted", "applied-fields")
+        .contains(IntStream.rangeClosed(1, 11).mapToObj(i -> "hush-" + i).toList());
   }
 
   @Test

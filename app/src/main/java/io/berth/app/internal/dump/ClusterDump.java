@@ -6,6 +6,7 @@ import io.berth.app.manifest.Problems;
 import io.berth.app.manifest.Source;
 import io.berth.app.run.ClusterAccess;
 import io.berth.app.run.UnusableException;
+import io.berth.app.workload.internal.OmittedValues;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
@@ -145,13 +146,19 @@ public final class ClusterDump {
     return Plurals.count(objects.size(), "object") + " of " + server;
   }
 
-  /** Returns the objects as trees, each parsed when it is accessed. */
-  public List<Map<?, ?>> items() {
+  /**
+   * Returns the objects as trees, each parsed when it is accessed.
+   *
+   * @param full whether to keep the values that may be secrets
+   */
+  public List<Map<?, ?>> items(boolean full) {
+    var omitted = new OmittedValues();
     List<byte[]> texts = List.copyOf(objects.values());
     return new AbstractList<>() {
       @Override
       public Map<?, ?> get(int index) {
-        return json.unmarshal(new ByteArrayInputStream(texts.get(index)), Map.class);
+        Map<?, ?> object = json.unmarshal(new ByteArrayInputStream(texts.get(index)), Map.class);
+        return full ? object : omitted.omitFrom(object);
       }
 
       @Override

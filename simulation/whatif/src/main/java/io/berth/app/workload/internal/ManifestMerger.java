@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Computes what {@code kubectl apply} makes of a live object, and remembers the last applied manifest of each object. */
 public final class ManifestMerger {
-  private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+  static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
   private static final String TEMPLATE = "spec.template";
   private static final List<String> BUDGET_BOUNDS = List.of("spec.minAvailable", "spec.maxUnavailable");
   private static final Set<String> SET_BY_SERVER = Set.of("uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp");
@@ -44,11 +44,23 @@ public final class ManifestMerger {
   }
 
   /** Returns the tree of a custom object after {@code kubectl apply}. A live object without a UID counts as applied as it stands. */
-  public static Map<?, ?> mergeCustom(HasMetadata live, HasMetadata manifest, Problems problems) {
+  public static Map<?, ?> mergeCustom(HasMetadata live, Manifest manifest, Problems problems) {
     Map<?, ?> before = Fields.tree(live);
     Map<?, ?> original =
         Workloads.hasUid(live) ? new ManifestMerger(problems, List.of()).original(live) : without(before, Set.of("status"));
-    return ThreeWayMerge.JSON.merge("", original, configuration(manifest), before);
+    return ThreeWayMerge.JSON.merge("", original, withOmittedValues(manifest, before, problems), before);
+  }
+
+  /** Returns the fields that a manifest sets, with the values that the live object's dump omits taken as unchanged. */
+  private static Map<?, ?> withOmittedValues(Manifest manifest, Map<?, ?> live, Problems problems) {
+    Map<?, ?> given = configuration(manifest.object());
+    Map<?, ?> assumed = OmittedValues.takeAsUnchanged(given, live);
+    if (!assumed.equals(given)) {
+      String what = "the dump omits environment values and arguments, so they are taken as unchanged, and a rollout may be missed";
+      problems.guess("omitted values",
+          new Problem(manifest.origin(), manifest.subject(), "", what, "use --kubeconfig or berth dump --full"));
+    }
+    return assumed;
   }
 
   /** Records that the stored object was applied with this manifest. */
@@ -72,7 +84,7 @@ public final class ManifestMerger {
     boolean builtIn = Fields.isBuiltIn(live);
     Map<?, ?> original = original(live);
     Map<?, ?> before = Fields.tree(live);
-    Map<?, ?> modified = configuration(manifest.object());
+    Map<?, ?> modified = withOmittedValues(manifest, before, problems);
     Map<?, ?> after = (builtIn ? ThreeWayMerge.STRATEGIC : ThreeWayMerge.JSON).merge("", original, modified, before);
     if (Workloads.isWorkload(live)) {
       warnOfGuesses(manifest, live, original.isEmpty() && !(live instanceof Job) && differ(modified, after, TEMPLATE + ".spec"));
@@ -154,7 +166,8 @@ public final class ManifestMerger {
     } else if (isInferred(live)) {
       return Map.of("spec", without(Fields.tree(live).get("spec"), Set.of("replicas")));
     }
-    byte[] json = Objects.toString(annotations(live).get(LAST_APPLIED), "{}").getBytes(StandardCharsets.UTF_8);
+    Object text = annotations(live).get(annotations(live).containsKey(LAST_APPLIED) ? LAST_APPLIED : OmittedValues.APPLIED_FIELDS);
+    byte[] json = Objects.toString(text, "{}").getBytes(StandardCharsets.UTF_8);
     var source = new Source(Workloads.subject(live) + ": " + LAST_APPLIED, json.length, true, () -> new ByteArrayInputStream(json));
     return withoutServerFields(without(DocumentTree.read(source, problems), Set.of("status")));
   }

@@ -97,6 +97,11 @@ enum ThreeWayMerge {
     return elements;
   }
 
+  /** Returns whether a field of this name identifies the elements of some list. */
+  static boolean isMergeKey(String field) {
+    return field.equals("port") || MERGE_KEYS.containsValue(field);
+  }
+
   static Map<?, ?> asMap(@Nullable Object value) {
     return value instanceof Map<?, ?> map ? map : Map.of();
   }

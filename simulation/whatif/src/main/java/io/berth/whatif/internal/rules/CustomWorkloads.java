@@ -319,7 +319,7 @@ public final class CustomWorkloads {
     boolean createdAgain = deleted.remove(id(change));
     HasMetadata merged = live == null || createdAgain
         ? object
-        : ModelJson.shared().convertValue(ManifestMerger.mergeCustom(live, object, problems), GenericKubernetesResource.class);
+        : ModelJson.shared().convertValue(ManifestMerger.mergeCustom(live, change, problems), GenericKubernetesResource.class);
     Rule.Pods pods = podsOf(change, merged, rule);
     pods.groups().forEach(group -> deployments.create(change, group, group.replicas())); // fails before anything is adopted
     Map<String, Running> before = earlier != null ? earlier.groups : adopt(change, live, pods, rule);
