@@ -5,11 +5,13 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.berth.app.Berth;
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.fit.FitCheck;
 import io.berth.fit.FitQuestion;
 import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.Profile;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
@@ -25,6 +27,8 @@ import io.berth.testkit.PodFixture;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -105,18 +110,37 @@ final class ConfigurationFileTest {
       clientConnection: {burst: 5}                                                 | qps and burst have no effect
       enableProfiling: true                                                        | enableProfiling is not supported
       profiles: [{plugins: {multiPoint: {disabled: [{name: Maintenance}]}}}]       | plugin Maintenance was given
-      profiles: [{plugins: {multiPoint: {disabled: [{name: DefaultPreemption}]}}}] | drops the eviction rules
       """)
-  void eachSettingPluginOrRuleWithoutEffectGetsOneWarning(String fields, String warning, @TempDir Path folder) throws IOException {
-    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionEligibility.notEligible("never"));
-    PluginRegistry plugins = PluginRegistry.builtIn()
-        .plugin("Maintenance", handle -> new MyScheduler())
-        .with(DefaultPreemption.NAME, args -> DefaultPreemption.factory(DefaultPreemptionArgs.from(args), rules));
+  void eachSettingOrPluginWithoutEffectGetsOneWarning(String fields, String warning, @TempDir Path folder) throws IOException {
+    PluginRegistry plugins = PluginRegistry.builtIn().plugin("Maintenance", handle -> new MyScheduler());
     List<String> warnings = new ArrayList<>();
 
     SchedulerConfiguration.load(write(folder, fields), plugins, warnings::add);
 
     assertThat(warnings).singleElement().asString().contains("scheduler.yaml", warning);
+  }
+
+  @Test
+  void aProfileThatWouldLoseTheProgramsEvictionRulesIsRefused(@TempDir Path folder) throws IOException {
+    PreemptionRules rules = PreemptionRules.UPSTREAM.andVictim((preemptor, victim, node) -> PreemptionEligibility.notEligible("never"));
+    PluginRegistry plugins = PluginRegistry.builtIn()
+        .plugin("Maintenance", handle -> new MyScheduler())
+        .with(DefaultPreemption.NAME, args -> DefaultPreemption.factory(DefaultPreemptionArgs.from(args), rules));
+    Profile kept = SchedulerConfiguration
+        .load(write(folder, "profiles: [{plugins: {postFilter: {disabled: [{name: DefaultPreemption}]}}}]"), plugins).profiles().get(0);
+    Path dropping = write(folder, "profiles: [{plugins: {multiPoint: {disabled: [{name: DefaultPreemption}]}}}]");
+
+    List<ThrowingCallable> ways = List.of(() -> SchedulerConfiguration.load(dropping, plugins),
+        () -> SchedulerConfiguration.ofDefaults(List.of("berth"), plugins.offByDefault(DefaultPreemption.NAME)),
+        () -> kept.toBuilder().disable(DefaultPreemption.NAME),
+        () -> kept.toBuilder().replace(DefaultPreemption.NAME, DefaultPreemption.withDefaults().factory()));
+
+    assertThat(ways).allSatisfy(
+        way -> assertThatIllegalArgumentException().isThrownBy(way).withMessageContainingAll("drops the eviction rules", "PostFilter"));
+    assertThat(SchedulerConfiguration.load(dropping).profiles()).as("without such rules").hasSize(1);
+    var printed = new PrintWriter(new StringWriter());
+    assertThat(Berth.command(plugins).execute(printed, printed, "simulate", "manifests/shop", "--headroom", "shop/web"))
+        .as("a question that turns preemption off").isZero();
   }
 
   @Test

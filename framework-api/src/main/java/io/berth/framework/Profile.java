@@ -190,11 +190,11 @@ public final class Profile {
     /**
      * Replaces the factory of an enabled plugin, which keeps its position and weight.
      *
-     * @throws IllegalArgumentException if no plugin of this name is enabled
+     * @throws IllegalArgumentException if no plugin of this name is enabled, or if the profile would lose your eviction rules
      */
     public Builder replace(String name, PluginFactory factory) {
       if (!(factory instanceof FactoryWithRules)) {
-        warnIfRulesAreDropped(name);
+        refuseToDropRules(name);
       }
       plugins.put(name, new EnabledPlugin(name, factory, enabled(name).weight()));
       companions.replaced(enabled(name), plugins);
@@ -231,9 +231,13 @@ public final class Profile {
       return this;
     }
 
-    /** Takes out a plugin and those {@linkplain PluginFactory#isDisabledWith disabled with it}. Logs a warning if none is enabled. */
+    /**
+     * Takes out a plugin and those {@linkplain PluginFactory#isDisabledWith disabled with it}. Logs a warning if none is enabled.
+     *
+     * @throws IllegalArgumentException if the plugin carries your eviction rules; disable it only at PostFilter
+     */
     public Builder disable(String name) {
-      warnIfRulesAreDropped(name);
+      refuseToDropRules(name);
       boolean others = plugins.values().removeIf(plugin -> plugin.factory().isDisabledWith(name));
       if (plugins.remove(name) == null && !others) {
         warnNotEnabled("disable", name);
@@ -313,6 +317,7 @@ public final class Profile {
     private void warnIfTaken(EnabledPlugin plugin) {
       EnabledPlugin taken = plugins.get(plugin.name());
       if (taken != null && !companions.isBrought(plugin.name()) && !taken.factory().equals(plugin.factory())) {
+        refuseToDropRules(plugin.name());
         LOG.warn(
             "Profile {}: a plugin named {} is already enabled and is replaced. Choose another name, or call replace if this is intended.",
             schedulerName,
@@ -320,9 +325,9 @@ public final class Profile {
       }
     }
 
-    private void warnIfRulesAreDropped(String name) {
+    private void refuseToDropRules(String name) {
       if (isEnabled(name) && enabled(name).factory() instanceof FactoryWithRules) {
-        LOG.warn("{}", FactoryWithRules.droppedFrom(schedulerName, name));
+        throw new IllegalArgumentException(FactoryWithRules.droppedFrom(schedulerName, name));
       }
     }
 

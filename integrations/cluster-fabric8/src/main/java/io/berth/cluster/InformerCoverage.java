@@ -17,18 +17,14 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The objects of a scope that an application's informer lacks. fabric8 shows an informer's namespace but not its selectors, so the
+ * The objects of a scope that an application's informer lacks. fabric8 does not show an informer's selectors, so the
  * server's metadata are listed once. An object of that list counts as lacking until the informer reports it, as one that merely lags
  * soon does. Thread-safe.
  */
 final class InformerCoverage implements EventSink<PartialObjectMetadata> {
-  /** An informer describes itself by the path of its collection. */
-  private static final Pattern NAMESPACED = Pattern.compile("/namespaces/([^/]+)/[^/]+$");
-
   private final SharedIndexInformer<? extends HasMetadata> informer;
   private final WatchScope<?> scope;
   private final ClusterEvents server;
@@ -46,16 +42,8 @@ final class InformerCoverage implements EventSink<PartialObjectMetadata> {
     this.server = server;
   }
 
-  /** Returns the namespace to which the informer is confined, unless the scope is confined to it too. */
-  private Optional<String> confinement() {
-    return NAMESPACED.matcher(informer.toString()).results().map(found -> found.group(1))
-        .filter(namespace -> scope.kind().namespaced() && !namespace.equals(scope.namespace())).findFirst();
-  }
-
   CompletionStage<Void> compare() {
-    if (confinement().isPresent()) {
-      end();
-    } else if (!compared.isDone() && begun.compareAndSet(false, true)) {
+    if (!compared.isDone() && begun.compareAndSet(false, true)) {
       informer.getStore().list().forEach(this::reported);
       compared.minimalCompletionStage().thenRun(server.watch(metadataScope(), this)::close);
     }
@@ -91,7 +79,7 @@ final class InformerCoverage implements EventSink<PartialObjectMetadata> {
       return Optional
           .of("the " + objects + " that their informer lacks, such as " + lacking.first() + "; share only one without selectors");
     }
-    return confinement().map(name -> "the " + objects + " outside namespace " + name + "; share only an informer of inAnyNamespace()");
+    return Optional.empty();
   }
 
   /** Ends the comparison. Must not be called under the lock, since it closes a watch. */

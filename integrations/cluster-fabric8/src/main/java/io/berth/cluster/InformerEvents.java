@@ -10,15 +10,16 @@ import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Feeds a scheduler from an application's own fabric8 informers, so that a kind is watched and stored only once. Pass it to
  * {@code SchedulerBuilder.watches}. Immutable.
  */
 public final class InformerEvents implements ClusterEvents {
-  private static final Logger LOG = LoggerFactory.getLogger(InformerEvents.class);
+  /** An informer describes itself by the path of its collection. */
+  private static final Pattern NAMESPACED = Pattern.compile("/namespaces/([^/]+)/[^/]+$");
 
   private final ClusterEvents others;
   private final Map<ResourceKind<?>, SharedIndexInformer<?>> informers;
@@ -38,9 +39,17 @@ public final class InformerEvents implements ClusterEvents {
    * which the application must not modify. The application starts it, before or after the scheduler, and stops it after the scheduler.
    * An informer does not report lost connections, so the scheduler's readiness does not show them.
    *
-   * <p>A fit check lists the kind's metadata once, and its answers name an informer that lacks objects.
+   * <p>An informer's selectors are not visible, so the kind's metadata are listed once. While the informer lacks one of those objects, a
+   * scheduler does not begin to schedule and is not ready, and the answers of a fit check have a doubt.
+   *
+   * @throws IllegalArgumentException if the informer has only one namespace
    */
   public <T extends HasMetadata> InformerEvents with(ResourceKind<T> kind, SharedIndexInformer<T> informer) {
+    Matcher confined = NAMESPACED.matcher(informer.toString());
+    if (kind.namespaced() && confined.find()) {
+      throw new IllegalArgumentException("the informer lacks the " + kind.plural() + " outside namespace " + confined.group(1)
+          + "; share only an informer of inAnyNamespace()");
+    }
     Map<ResourceKind<?>, SharedIndexInformer<?>> more = new HashMap<>(informers);
     more.put(kind, informer);
     return new InformerEvents(others, Map.copyOf(more));
@@ -58,9 +67,7 @@ public final class InformerEvents implements ClusterEvents {
     if (informer == null) {
       return others.watch(scope, sink);
     }
-    var coverage = new InformerCoverage(informer, scope, others);
-    coverage.gap().ifPresent(gap -> LOG.warn("decisions ignore {}", gap));
-    return InformerWatch.open(informer, coverage, scope.filter(sink));
+    return InformerWatch.open(informer, new InformerCoverage(informer, scope, others), scope.filter(sink));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.berth.cluster;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.berth.fit.FitAnswer;
 import io.berth.fit.FitCheck;
@@ -67,9 +68,10 @@ final class FitCheckOnInformersTest {
   }
 
   @Test
-  void anInformerOfOneNamespaceIsADoubt() throws InterruptedException {
-    assertThat(askThrough(server.client().pods().inNamespace("mine").inform()).doubts())
-        .singleElement().asString().startsWith("the pods outside namespace mine");
+  void anInformerOfOneNamespaceIsRefused() {
+    try (var informer = server.client().pods().inNamespace("mine").inform()) {
+      assertThatIllegalArgumentException().isThrownBy(() -> over(informer)).withMessageContaining("the pods outside namespace mine");
+    }
   }
 
   @Test

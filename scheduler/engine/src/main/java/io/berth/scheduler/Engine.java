@@ -142,6 +142,7 @@ final class Engine {
     ClusterEvents source = builder.watches == null ? parts.cluster() : builder.watches;
     watches = new Watches(source, parts.thread(), parts.timers(), parts.health(), requiredKinds.values(), this::retryAll);
     handles.forEach(handle -> handle.watchWith(watches));
+    parts.room().suspendEvictionsWhile(watches::lacksBudgets);
     watches.onSettled(this::firstListsComplete);
     snapshots = new SnapshotFeed(parts.cache(), profiles.values());
     cycle =

@@ -10,6 +10,7 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.cluster.WriteOutcome;
+import io.berth.framework.internal.BorrowedWatch;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -48,7 +49,8 @@ record ReadOnlyCluster(ClusterEvents source, Consumer<Watch> onOpen) implements 
 
   private Watch opened(Watch watch) {
     onOpen.accept(watch);
-    return watch;
+    // A scheduler waits until an informer is complete, whereas a fit check answers with a doubt.
+    return watch instanceof BorrowedWatch ? () -> watch.close() : watch;
   }
 
   @Override

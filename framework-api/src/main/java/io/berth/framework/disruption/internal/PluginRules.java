@@ -132,6 +132,9 @@ final class PluginRules implements VictimRules {
 
   @Override
   public PreemptionEligibility mayPreempt() {
+    if (room.lacksBudgets()) {
+      return PreemptionEligibility.notEligible(RoomTracker.UNREADABLE_BUDGETS);
+    }
     if (!room.isManaged(preemptor) && room.winnerBrake.mayPreempt(preemptor) instanceof PreemptionEligibility.NotEligible stopped) {
       return stopped;
     }

@@ -39,8 +39,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -61,6 +63,8 @@ public final class RoomTracker implements RoomService {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
   private static final Status ONLY_REHEARSED = Status.unschedulable("the request was only rehearsed");
   private static final Status FITS_BESIDE_PLAN = Status.unschedulable("no victims are needed, since a placement plan leaves enough room");
+  static final String UNREADABLE_BUDGETS = "not eligible while PodDisruptionBudgets cannot be read.";
+  private static final Duration BUDGETS_RETRY = Duration.ofMinutes(1);
   static final RoomListener NO_LISTENER = new RoomListener() {};
 
   private final Function<String, Handle> profiles;
@@ -83,6 +87,7 @@ public final class RoomTracker implements RoomService {
   private final Map<String, PodInfo> assumedVictims = new LinkedHashMap<>();
   private final List<RoomRequest> rehearsed = new ArrayList<>();
   private long nextNumber;
+  private BooleanSupplier budgetsUnreadable = () -> false;
 
   /**
    * Creates the service.
@@ -108,6 +113,15 @@ public final class RoomTracker implements RoomService {
   /** Returns a handle of any profile. */
   public Handle handle() {
     return profiles.apply("");
+  }
+
+  /** Sets the test for whether disruption budgets cannot be read. No eviction begins while it holds, since any pod may be protected. */
+  public void suspendEvictionsWhile(BooleanSupplier unreadable) {
+    budgetsUnreadable = unreadable;
+  }
+
+  boolean lacksBudgets() {
+    return budgetsUnreadable.getAsBoolean();
   }
 
   /** Adds a callback for a pod that becomes a victim or ceases to be one. */
@@ -207,6 +221,9 @@ public final class RoomTracker implements RoomService {
   }
 
   Opening open(RoomRequest request, RoomListener listener, ManagedBy managedBy) {
+    if (lacksBudgets() && !request.isResumed() && !request.victims().isEmpty()) {
+      return new Opening.Refused(Status.unschedulable(UNREADABLE_BUDGETS), null);
+    }
     for (RoomRequest.Placement placement : request.placements()) {
       if (isManaged(placement.pod())) {
         return new Opening.Refused(Status.unschedulable("room is already held for pod " + placement.pod().key()), null);
@@ -271,6 +288,9 @@ public final class RoomTracker implements RoomService {
     List<PodInfo> pods = request.victims().stream().map(RoomRequest.Victim::pod).toList();
     if (isManaged(pod)) {
       return Status.unschedulable("room is already held for the pod");
+    }
+    if (lacksBudgets() && !pods.isEmpty()) {
+      return Status.unschedulable(UNREADABLE_BUDGETS);
     }
     if (isRehearsing()) {
       rehearsed.add(request);
@@ -382,6 +402,10 @@ public final class RoomTracker implements RoomService {
    */
   public CompletionStage<Optional<Duration>> evict(
       Handle handle, String plugin, PodInfo victim, @Nullable PodInfo preemptor, String message) {
+    if (lacksBudgets()) {
+      LOG.warn("pod {} is not evicted while PodDisruptionBudgets cannot be read", victim.key());
+      return CompletableFuture.completedStage(Optional.of(BUDGETS_RETRY));
+    }
     return new Evictor(handle, plugin).delete(victim, preemptor, message, message)
         .exceptionally(thrown -> new Eviction.Refused(thrown.toString(), Duration.ZERO, false))
         .thenApplyAsync(eviction -> {

@@ -223,7 +223,7 @@ public final class PluginRegistry {
         .map(name -> "plugin " + name + " was given, but every profile disables it; list it under plugins.multiPoint.enabled").toList();
   }
 
-  /** Returns a warning for each profile that disables the plugin with the program's eviction rules. */
+  /** Returns an error for each profile that disables the plugin with the program's eviction rules. */
   List<String> droppedRules(List<Profile> profiles) {
     String name = "DefaultPreemption";
     return profiles.stream().filter(profile -> !has(profile, name) && factory(name, Map.of()) instanceof FactoryWithRules)

@@ -78,6 +78,9 @@ public record SchedulerConfiguration(
    */
   public static SchedulerConfiguration ofDefaults(List<String> schedulerNames, PluginRegistry plugins) {
     var profiles = schedulerNames.stream().map(plugins::defaultProfile).toList();
+    plugins.droppedRules(profiles).stream().findFirst().ifPresent(fault -> {
+      throw new IllegalArgumentException(fault);
+    });
     return new SchedulerConfiguration(
         profiles, 0, Duration.ofSeconds(1), Duration.ofSeconds(10), FeatureGates.defaults());
   }
@@ -223,7 +226,7 @@ public record SchedulerConfiguration(
       profiles.add(profile.read(sections.size() == 1));
       profile.warnings().forEach(warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
     }
-    plugins.droppedRules(profiles).forEach(warning -> problems.warning(warning, Problem.ofFile(file, warning, "")));
+    plugins.droppedRules(profiles).forEach(fault -> reader.problems().add("profiles", fault));
     RequestRule rule = readRequestRule(reader);
     if (rule != null) {
       profiles.replaceAll(profile -> profile.toBuilder().requestRule(rule).build());
@@ -239,8 +242,8 @@ public record SchedulerConfiguration(
               "pod groups need only the feature gate GenericWorkload"));
     }
     var forProcess = new ForProcess(List.of(), settings.leaderElection().leaderElect().orElse(false));
-    return new SchedulerConfiguration(
-        LoadedProfiles.copyOf(profiles, forProcess), percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());
+    return new SchedulerConfiguration(LoadedProfiles.copyOf(profiles, forProcess),
+        percentage, Duration.ofSeconds(initial), Duration.ofSeconds(max), FeatureGates.defaults());
   }
 
   private static @Nullable RequestRule readRequestRule(ArgsReader reader) {

@@ -1,8 +1,10 @@
 package io.berth.scheduler.internal.events;
 
+import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.BorrowedWatch;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,6 +19,8 @@ final class WatchState {
   private volatile boolean synced;
   private volatile boolean skipped;
   private volatile @Nullable WatchFailure failure;
+  private volatile @Nullable String gap;
+  private @Nullable BorrowedWatch borrowed;
   private boolean warned;
 
   WatchState(WatchScope<?> scope, boolean required) {
@@ -32,6 +36,30 @@ final class WatchState {
   /** Returns whether the scheduler has stopped waiting for the first list, which has not arrived since. */
   boolean isSkipped() {
     return skipped && !synced;
+  }
+
+  /** Returns whether the kind was never listed, or has been refused since. */
+  boolean isUnreadable() {
+    WatchFailure cause = failure;
+    return isSkipped() || (cause != null && cause.isKindUnavailable());
+  }
+
+  /** Returns the watch if an application's informer feeds it. */
+  @Nullable BorrowedWatch borrowed() {
+    return borrowed;
+  }
+
+  void opened(ClusterEvents.Watch watch) {
+    borrowed = watch instanceof BorrowedWatch ofInformer ? ofInformer : null;
+  }
+
+  /** Returns the objects that the application's informer lacks, in words. */
+  Optional<String> gap() {
+    return Optional.ofNullable(gap);
+  }
+
+  void setGap(@Nullable String lacking) {
+    gap = lacking;
   }
 
   @Nullable WatchFailure failure() {

@@ -6,6 +6,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.internal.BorrowedWatch;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
@@ -29,6 +30,8 @@ import org.slf4j.LoggerFactory;
  * The open watches of a scheduler. Cycles begin when each watch has delivered its first list or has been skipped. A watch is skipped when
  * the server lacks or refuses its kind, or keeps failing for it; it stays open, so the kind is used as soon as it appears.
  *
+ * <p>The list of an application's informer counts only once it has every object of the server's list. Nodes would look emptier otherwise.
+ *
  * <p>Owned by the scheduler's thread, unless a method says otherwise.
  */
 public final class Watches {
@@ -39,6 +42,8 @@ public final class Watches {
 
   /** Longer than a watch's pause between two attempts. */
   private static final Duration RETRY_GRACE = Duration.ofSeconds(10);
+
+  private static final Duration GAP_POLL = Duration.ofSeconds(1);
 
   private final ClusterEvents cluster;
   private final Executor thread;
@@ -55,6 +60,7 @@ public final class Watches {
   private boolean keepsExtraObjects;
   private Runnable onSettled = () -> {};
   private @Nullable Function<SchedulerCache, Hypothesis> hypotheses;
+  private volatile @Nullable WatchState budgets;
   private volatile boolean opened;
   private boolean settled;
   private boolean outage;
@@ -64,7 +70,7 @@ public final class Watches {
    * Opens nothing yet.
    *
    * @param thread the scheduler's own
-   * @param onLateList run when a watch that was skipped delivers its first list
+   * @param onLateList run when a watch that was skipped delivers its first list, and when disruption budgets can be read again
    */
   public Watches(
       ClusterEvents cluster, Executor thread, Timers timers, Health health, Collection<RequiredKinds> profiles, Runnable onLateList) {
@@ -106,7 +112,11 @@ public final class Watches {
   }
 
   private <T extends HasMetadata> void openKind(ObjectStore<T> store, KindHandlers kinds) {
-    store.fedBy(open(store.scope(), kinds.of(store)));
+    WatchState watch = open(store.scope(), kinds.of(store));
+    store.fedBy(watch);
+    if (store.scope().equals(ResourceKind.POD_DISRUPTION_BUDGETS.all())) {
+      budgets = watch;
+    }
   }
 
   private <T extends HasMetadata> WatchState open(WatchScope<T> scope, Feed.ObjectHandler<T> handler) {
@@ -117,7 +127,9 @@ public final class Watches {
       WatchScope<T> scope, Feed.ObjectHandler<T> handler, Function<EventSink<T>, ClusterEvents.Watch> source) {
     var state = new WatchState(scope, profiles.stream().anyMatch(profile -> profile.requires(scope)));
     states.add(state);
-    open.add(source.apply(new Feed<>(thread, handler, this, state)));
+    ClusterEvents.Watch watch = source.apply(new Feed<>(thread, handler, this, state));
+    state.opened(watch);
+    open.add(watch);
     return state;
   }
 
@@ -184,6 +196,32 @@ public final class Watches {
   }
 
   void synced(WatchState watch) {
+    BorrowedWatch informer = watch.borrowed();
+    if (informer == null) {
+      listed(watch);
+    } else {
+      informer.compareWithServer().thenRun(() -> thread.execute(() -> awaitWholeList(watch, informer)));
+    }
+  }
+
+  /** An informer that only lags soon closes its gap. One with a selector never does. */
+  private void awaitWholeList(WatchState watch, BorrowedWatch informer) {
+    if (open.isEmpty()) {
+      return;
+    }
+    Optional<String> gap = informer.gap();
+    if (gap.isPresent() && watch.gap().isEmpty()) {
+      LOG.warn("no pod is scheduled without knowing {}", gap.get());
+    }
+    watch.setGap(gap.orElse(null));
+    if (gap.isPresent()) {
+      timers.schedule(GAP_POLL, () -> thread.execute(() -> awaitWholeList(watch, informer)));
+    } else {
+      thread.execute(() -> listed(watch)); // after the informer's events that closed the gap
+    }
+  }
+
+  private void listed(WatchState watch) {
     boolean late = watch.isSkipped();
     if (watch.scope.kind().equals(ResourceKind.PODS) && watch.failure() != null) {
       // The cause, such as a role that was not bound yet, probably affected the skipped kinds too. Wait for their next attempt.
@@ -218,8 +256,18 @@ public final class Watches {
   }
 
   void resumed(WatchState watch) {
+    boolean lackedBudgets = lacksBudgets();
     watch.resumed();
     update();
+    if (lackedBudgets && !lacksBudgets()) {
+      onLateList.run();
+    }
+  }
+
+  /** Returns whether a plugin reads disruption budgets, and the server does not show them. Any thread. */
+  public boolean lacksBudgets() {
+    WatchState watch = budgets;
+    return watch != null && watch.isUnreadable();
   }
 
   /** Any thread. */
@@ -274,6 +322,7 @@ public final class Watches {
     }
     var reasons = new StringJoiner("; ");
     states.forEach(watch -> watch.problem().ifPresent(failure -> reasons.add(failure.message())));
+    states.forEach(watch -> watch.gap().ifPresent(gap -> reasons.add("no pod is scheduled without knowing " + gap)));
     List<String> pending = states.stream().filter(this::isAwaited).map(watch -> watch.scope.toString()).toList();
     if (!pending.isEmpty()) {
       reasons.add("waiting for the first lists of " + String.join(", ", pending));

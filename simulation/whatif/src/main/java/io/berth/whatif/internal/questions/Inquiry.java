@@ -6,8 +6,10 @@ import io.berth.app.manifest.Printable;
 import io.berth.app.manifest.Problem;
 import io.berth.app.manifest.Problems;
 import io.berth.app.workload.internal.Workloads;
+import io.berth.framework.ExtensionPoint;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.FactoryWithRules;
 import io.berth.opsche.Opsche;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.plugins.FairShare;
@@ -174,10 +176,19 @@ public record Inquiry(
     return new Inquiry(input, underWay, configuration, otherSeed, progress, new Problems(), renderer, new LinkedHashMap<>(), worlds);
   }
 
+  /** A plugin that carries a user's eviction rules cannot leave its profile. */
+  private static Profile.Builder withoutPreemption(Profile profile) {
+    Profile.Builder builder = profile.toBuilder();
+    if (profile.plugins().stream().anyMatch(plugin -> plugin.factory() instanceof FactoryWithRules)) {
+      return builder.disableAt(ExtensionPoint.POST_FILTER, DefaultPreemption.NAME);
+    }
+    return builder.isEnabled(DefaultPreemption.NAME) ? builder.disable(DefaultPreemption.NAME) : builder;
+  }
+
   /** Returns the same inquiry with a scheduler that neither preempts, reclaims nor moves pods. */
   Inquiry withoutEvictions() {
-    SchedulerConfiguration base = configuration.without(DefaultPreemption.NAME).without(Opsche.NAME);
-    List<Profile> profiles = base.profiles().stream().map(Profile::toBuilder)
+    SchedulerConfiguration base = configuration.without(Opsche.NAME);
+    List<Profile> profiles = base.profiles().stream().map(Inquiry::withoutPreemption)
         .map(each -> each.isEnabled(FairShare.NAME) ? each.replace(FairShare.NAME, FairShare.factory(Map.of("reclaim", false))) : each)
         .map(Profile.Builder::build)
         .toList();
