@@ -9,9 +9,6 @@ profiles:
           - name: OPSche
     pluginConfig:
       - name: OPSche
-        args:
-          mode: periodic # searches in the background, also in a cluster that is never quiet
+        args: # these are the defaults
           minPendingTime: 1m # a pod first waits, since rollouts and autoscalers often make room by themselves
-          maxMoves: 2 # a plan evicts at most two pods
-          protectServices: true # a replicated service keeps a ready pod, and a moved replica rests for an hour
-          shareNodes: true # other pods use the room that a plan has not reserved
+          maxMoves: 2 # a plan evicts at most two pods; gangs may need more

@@ -16,5 +16,6 @@ profiles:
     pluginConfig:
       - {name: QueueCapacity, args: {preemptAtLimit: true, nodePoolLabel: pool}}
       - {name: FairShare, args: {reclaimPolicy: kai, defaultReclaimMinRuntime: 0s, defaultPreemptMinRuntime: 0s}}
+      - {name: OPSche, args: {mode: scheduling-failure, minPendingTime: 0s, maxMoves: 10, protectServices: false}}
       - {name: Backfill, args: {holdAfter: 30s}}
       - {name: StaleGangEviction, args: {stalenessGracePeriod: 20s}}

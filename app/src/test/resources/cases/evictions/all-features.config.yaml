@@ -7,4 +7,4 @@ profiles:
       multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}], disabled: [{name: PrioritySort}]}
     pluginConfig:
       - {name: QueueCapacity, args: {writeQueueStatus: true}}
-      - {name: OPSche, args: {mode: periodic, maxMoves: 10}}
+      - {name: OPSche, args: {mode: periodic, maxMoves: 10, minPendingTime: 0s, protectServices: false}}

@@ -3,4 +3,4 @@ kind: KubeSchedulerConfiguration
 profiles:
   - schedulerName: default-scheduler
     plugins: {multiPoint: {enabled: [{name: QueueCapacity}, {name: OPSche}]}}
-    pluginConfig: [{name: OPSche, args: {mode: periodic}}]
+    pluginConfig: [{name: OPSche, args: {maxMoves: 99, minPendingTime: 0s, protectServices: false}}]

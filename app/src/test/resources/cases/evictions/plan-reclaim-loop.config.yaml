@@ -4,4 +4,4 @@ profiles:
   - schedulerName: default-scheduler
     plugins:
       multiPoint: {enabled: [{name: QueueCapacity}, {name: FairShare}, {name: OPSche}], disabled: [{name: PrioritySort}]}
-    pluginConfig: [{name: OPSche, args: {mode: periodic}}]
+    pluginConfig: [{name: OPSche, args: {maxMoves: 99, minPendingTime: 0s, protectServices: false}}]

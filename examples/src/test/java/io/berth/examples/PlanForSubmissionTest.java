@@ -11,6 +11,7 @@ import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Goal;
+import io.berth.opsche.snapshot.Pin;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.preemption.PreemptionRules;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -75,7 +77,8 @@ class PlanForSubmissionTest {
 
           assertThat(submit(stage, cluster.plan(EMPTY_N1.forSubmission(args)))).isCompletedWithValue(end);
           if (end == PlanState.NO_PLAN) {
-            assertThat(submit(stage, cluster.plan(EMPTY_N1))).isCompletedWithValue(PlanState.DISCARDED);
+            assertThat(submit(stage, cluster.plan(EMPTY_N1.alsoMoving(Set.of(Pin.LAST_READY)))))
+                .isCompletedWithValue(PlanState.DISCARDED);
           }
         }).run();
   }

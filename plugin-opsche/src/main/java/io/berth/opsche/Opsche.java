@@ -81,7 +81,7 @@ import org.jspecify.annotations.Nullable;
  *     .using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
  *     .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").on("n1"))
  *     .arrives(pod("large").cpu("4"))
- *     .after(Duration.ofMinutes(1))
+ *     .after(Duration.ofMinutes(2))
  *     .then(stage -> assertThat(stage.pod("large")).isOn("n1").evictsExactly("web"))
  *     .run();
  * }</pre>

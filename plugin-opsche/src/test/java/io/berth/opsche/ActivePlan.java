@@ -38,7 +38,7 @@ final class ActivePlan {
   static Opsche create(Handle handle, Hold hold) {
     Solver solver = (problem, work, stop) -> CompletableFuture.completedStage(Plan.of(
         List.of(new Step(problem.snapshot().pod("victim"), "target"), new Step(problem.snapshot().pod("planned"), "source"))));
-    OpscheArgs args = OpscheArgs.builder().hold(hold).evictionTimeout(EVICTION_TIMEOUT).evictionPollInterval(POLL).build();
+    OpscheArgs args = EagerArgs.builder().hold(hold).evictionTimeout(EVICTION_TIMEOUT).evictionPollInterval(POLL).build();
     return (Opsche) Opsche.factory(args, solver, PlanObserver.NONE).create(handle);
   }
 

@@ -37,10 +37,10 @@ final class IgnoredInputTest {
   @CsvSource({"periodicInterval, periodic, 8s", "stableIdleWindow, stable-queue, 8s", "stablePollInterval, stable-queue, 250ms"})
   void aTimeOfAnotherModeGetsAWarning(String field, String mode, String byDefault) {
     OpscheArgs.read(Map.of(field, "1m", "mode", mode));
-    OpscheArgs.read(Map.of(field, byDefault));
+    OpscheArgs.read(Map.of(field, byDefault, "mode", "scheduling-failure"));
     assertThat(warnings).isEmpty();
 
-    OpscheArgs.read(Map.of(field, "1m"));
+    OpscheArgs.read(Map.of(field, "1m", "mode", "scheduling-failure"));
     assertThat(warnings).singleElement().asString().contains(field + " has no effect", "set mode: " + mode);
   }
 

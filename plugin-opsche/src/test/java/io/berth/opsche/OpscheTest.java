@@ -99,6 +99,21 @@ class OpscheTest {
   }
 
   @Test
+  void aFileAndTheBuilderHaveTheSameCautiousDefaults() {
+    assertThat(OpscheArgs.read(Map.of())).isEqualTo(OpscheArgs.builder().build()).isEqualTo(
+        OpscheArgs.read(Map.of("mode", "periodic", "minPendingTime", "1m", "maxMoves", 2, "protectServices", true, "shareNodes", true)));
+    assertThat(OpscheArgs.read(Map.of("minPendingTime", "0s")).minPendingTime()).isZero();
+  }
+
+  @Test
+  void shareNodesFollowsTheHoldUnlessItIsSet() {
+    assertThat(OpscheArgs.read(Map.of("hold", "all")).shareNodes()).isFalse();
+    assertThat(OpscheArgs.read(Map.of()).toBuilder().hold(Hold.ALL).build().shareNodes()).isFalse();
+    assertThat(OpscheArgs.read(Map.of("shareNodes", false)).toBuilder().build().shareNodes()).isFalse();
+    assertThatThrownBy(() -> OpscheArgs.read(Map.of("hold", "all", "shareNodes", true))).hasMessageContaining("cannot be combined");
+  }
+
+  @Test
   void allInvalidArgumentsAreReportedTogether() {
     Map<String, ?> args = Map.of("mode", "x", "planTimeout", "0s", "solverTimeout", "soon", "movable", List.of("standalone"), "hlod", 1);
     assertThatThrownBy(() -> OpscheArgs.read(args))

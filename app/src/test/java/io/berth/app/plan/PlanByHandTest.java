@@ -1,5 +1,6 @@
 package io.berth.app.plan;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.Berth;
@@ -14,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -22,6 +26,7 @@ import tools.jackson.databind.json.JsonMapper;
 class PlanByHandTest {
   private static final String CASES = "src/test/resources/cases/answers/";
   private static final String SAFE = "annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: 'true'}";
+  private static final String LAST_READY = "--also-move=last-ready";
 
   @TempDir Path folder;
   private final StringBuilder yaml = new StringBuilder();
@@ -227,8 +232,8 @@ class PlanByHandTest {
   void aRolloutThatTakesAwayAnAwaitedReplicaMakesThePlanUncertain() throws IOException {
     nodes(4, 1);
     rollout("tolerations: [{operator: Exists}]");
-    assertThat(verdict(plan())).startsWith("uncertain a rollout scales down the ReplicaSet of default/web-old-1");
-    assertThat(run(0, "plan", file(), "-o", "kubectl")).contains("\n# await scheduled 'default' 'ReplicaSet/web-old' 1\n",
+    assertThat(verdict(plan(LAST_READY))).startsWith("uncertain a rollout scales down the ReplicaSet of default/web-old-1");
+    assertThat(run(0, "plan", file(), LAST_READY, "-o", "kubectl")).contains("\n# await scheduled 'default' 'ReplicaSet/web-old' 1\n",
         "\n# await scheduled 'default' 'Deployment/web' 1 'ReplicaSet/web-old'\n");
   }
 
@@ -237,7 +242,7 @@ class PlanByHandTest {
     nodes(4, 4);
     rollout("");
     pod("db", 2, "n2", "", "nodeSelector: {kubernetes.io/hostname: n2}");
-    JsonNode plan = plan();
+    JsonNode plan = plan(LAST_READY);
     assertThat(verdict(plan)).isEqualTo("comes-true");
     assertThat(costs(plan)).containsExactly("downtime Deployment/default/web");
   }
@@ -253,6 +258,75 @@ class PlanByHandTest {
         await gone 'default' 'tool-1'
         await scheduled 'default' 'ReplicaSet/tool' 1
         """);
+  }
+
+  /** Both replicas run on n1, and fit on n2. */
+  private void serviceOnOneNode(String spec) {
+    nodes(8, 6);
+    pod("web-1", 3, "n1", "", spec);
+    pod("web-2", 3, "n1", "", spec);
+  }
+
+  @Test
+  void aPendingPodTakesNoServiceDownUnlessThatIsAllowed() throws IOException {
+    serviceOnOneNode("");
+    pod("large", 8, "");
+
+    assertThat(run(0, "plan", file())).contains("No plan found", "Not moved without --also-move last-ready: 1 pod\n");
+    assertThat(costs(plan(LAST_READY))).containsExactly("downtime ReplicaSet/default/web");
+  }
+
+  @Test
+  void oneOfTwoReplicasMovesWithoutAMentionOfABudget() throws IOException {
+    serviceOnOneNode("");
+    pod("large", 5, "", "", "nodeSelector: {kubernetes.io/hostname: n1}");
+
+    assertThat(run(0, "plan", file())).contains("can be placed with 1 move").doesNotContain("budget", "AFFECTED");
+    assertThat(plan().at("/moves/0").propertyNames()).contains("pod").doesNotContain("budget");
+  }
+
+  @Test
+  void aNodeWithAllReadyReplicasIsKeptAndNamesTheService() throws IOException {
+    serviceOnOneNode("");
+
+    assertThat(run(0, "plan", file(), "--empty=n1")).contains("0 of 1 node can be emptied", "--also-move last-ready: 1 pod",
+        "ReplicaSet/default/web must keep a ready pod, which allows 1 of 2 evictions needed");
+    assertThat(plan("--empty=n1", LAST_READY).get("emptiedNodes")).hasSize(1);
+  }
+
+  @Test
+  void podsThatRunOnceAreNoService() throws IOException {
+    serviceOnOneNode("restartPolicy: Never");
+
+    assertThat(plan("--empty=n1", "--also-move=jobs").get("moves")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"n1", "n2"})
+  void eitherReplicaMayMoveUnderABudgetThatAllowsBoth(String node) throws IOException {
+    nodes(4, 4);
+    pod("web-1", 1, "n1");
+    pod("web-2", 1, "n2");
+    yaml.append("---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: web},")
+        .append(" spec: {minAvailable: 0, selector: {matchLabels: {app: web}}}}\n");
+
+    assertThat(plan("--empty", node).get("emptiedNodes")).hasSize(1);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"uid-1, 0, cordon n1", "of-another-cluster, 1, Nothing was changed"})
+  void theScriptChangesOnlyTheClusterThatHasItsNodes(String uid, int status, String output) throws IOException, InterruptedException {
+    nodes(4, 4);
+    pod("db", 1, "n2");
+    String dump = yaml.toString().replaceAll("name: n(\\d),", "name: n$1, uid: uid-$1,").replace("name: db, l", "name: db, uid: u, l");
+    String script = run(0, "plan", Files.writeString(folder.resolve("dump.yaml"), dump).toString(), "--empty=n1", "-o", "kubectl");
+    String kubectl = "kubectl() { if [ $1 = get ]; then printf 'n1 %s\\nn2 uid-2\\n' " + uid + "; else echo \"$@\"; fi; }\n";
+
+    Process bash = new ProcessBuilder("bash", "-c", kubectl + script).redirectErrorStream(true).start();
+
+    assertThat(new String(bash.getInputStream().readAllBytes(), UTF_8)).startsWith(output).hasLineCount(1);
+    assertThat(bash.waitFor()).isEqualTo(status);
   }
 
   @Test
@@ -308,7 +382,7 @@ class PlanByHandTest {
 
   @Test
   void aNodeThatStaysHasItsTrueReason() throws IOException {
-    assertThat(planOf(CASES + "plan-reason.yaml", "--empty", "n1").at("/keptNodes/n1/0").asString())
+    assertThat(planOf(CASES + "plan-reason.yaml", "--empty", "n1", LAST_READY).at("/keptNodes/n1/0").asString())
         .isEqualTo("the other nodes lack cpu: 50 % of what its pods request is free where they may run");
     nodes(9, 5, 1);
     node("control", 0, "node-role.kubernetes.io/control-plane: ''");

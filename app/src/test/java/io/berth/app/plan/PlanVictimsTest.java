@@ -57,7 +57,7 @@ class PlanVictimsTest {
     "@resized --empty n1 | pod default/jvm-1 cannot move at the size of its template",
     "@template --empty n1 | pod default/agent-1 has a template that sets nodeName",
     "@ordered-set --empty n2 | pod default/db-1 would not be replaced until the lower members",
-    "@ordered-set | No plan found",
+    "@ordered-set --also-move last-ready | No plan found",
     "@non-preemptible --config @kai.config | Not moved without --also-move non-preemptible: 2 pods",
     "@queue-quota --config @kai.config | may not be evicted for pod default/guest",
     "@pod-group --config @queues.config | No plan found"})
@@ -69,8 +69,8 @@ class PlanVictimsTest {
   @ParameterizedTest
   @CsvSource({"do-not-disrupt, not-safe-to-evict, default/runner-1", "run-once-pods, jobs, default/step"})
   void otherPodsMoveUnlessThePinIsLifted(String input, String pin, String pod) {
-    assertThat(victims("@" + input + " --fewest-nodes")).containsExactly("default/web-1", "default/web-2");
-    assertThat(victims("@" + input + " --fewest-nodes --also-move " + pin)).containsExactly(pod);
+    assertThat(victims("@" + input + " --fewest-nodes --also-move last-ready")).containsExactly("default/web-1", "default/web-2");
+    assertThat(victims("@" + input + " --fewest-nodes --also-move last-ready," + pin)).containsExactly(pod);
   }
 
   @Test
@@ -89,7 +89,7 @@ class PlanVictimsTest {
   @ParameterizedTest
   @CsvSource({"OrderedReady, Parallel", "False, True"})
   void aMemberMovesIfItsSetDoesNotWait(String from, String to) throws IOException {
-    assertThat(victims("--max-moves 1", edited("ordered-set", from, to))).containsExactly("default/db-1");
+    assertThat(victims("--max-moves 1 --also-move last-ready", edited("ordered-set", from, to))).containsExactly("default/db-1");
   }
 
   @ParameterizedTest

@@ -174,7 +174,9 @@ final class GpuStory {
     return this;
   }
 
+  /** Enables a plugin that plans at once, moves any number of any replicas, and closes the nodes of a plan. */
   GpuStory withPlans() {
+    argsByPlugin.put("OPSche", "minPendingTime: 0s, maxMoves: 999, protectServices: false, shareNodes: false");
     options.addAll(List.of("--opsche", "scheduling-failure"));
     return this;
   }

@@ -24,9 +24,9 @@ class PlansInSimulationTest {
   @Tag("slow")
   @ParameterizedTest
   @CsvSource({
-    "--opsche=scheduling-failure, 0s",
-    "--opsche=periodic, 8s",
-    "--opsche=stable-queue, 8",
+    "--opsche=scheduling-failure, 1m to",
+    "--opsche=periodic, 1m4s",
+    "--opsche=stable-queue, 1m",
     "--config=../examples/config/opsche.yaml, 1m4s",
     "--config=../examples/config/opsche.yaml --opsche=scheduling-failure, 1m to"
   })
@@ -47,7 +47,7 @@ class PlansInSimulationTest {
 
   @Test
   void untilEndsTheRunInTheMiddleOfAPlan() {
-    assertThat(Ran.berth("simulate", FRAGMENTED, ON_FAILURE, "--until=10s").out()).contains("0s onwards: evicting", "1 pending");
+    assertThat(Ran.berth("simulate", FRAGMENTED, ON_FAILURE, "--until=70s").out()).contains("1m onwards: evicting", "1 pending");
   }
 
   @Test
@@ -81,6 +81,53 @@ class PlansInSimulationTest {
 
     assertThat(ran.out()).endsWith(" " + pending + " pending\n");
     assertThat(ran.out().lines()).filteredOn(line -> line.endsWith(": done")).hasSize(plans);
+  }
+
+  /**
+   * Plays a plugin without arguments. All replicas of the services start on n1, since the other nodes are cordoned. Each fits elsewhere
+   * later, when a pod arrives that needs so many of the CPUs of n1.
+   */
+  private String besideServices(int services, int replicas, int cpus) throws IOException {
+    String node = "{apiVersion: v1, kind: Node, metadata: {name: n%d}, spec: {unschedulable: %b}, status: {allocatable: {cpu: %d}}}\n---\n";
+    String spec = "spec: {containers: [{name: c, image: x, resources: {requests: {cpu: %d}}}]}";
+    var cluster = new StringBuilder(node.repeat(3).formatted(1, false, 12, 2, true, 6, 3, true, 6));
+    for (int i = 0; i < services; i++) {
+      cluster.append("""
+          apiVersion: apps/v1
+          kind: Deployment
+          metadata: {name: web%d}
+          spec: {replicas: %d, selector: {matchLabels: {app: web%1$d}}, template: {metadata: {labels: {app: web%1$d}}, %s}}
+          ---
+          """.formatted(i, replicas, spec.formatted(2)));
+    }
+    Path script = Files.writeString(folder.resolve("s.yaml"), """
+        - {at: 1m, uncordon: n2}
+        - {at: 1m, uncordon: n3}
+        - {at: 10m, create: {apiVersion: v1, kind: Pod, metadata: {name: large}, %s}}
+        """.formatted(spec.formatted(cpus)));
+    Path config = Files.writeString(folder.resolve("c.yaml"), """
+        apiVersion: kubescheduler.config.k8s.io/v1
+        kind: KubeSchedulerConfiguration
+        profiles: [{plugins: {multiPoint: {enabled: [{name: OPSche}]}}}]
+        """);
+    return Ran.withStdin(cluster.toString(), "simulate", "-", "--config=" + config, "--script=" + script, "--until=1h").out();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 3"})
+  void byDefaultNoPlanTakesAWholeServiceDown(int services, int replicas) throws IOException {
+    assertThat(besideServices(services, replicas, 12)).doesNotContain("  move ", "  evict ").endsWith(" 1 pending\n");
+  }
+
+  @Test
+  void byDefaultOneOfTwoReplicasMovesAfterAMinute() throws IOException {
+    assertThat(besideServices(1, 2, 10)).contains("plan 1, 11m", "\n1 pod evicted or moved by plans\n").endsWith(" 0 pending\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 1"})
+  void byDefaultAPlanHasAtMostTwoMoves(int services, int pending) throws IOException {
+    assertThat(besideServices(services, 1, 12)).endsWith(" " + pending + " pending\n");
   }
 
   @Test

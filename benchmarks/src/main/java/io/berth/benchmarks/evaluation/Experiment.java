@@ -1,5 +1,6 @@
 package io.berth.benchmarks.evaluation;
 
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.conformance.opsche.Setting;
 import io.berth.conformance.opsche.SkippedTicks;
 import io.berth.conformance.opsche.TraceExperiment;
@@ -65,9 +66,8 @@ public final class Experiment {
     var plans = new PlanCounts();
     var cluster = new TraceExperiment(parameters.duration(Parameter.CYCLE_MS), parameters.duration(Parameter.TERMINATION_MS));
     var scheduler = Scheduler.builder().profile(profile(solver, plans)).random(new Random(seed));
-    if (parameters.is(Parameter.POP_FROM_BACKOFF, "off")) {
-      scheduler.featureGates(FeatureGates.defaults().with(FeatureGates.SCHEDULER_POP_FROM_BACKOFF_Q, false));
-    }
+    boolean popsFromBackoff = !parameters.is(Parameter.POP_FROM_BACKOFF, "off");
+    scheduler.featureGates(PaperSettings.GATES.with(FeatureGates.SCHEDULER_POP_FROM_BACKOFF_Q, popsFromBackoff));
     if (parameters.is(Parameter.LATENCY, "first-pods")) {
       cluster.timeFirstPodsOnly();
     }
@@ -108,7 +108,7 @@ public final class Experiment {
   }
 
   private OpscheArgs args(Mode mode, Duration cost) {
-    OpscheArgs.Builder args = OpscheArgs.builder()
+    OpscheArgs.Builder args = PaperSettings.args()
         .mode(mode)
         .blocking(configuration.blocking())
         .periodicInterval(Duration.ofSeconds(configuration.seconds()))

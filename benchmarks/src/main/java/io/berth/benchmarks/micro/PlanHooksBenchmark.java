@@ -1,8 +1,10 @@
 package io.berth.benchmarks.micro;
 
+import static io.berth.opsche.config.Mode.PERIODIC;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.CycleState;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
@@ -20,7 +22,6 @@ import io.berth.testkit.FakeHandle;
 import io.berth.testkit.FakeTimers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,7 @@ public class PlanHooksBenchmark {
   public String pods = "planned";
 
   private final FakeHandle handle = new FakeHandle();
-  private final OpscheArgs args = OpscheArgs.read(Map.of("mode", "periodic"));
+  private final OpscheArgs args = PaperSettings.args().mode(PERIODIC).build();
   private final Opsche plugin =
       (Opsche) Opsche.factory(args, (problem, work, stop) -> onePodPerNode(problem), PlanObserver.NONE).create(handle);
   private final List<PodInfo> measured = new ArrayList<>();

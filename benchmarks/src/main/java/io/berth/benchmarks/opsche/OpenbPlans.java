@@ -1,5 +1,6 @@
 package io.berth.benchmarks.opsche;
 
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.resource.ExactQuantity;
@@ -115,7 +116,7 @@ public final class OpenbPlans {
     Map<PlanState, Integer> ends = new TreeMap<>();
     PlanningCluster bench = play(PODS, profile -> {
       if (!mode.equals("default")) {
-        OpscheArgs args = OpscheArgs.read(Map.of("mode", mode));
+        OpscheArgs args = PaperSettings.args().mode(OpscheArgs.read(Map.of("mode", mode)).mode()).build();
         profile.enable(Opsche.NAME, Opsche.factory(args, event -> ends.merge(event.state(), 1, Integer::sum)));
       }
     });

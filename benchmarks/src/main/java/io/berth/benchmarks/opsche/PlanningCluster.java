@@ -1,5 +1,6 @@
 package io.berth.benchmarks.opsche;
 
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.Profile;
@@ -25,7 +26,7 @@ record PlanningCluster(VirtualTime time, InMemoryCluster cluster, Handle handle,
       return () -> "Probe";
     }).build();
     Scheduler.builder().cluster(cluster).singleThreaded(time, time.executor()).profile(profile).random(new Random(1))
-        .featureGates(FeatureGates.defaults().with(FeatureGates.DRA_PREEMPTION, true))
+        .featureGates(PaperSettings.GATES.with(FeatureGates.DRA_PREEMPTION, true))
         .options(SchedulerOptions.builder().manualCycles(manualCycles).build())
         .build()
         .start();

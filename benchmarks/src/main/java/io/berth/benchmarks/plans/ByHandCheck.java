@@ -79,8 +79,8 @@ public final class ByHandCheck {
     Traits traits = Traits.draw(cluster, new Random(new Random(seed).nextLong()));
     String manifests = Manifests.of(cluster, workload -> constraints(workload, priorities, random), traits) + CLASSES;
     String option = goal.equals("empty") ? "--empty=n0,n" + (1 + random.nextInt(nodes - 1)) : "--fewest-nodes=" + frees;
-    String commands =
-        BerthCommand.run(List.of("plan", manifests, option, "--config", CONFIGURATION + SCHEDULERS.get("default"), "-o", "kubectl"));
+    String commands = BerthCommand.run(List.of("plan", manifests, option, "--also-move=last-ready", // longer plans are harder to steer
+        "--config", CONFIGURATION + SCHEDULERS.get("default"), "-o", "kubectl"));
     out.print(verbose ? manifests + commands : "");
     Matcher verdict = VERDICT.matcher(commands);
     verdicts.merge(goal + ": " + (verdict.find() ? verdict.group(1) : "no plan"), 1, Integer::sum);

@@ -52,7 +52,8 @@ public final class PlanComparison {
     out.printf("%-22s %7s %5s %6s %5s %-8s %-14s %s%n", "instance", "default", "moves", "CP-SAT", "bound", "status", "stop", "by hand");
     for (Cluster cluster : clusters().stream().filter(each -> each.name().contains(text) && results.containsKey(each.name())).toList()) {
       ReferenceModel.Result reference = Objects.requireNonNull(results.get(cluster.name()));
-      List<String> command = List.of("plan", Manifests.of(cluster), "-o", "json", "--fewest-nodes=" + cluster.fewestNodes());
+      List<String> command = List.of("plan", Manifests.of(cluster), "-o", "json", "--fewest-nodes=" + cluster.fewestNodes(),
+          "--also-move=last-ready"); // as the reference may
       JsonNode plan = JSON.readTree(BerthCommand.run(command));
       int value = plan.get(cluster.fewestNodes() ? "emptiedNodes" : "placements").size();
       passed &= value <= reference.bound() && plan.get("evictions").isEmpty();

@@ -69,7 +69,7 @@ record ControlledCluster(World world, SharedCluster cluster, BerthProcess.Comman
             pluginConfig: [{name: QueueCapacity, args: {writeQueueStatus: true, queueStatusInterval: 0s}},
               {name: FairShare, args: {defaultReclaimMinRuntime: 0s, defaultPreemptMinRuntime: 0s}}%s]
         """.formatted(election, SharedCluster.SCHEDULER, plans ? ", {name: OPSche}" : "",
-        plans ? ", {name: OPSche, args: {mode: periodic, maxMoves: 10}}" : ""));
+        plans ? ", {name: OPSche, args: {maxMoves: 10, shareNodes: false, minPendingTime: 0s, protectServices: false}}" : ""));
     return command.launch(log, "run", "--config", config.toString(), "--port", "0");
   }
 }

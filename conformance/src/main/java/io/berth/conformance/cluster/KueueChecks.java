@@ -178,7 +178,7 @@ public final class KueueChecks {
           profiles:
           - schedulerName: berth
             plugins: {multiPoint: {enabled: [{name: GpuPacking}, {name: OPSche}]}}
-            pluginConfig: [{name: OPSche, args: {%s}}]
+            pluginConfig: [{name: OPSche, args: {mode: scheduling-failure, minPendingTime: 0s, %s}}]
         """.formatted(ControlledCluster.PATIENT_ELECTION, opscheArgs));
     release.stop("scheduler");
     release.helm(verb, requireNonNull(System.getenv("CHART")), "--values", values.toString());

@@ -32,7 +32,9 @@ public final class PlanChecks {
           pluginConfig:
             - name: OPSche
               args:
-                mode: periodic
+                minPendingTime: 0s
+                protectServices: false
+                shareNodes: false
                 maxMoves: 10
       """;
 

@@ -2,6 +2,7 @@ package io.berth.conformance.histories;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.Profile;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.model.PodInfo;
@@ -58,7 +59,7 @@ final class OpscheRun implements ThemeRun, WorldObserver {
     }
     boolean forServices = SharedNodesTheme.isEnabled(seed) && others.stream().anyMatch(SharedNodesTheme.Run.class::isInstance);
     Hold hold = variant / 6 % 2 == 0 ? Hold.PLAN_NODES : Hold.ALL;
-    args = OpscheArgs.builder()
+    args = PaperSettings.args()
         .mode(List.of(Mode.SCHEDULING_FAILURE, Mode.PERIODIC, Mode.STABLE_QUEUE).get(variant % 3))
         .blocking(variant / 3 % 2 == 1)
         .hold(hold)

@@ -7,6 +7,7 @@ import static io.berth.testkit.Fixtures.replicaSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.GpuCluster;
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.dynamicresources.DeviceHolds;
 import io.berth.framework.ExtensionPoint;
 import io.berth.framework.FeatureGates;
@@ -37,7 +38,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.usage.Usage;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.solver.Solver;
 import io.berth.plugins.queuesort.PrioritySort;
@@ -135,7 +135,7 @@ final class TwinStory {
                 .observedBy(code.as(FairShareObserver.class)))
         .enable(Backfill.NAME, Backfill.factory(Map.of("holdAfter", "10s")))
         .enable(StaleGangEviction.NAME, StaleGangEviction.factory(Map.of("stalenessGracePeriod", "10s")))
-        .enable(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT, code.as(Solver.class), code.as(PlanObserver.class)));
+        .enable(Opsche.NAME, Opsche.factory(PaperSettings.args().build(), code.as(Solver.class), code.as(PlanObserver.class)));
     if (code.breaks(QueueSortPlugin.class) || code.breaks(GroupSortPlugin.class)) {
       profile.disableAt(ExtensionPoint.QUEUE_SORT, FairShare.NAME);
     }

@@ -6,6 +6,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.fit.FitAnswer;
 import io.berth.fit.FitCheck;
 import io.berth.fit.FitQuestion;
@@ -24,7 +25,6 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.plan.Goal;
 import io.berth.profile.DefaultProfile;
 import io.berth.scenario.Scenario;
@@ -265,7 +265,7 @@ final class AnswersTest {
       }
     };
     Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict().inThisOrderOnly().using(plugin)
-        .using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT)).running(replicaOnFirstNode()).arrives(pod("large").cpu("4"))
+        .using(Opsche.NAME, Opsche.factory(PaperSettings.args().build())).running(replicaOnFirstNode()).arrives(pod("large").cpu("4"))
         .after(ofMinutes(2)).then(stage -> assertThat(Remedy.message(stage, "large")).contains("plugin Undecided holds back")).run();
   }
 }

@@ -9,6 +9,7 @@ import static java.util.function.UnaryOperator.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.GpuCluster;
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.Handle;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PreemptionEligibility;
@@ -150,7 +151,7 @@ final class EvictionRulesPromisesScenarioTest {
   @Test
   void aPlanMovesNoPodWithARefusalToMoveUntilThePluginsEvent() {
     Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict().inThisOrderOnly()
-        .using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT)).using(Probe.NAME, handle -> new Rules(handle) {
+        .using(Opsche.NAME, Opsche.factory(PaperSettings.args().build())).using(Probe.NAME, handle -> new Rules(handle) {
           @Override
           public List<PreemptionEligibility.NotEligible> refusalsToMove(PodInfo pod, NodeInfo node) {
             return eligibleIfOpen() instanceof PreemptionEligibility.NotEligible refusal ? List.of(refusal) : List.of();
@@ -165,7 +166,7 @@ final class EvictionRulesPromisesScenarioTest {
   void anEventWhileTheSolverRunsLeadsToANewSearch(Mode mode) {
     List<Runnable> running = new ArrayList<>();
     Solver slowOnce = (problem, work, stop) -> new LocalSearch().solve(problem, running.isEmpty() ? running::add : work, stop);
-    OpscheArgs args = OpscheArgs.builder().mode(mode).solverTimeout(ofMinutes(2)).build();
+    OpscheArgs args = PaperSettings.args().mode(mode).solverTimeout(ofMinutes(2)).build();
     Scenario.withNodes(node("n1").cpu("4"), node("n2").cpu("3")).strict().inThisOrderOnly()
         .using(Opsche.NAME, Opsche.factory(args, slowOnce, PlanObserver.NONE)).using(Probe.NAME, handle -> new Rules(handle) {
           @Override

@@ -11,9 +11,9 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.GpuCluster;
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.FeatureGates;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -93,12 +93,12 @@ enum Remedy {
       case PREEMPTION -> plain;
       case PREEMPTION_WITH_DRA_GATE -> plain.gate(FeatureGates.DRA_PREEMPTION, true);
       case PREEMPTION_WITH_BACKFILL -> plain.using(Backfill.NAME, Backfill.factory());
-      case PREEMPTION_WITH_PLANS -> plain.using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT));
+      case PREEMPTION_WITH_PLANS -> plain.using(Opsche.NAME, Opsche.factory(PaperSettings.args().build()));
       case GANG_PREEMPTION -> plain.gate(FeatureGates.GENERIC_WORKLOAD, true).withPodGroups(podGroup("gang", 2).priority(90));
       case PREEMPTION_IN_QUEUE, GANG_PREEMPTION_IN_QUEUE -> GpuCluster.withPlugins(plain).with(own, gang);
       case PREEMPTION_AT_LIMIT -> GpuCluster.withPlugins(plain).with(own.withLimit("cpu", 4000 * NODES));
       case RECLAIM, GANG_RECLAIM -> GpuCluster.withPlugins(plain).with(own, KaiQueue.of("b", "").withQuota("cpu", 0), gang);
-      case PLAN -> plain.without(DefaultPreemption.NAME).using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT));
+      case PLAN -> plain.without(DefaultPreemption.NAME).using(Opsche.NAME, Opsche.factory(PaperSettings.args().build()));
     };
   }
 

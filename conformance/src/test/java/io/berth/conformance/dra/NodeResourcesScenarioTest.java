@@ -13,10 +13,10 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.GpuCluster;
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.scenario.Scenario;
@@ -132,7 +132,8 @@ class NodeResourcesScenarioTest {
   /** Each node has a replica of four CPUs, so one move would make room for a pod of eight. */
   private static Scenario fragmented(PodFixture second) {
     PodFixture first = pod("first").cpu("4").nodeSelector("kubernetes.io/hostname", "n1");
-    return nodes("n1", "n2").with(claim("two", "core", 2), claim("four", "core", 4)).using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT))
+    return nodes("n1", "n2").with(claim("two", "core", 2), claim("four", "core", 4))
+        .using(Opsche.NAME, Opsche.factory(PaperSettings.args().build()))
         .arrives(first)
         .when("a node is closed", stage -> stage.changeNode("n1", node -> node.editOrNewSpec().withUnschedulable(true).endSpec()))
         .arrives(second.ownerReference("apps/v1", "ReplicaSet", "second"))

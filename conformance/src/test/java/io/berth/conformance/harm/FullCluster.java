@@ -13,9 +13,9 @@ import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.conformance.GpuCluster;
+import io.berth.conformance.opsche.PaperSettings;
 import io.berth.framework.FeatureGates;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
@@ -108,7 +108,7 @@ final class FullCluster {
       case POD_PREEMPTION_IN_QUEUE, GANG_PREEMPTION_IN_QUEUE -> GpuCluster.withNodes(nodes).with(own, kaiGang());
       case AT_LIMIT -> GpuCluster.withNodes(nodes).with(own.withLimit("gpu", 2 * NODES));
       case RECLAIM, GANG_RECLAIM -> GpuCluster.withNodes(nodes).with(own, GpuCluster.queue("b", 0), kaiGang());
-      case PLAN -> plain.without(DefaultPreemption.NAME).using(Opsche.NAME, Opsche.factory(OpscheArgs.DEFAULT));
+      case PLAN -> plain.without(DefaultPreemption.NAME).using(Opsche.NAME, Opsche.factory(PaperSettings.args().build()));
     };
   }
 

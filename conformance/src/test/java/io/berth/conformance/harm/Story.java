@@ -26,7 +26,7 @@ record Story(Map<String, Integer> starts, List<String> victims) {
   static final String QUEUES = "--config=../examples/config/gpu-cluster.yaml";
   static final String DEFAULT_WITH_QUEUES = "--config=" + FOLDER + "queues.yaml";
   static final String VOLCANO = "--config=" + FOLDER + "volcano.yaml";
-  static final String PLANS = "--opsche=scheduling-failure";
+  static final String PLANS = "--config=judges/opsche-paper.yaml";
 
   static Story play(String name, String... options) {
     List<String> args = new ArrayList<>(

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** With queues, a plan comes after reclaim and preemption, and is tried again when a protection ends. */
 class RemedyOrderScenarioTest {
   private static Scenario cluster(Mode mode, NodeFixture... nodes) {
-    return cluster(OpscheArgs.builder().mode(mode).build(), nodes);
+    return cluster(PaperSettings.args().mode(mode).build(), nodes);
   }
 
   private static Scenario cluster(OpscheArgs args, NodeFixture... nodes) {
@@ -139,7 +139,7 @@ class RemedyOrderScenarioTest {
   @ParameterizedTest
   @EnumSource
   void aPlanServesAGangWithinItsQuotaBeforeABorrowerOfHigherPriority(Mode mode) {
-    cluster(OpscheArgs.builder().mode(mode).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4), gpuNode("n3", 4))
+    cluster(PaperSettings.args().mode(mode).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4), gpuNode("n3", 4))
         .with(queue("a", 4), queue("team", 8), queue("guests", 0), KaiPodGroup.of("default", "gang", "team").withMinMember(2))
         .running(in("a", "filler-1", 3).on("n1"), in("a", "filler-2", 3).on("n2"), in("a", "filler-3", 3).on("n3"))
         .when("a small pod starts on each node", replicas(3, in("a", "small", 1))).after(PAST_MINIMUM_RUN_TIME)
@@ -152,7 +152,7 @@ class RemedyOrderScenarioTest {
 
   @Test
   void aPlanCountsATeamsSecondJobAsABorrowerIfItsQuotaCoversOnlyOne() {
-    cluster(OpscheArgs.builder().mode(Mode.PERIODIC).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4),
+    cluster(PaperSettings.args().mode(Mode.PERIODIC).minPendingTime(ofMinutes(1)).build(), gpuNode("n1", 4), gpuNode("n2", 4),
         gpuNode("n3", 4))
         .with(queue("a", 4), queue("team", 4), queue("eager", 4))
         .running(in("a", "filler-1", 3).on("n1"), in("a", "filler-2", 3).on("n2"), in("a", "filler-3", 3).on("n3"))
@@ -168,7 +168,8 @@ class RemedyOrderScenarioTest {
   @Test
   void aSubmittedPlanGivesUpAloneWhileReclaimsUseUpTheRate() {
     List<PlanState> ends = new ArrayList<>();
-    Scenario scenario = cluster(OpscheArgs.read(Map.of("maxEvictionsPerMinute", 1)), gpuNode("n1", 8), gpuNode("n2", 0)).inThisOrderOnly()
+    Scenario scenario = cluster(PaperSettings.args().limits(OpscheArgs.read(Map.of("maxEvictionsPerMinute", 1)).limits()).build(),
+        gpuNode("n1", 8), gpuNode("n2", 0)).inThisOrderOnly()
         .with(queue("a", 8), queue("b", 0)).running(in("a", "web", 0).on("n1"))
         .when("b takes all GPUs", replicas(8, in("b", "borrower", 1))).after(PAST_MINIMUM_RUN_TIME)
         .arrives(in("a", "first", 1)).after(ofSeconds(20))
@@ -184,7 +185,7 @@ class RemedyOrderScenarioTest {
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
   void aJobThatCountsOnATerminatingPodOfASharedNodeDoesNotDelayThePlan(String queueOfJob) {
-    cluster(OpscheArgs.builder().shareNodes(true).build(), gpuNode("n1", 8), gpuNode("n2", 2)).with(queue("a", -1), queue("b", -1))
+    cluster(PaperSettings.args().shareNodes(true).build(), gpuNode("n1", 8), gpuNode("n2", 2)).with(queue("a", -1), queue("b", -1))
         .running(in("a", "slow", 4).terminationGracePeriodSeconds(600).on("n1"), in("a", "filler", 2).on("n2"))
         .when("a small pod starts on the first node", replicas(1, in("a", "small", 2))).after(PAST_MINIMUM_RUN_TIME)
         .when("the filler ends", stage -> stage.delete("filler")).after(ofMinutes(1))

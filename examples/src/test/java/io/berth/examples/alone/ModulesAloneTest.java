@@ -64,7 +64,7 @@ final class ModulesAloneTest {
         .running(pod("web").cpu("2").ownerReference("apps/v1", "ReplicaSet", "web").zeroTerminationGracePeriod().on("n1"))
         .using(Opsche.NAME, OneMove.plugin())
         .arrives(pod("large").cpu("4"))
-        .after(Duration.ofSeconds(2))
+        .after(Duration.ofMinutes(2))
         .then(stage -> assertThat(stage.pod("large")).isOn("n1"))
         .run();
   }

@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 public final class OpscheArgs {
   static final String KIND = "OPScheArgs";
   static final List<Pin> MOVABLE =
-      Pin.LIFTABLE.stream().filter(pin -> !pin.equals(Pin.STANDALONE) && !pin.equals(Pin.SYSTEM)).toList();
+      Pin.LIFTABLE.stream().filter(pin -> !Set.of(Pin.STANDALONE, Pin.SYSTEM, Pin.LAST_READY).contains(pin)).toList();
 
-  /** Scheduling-failure mode, not blocking, with the local search. */
+  /** Periodic mode with the local search. A pod first waits for a minute, a plan has at most two moves, and services are protected. */
   public static final OpscheArgs DEFAULT = builder().build();
 
   private final Mode mode;
   private final boolean blocking;
   private final Hold hold;
-  private final boolean shareNodes;
+  private final @Nullable Boolean shareNodes;
   private final boolean protectServices;
   private final int maxMoves;
   private final EvictionLimits limits;
@@ -66,7 +66,8 @@ public final class OpscheArgs {
   public Builder toBuilder() {
     Builder builder = builder().mode(mode).blocking(blocking).hold(hold).maxMoves(maxMoves).movable(movable).solverCommand(solverCommand);
     timings.forEach(builder::set);
-    return builder.limits(limits).solver(solver).shareNodes(shareNodes).protectServices(protectServices);
+    builder.shareNodes = shareNodes;
+    return builder.limits(limits).solver(solver).protectServices(protectServices);
   }
 
   /** Returns the trigger. */
@@ -84,9 +85,9 @@ public final class OpscheArgs {
     return hold;
   }
 
-  /** Returns whether other pods may use the unreserved room on an active plan's nodes. Needs {@link Hold#PLAN_NODES}. */
+  /** Returns whether other pods may use the unreserved room on an active plan's nodes. True by default, except with {@link Hold#ALL}. */
   public boolean shareNodes() {
-    return shareNodes;
+    return shareNodes == null ? hold != Hold.ALL : shareNodes;
   }
 
   /**
@@ -182,7 +183,7 @@ public final class OpscheArgs {
   }
 
   private List<Object> values() {
-    return List.of(mode, blocking, hold, shareNodes, protectServices, maxMoves, limits, movable, solver, solverCommand,
+    return List.of(mode, blocking, hold, shareNodes(), protectServices, maxMoves, limits, movable, solver, solverCommand,
         Arrays.stream(Timing.values()).map(this::get).toList());
   }
 
@@ -199,12 +200,12 @@ public final class OpscheArgs {
   /** A builder of {@link OpscheArgs}. */
   public static final class Builder {
     private final Map<Timing, Duration> timings = new EnumMap<>(Timing.class);
-    private Mode mode = Mode.SCHEDULING_FAILURE;
+    private Mode mode = Mode.PERIODIC;
     private boolean blocking;
     private Hold hold = Hold.PLAN_NODES;
-    private boolean shareNodes;
-    private boolean protectServices;
-    private int maxMoves = Integer.MAX_VALUE;
+    private @Nullable Boolean shareNodes;
+    private boolean protectServices = true;
+    private int maxMoves = 2;
     private EvictionLimits limits = EvictionLimits.NONE;
     private Set<Pin> movable = Set.of();
     private String solver = "local";
@@ -334,11 +335,12 @@ public final class OpscheArgs {
 
     void check(Problems problems) {
       timings.forEach((timing, value) -> {
-        if (!value.equals(timing.byDefault) && (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(365)) > 0)) {
+        boolean isOff = value.isZero() && timing.mayBeZero();
+        if (!isOff && (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(365)) > 0)) {
           problems.add(timing.field, "must be between 1ms and 8760h");
         }
       });
-      if (shareNodes && hold == Hold.ALL) {
+      if (Boolean.TRUE.equals(shareNodes) && hold == Hold.ALL) {
         problems.add("shareNodes", "cannot be combined with hold: all, which keeps other pods off all nodes; give one of them");
       }
       if (maxMoves < 0) {

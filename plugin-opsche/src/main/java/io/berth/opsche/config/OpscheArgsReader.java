@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 /** Reads {@link OpscheArgs} from the fields of a configuration file, collecting all problems. */
 final class OpscheArgsReader {
   private final ArgsReader reader;
+  private final boolean setsShareNodes;
 
   OpscheArgsReader(Map<String, ?> args) {
     reader = ArgsReader.of(OpscheArgs.KIND, args);
+    setsShareNodes = args.get("shareNodes") != null;
   }
 
   OpscheArgs read() {
     OpscheArgs.Builder builder = OpscheArgs.builder()
         .blocking(reader.bool("blocking", OpscheArgs.DEFAULT.blocking()))
-        .shareNodes(reader.bool("shareNodes", OpscheArgs.DEFAULT.shareNodes()))
         .protectServices(reader.bool("protectServices", OpscheArgs.DEFAULT.protectServices()))
         .maxMoves(reader.int32("maxMoves", OpscheArgs.DEFAULT.maxMoves()))
         .limits(EvictionLimits.read(reader))
@@ -35,6 +36,10 @@ final class OpscheArgsReader {
     Optional.ofNullable(reader.string("solver")).ifPresent(builder::solver);
     choice("mode", reader.string("mode"), List.of(Mode.values()), Mode::toString).ifPresent(builder::mode);
     choice("hold", reader.string("hold"), List.of(Hold.values()), Hold::toString).ifPresent(builder::hold);
+    boolean shareNodes = reader.bool("shareNodes", true);
+    if (setsShareNodes) { // otherwise it follows the hold
+      builder.shareNodes(shareNodes);
+    }
     for (Timing timing : Timing.values()) {
       duration(timing.field).ifPresent(value -> builder.set(timing, value));
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 /** The durations of {@link OpscheArgs}, each with its field in a configuration file and its default. */
 enum Timing {
   SOLVER_TIMEOUT("solverTimeout", Duration.ofSeconds(2)),
-  MIN_PENDING_TIME("minPendingTime", Duration.ZERO),
+  MIN_PENDING_TIME("minPendingTime", Duration.ofMinutes(1)),
   PERIODIC_INTERVAL("periodicInterval", Duration.ofSeconds(8)),
   STABLE_IDLE_WINDOW("stableIdleWindow", Duration.ofSeconds(8)),
   STABLE_POLL_INTERVAL("stablePollInterval", Duration.ofMillis(250)),
@@ -22,5 +22,9 @@ enum Timing {
   Timing(String field, Duration byDefault) {
     this.field = field;
     this.byDefault = byDefault;
+  }
+
+  boolean mayBeZero() {
+    return this == MIN_PENDING_TIME || this == EVICTION_TIMEOUT;
   }
 }

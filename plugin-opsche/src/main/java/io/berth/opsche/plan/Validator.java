@@ -20,6 +20,7 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.SnapshotReader;
+import io.berth.opsche.snapshot.internal.ReadyPodBudgets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -225,7 +226,13 @@ public final class Validator {
     victims.stream().flatMap(pod -> Stream.ofNullable(pod.budget())).forEach(budget -> needed.merge(budget, 1, Integer::sum));
     return needed.entrySet().stream()
         .filter(need -> need.getValue() > snapshot.budgets().getOrDefault(need.getKey(), 0))
-        .map(need -> "disruption budget " + need.getKey() + " allows " + snapshot.budgets().get(need.getKey()) + " of "
-            + need.getValue() + (need.getValue() == 1 ? " eviction" : " evictions") + " needed");
+        .map(need -> excess(need.getKey(), snapshot.budgets().getOrDefault(need.getKey(), 0), need.getValue()));
+  }
+
+  private static String excess(String budget, int allowed, int needed) {
+    String rule = ReadyPodBudgets.isKey(budget)
+        ? ReadyPodBudgets.workloadOf(budget) + " must keep a ready pod, which"
+        : "disruption budget " + budget;
+    return rule + " allows " + allowed + " of " + needed + (needed == 1 ? " eviction" : " evictions") + " needed";
   }
 }

@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.opsche.snapshot.internal.ReadyPodBudgets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -11,13 +12,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Leaves each replicated workload of one snapshot a ready pod, as a disruption budget with {@code minAvailable: 1} would. Of three ready
- * replicas, for example, any two may move.
+ * replicas, for example, any two may move. Pods that run once serve no requests, so they are left out.
  *
- * <p>A pod is charged to one budget only. So if the replicas have a budget of their own that would let all of them go, the one whose move
- * costs most is pinned instead.
+ * <p>A pod is charged to one budget only. A disruption budget that would let all replicas go is therefore replaced. If it covers other
+ * pods too, it must stay, and the replica whose move costs most is pinned instead.
  */
 final class LastReadyPods {
   private final ReplacingControllers owners;
@@ -34,15 +36,17 @@ final class LastReadyPods {
   /** Returns the pods of each node, with the ready pods of each replicated workload charged to a budget, or one of them pinned. */
   List<List<SnapshotPod>> settle(List<List<SnapshotPod>> podsByNode) {
     Map<String, List<SnapshotPod>> workloads = new TreeMap<>();
-    podsByNode.stream().flatMap(List::stream)
+    podsByNode.stream().flatMap(List::stream).filter(pod -> !Pods.runsOnce(pod.info()))
         .forEach(pod -> workloads.computeIfAbsent(Pods.rootWorkload(pod.info()), key -> new ArrayList<>()).add(pod));
     Set<String> withWaitingPods = waiting.stream().map(Pods::rootWorkload).collect(Collectors.toSet());
+    Map<String, Long> charged = podsByNode.stream().flatMap(List::stream).flatMap(pod -> Stream.ofNullable(pod.budget()))
+        .collect(Collectors.groupingBy(key -> key, Collectors.counting()));
     Map<SnapshotPod, SnapshotPod> changed = new HashMap<>();
     workloads.forEach((workload, pods) -> {
       List<SnapshotPod> ready = pods.stream().filter(pod -> OrderedSets.isReady(pod.info()) && !Pin.TERMINATING.equals(pod.pin())).toList();
       boolean isReplicated = pods.size() > 1 || withWaitingPods.contains(workload) || wantsSeveral(pods.get(0).info());
       if (isReplicated && !ready.isEmpty() && ready.stream().allMatch(pod -> pod.pin() == null)) {
-        keepOne(workload, ready, changed);
+        keepOne(workload, ready, charged, changed);
       }
     });
     return podsByNode.stream().map(pods -> pods.stream().map(pod -> changed.getOrDefault(pod, pod)).toList()).toList();
@@ -53,14 +57,16 @@ final class LastReadyPods {
     return replicas > 1 && replicas < Integer.MAX_VALUE;
   }
 
-  private void keepOne(String workload, List<SnapshotPod> ready, Map<SnapshotPod, SnapshotPod> changed) {
+  private void keepOne(String workload, List<SnapshotPod> ready, Map<String, Long> charged, Map<SnapshotPod, SnapshotPod> changed) {
     String own = ready.get(0).budget();
     boolean alike = ready.stream().allMatch(pod -> Objects.equals(pod.budget(), own));
-    if (alike && own == null && ready.size() > 1) {
-      String key = workload + " (all but one ready pod)";
+    boolean allowsAll = own == null || budgets.getOrDefault(own, 0) >= ready.size();
+    boolean coversOthers = own != null && charged.getOrDefault(own, 0L) > ready.size();
+    if (alike && allowsAll && !coversOthers && ready.size() > 1) {
+      String key = ReadyPodBudgets.keyOf(workload);
       budgets.put(key, ready.size() - 1);
       ready.forEach(pod -> changed.put(pod, pod.chargedTo(key)));
-    } else if (!alike || own == null || budgets.getOrDefault(own, 0) >= ready.size()) {
+    } else if (!alike || allowsAll) {
       SnapshotPod dearest = Collections.max(ready, Comparator.comparingInt(SnapshotPod::moveCost));
       changed.put(dearest, new SnapshotPod(dearest.info(), Pin.LAST_READY, dearest.devices()));
     }

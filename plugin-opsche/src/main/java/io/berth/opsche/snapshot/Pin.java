@@ -49,13 +49,14 @@ public record Pin(String name, String description) {
   public static final Pin OPERATOR_MANAGED =
       new Pin("operator-managed", "has a controller of an unknown kind, and neither a disruption budget nor safe-to-evict=true");
   public static final Pin SESSION = new Pin("sessions", "is a notebook or another session, whose state a move would destroy");
+  public static final Pin LAST_READY = new Pin("last-ready", "is the ready pod that its workload must keep");
   static final Pin NODE_RESOURCES = new Pin(DEVICE_CLAIM.name, "has a resource claim that takes CPUs or memory of its node");
   static final Pin REPLICA_FAILURE =
       new Pin(NOT_REPLACED.name, "has a controller that cannot create pods (see its condition ReplicaFailure)");
   static final Pin REPLACEMENT_MISSING =
       new Pin(NOT_REPLACED.name, "has a controller that has not replaced a pod which an earlier plan moved");
-  static final Pin LAST_READY = new Pin("protect-services", "is the ready pod that its workload must keep (see protectServices)");
-  static final Pin RECENTLY_MOVED = new Pin(LAST_READY.name, "replaces a pod that a plan evicted in the last hour (see protectServices)");
+  static final Pin RECENTLY_MOVED =
+      new Pin("protect-services", "replaces a pod that a plan evicted in the last hour (see protectServices)");
   static final Pin RAY_HEAD = new Pin(OPERATOR_MANAGED.name, "is the head of a Ray cluster, whose jobs would not survive a move");
   static final Pin LEADER_OR_WORKER = new Pin(OPERATOR_MANAGED.name, "is in a LeaderWorkerSet, whose whole group would restart");
   static final Pin KUEUE = new Pin(OPERATOR_MANAGED.name, "is managed by Kueue, so its replacement would have to queue for quota");
@@ -63,7 +64,8 @@ public record Pin(String name, String description) {
 
   /** The reasons that an option can lift. Lifting one also lifts the other reasons of the same name. */
   public static final List<Pin> LIFTABLE =
-      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM, OPERATOR_MANAGED, SESSION);
+      List.of(JOB, NOT_SAFE_TO_EVICT, LOCAL_VOLUME, VOLUME_CLAIM, STANDALONE, NON_PREEMPTIBLE, SYSTEM, OPERATOR_MANAGED, SESSION,
+          LAST_READY);
 
   /** Returns the reason for an answer of the victim rules. */
   static Pin ofRefusal(String reason) {

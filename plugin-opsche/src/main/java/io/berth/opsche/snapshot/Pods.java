@@ -54,6 +54,10 @@ public final class Pods {
     return owner == null ? null : owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
   }
 
+  static boolean runsOnce(PodInfo pod) {
+    return List.of("Never", "OnFailure").contains(String.valueOf(pod.pod().getSpec().getRestartPolicy()));
+  }
+
   /** Returns the reasons, liftable ones included, that keep a pod on its node, except for its being a system pod. */
   static List<Pin> pins(PodInfo pod) {
     if (pod.terminating()) {
@@ -77,7 +81,7 @@ public final class Pods {
       pins.add(Pin.STANDALONE);
     } else if ("Job".equals(owner.getKind())) {
       pins.add(Pin.JOB);
-    } else if (List.of("Never", "OnFailure").contains(String.valueOf(pod.pod().getSpec().getRestartPolicy()))) {
+    } else if (runsOnce(pod)) {
       pins.add(Pin.RUNS_ONCE);
     } else if (pod.labels().containsKey("kueue.x-k8s.io/podset") && operatorPins(pod.labels()).isEmpty()) {
       pins.add(Pin.KUEUE_JOB);

@@ -135,7 +135,7 @@ final class LimitingRules {
     }
     Pin pin = requireNonNull(pinned.get(0).pin());
     String example = pin.isVictimRule() ? "is protected by a rule" : pin.description().replaceFirst(" \\(.*", "");
-    boolean isLiftable = Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
+    boolean isLiftable = !pin.equals(Pin.LAST_READY) && Pin.LIFTABLE.stream().anyMatch(liftable -> liftable.name().equals(pin.name()));
     String advice =
         isLiftable ? "ask an administrator to allow such restarts (the setting movable)" : "ask an administrator for more nodes";
     List<String> details = pinned.stream().limit(PlanRefusals.LISTED_PODS)

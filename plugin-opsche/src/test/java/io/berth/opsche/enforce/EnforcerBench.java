@@ -9,6 +9,7 @@ import io.berth.framework.PodWait;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
+import io.berth.opsche.EagerArgs;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.Enforcer.Restriction;
 import io.berth.opsche.plan.Plan;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /** An enforcer without a scheduler. The nodes {@code source}, {@code target}, {@code far} and {@code untouched} have four CPUs each. */
 final class EnforcerBench {
   final FakeHandle handle = new FakeHandle();
-  final OpscheArgs.Builder args = OpscheArgs.builder();
+  final OpscheArgs.Builder args = EagerArgs.builder();
   private final List<PlanEvent> events = new ArrayList<>();
   private final Map<String, PodWait> waits = new LinkedHashMap<>();
   private final Map<String, Supplier<Object>> answersByMethod = new HashMap<>();

@@ -11,6 +11,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.opsche.EagerArgs;
 import io.berth.opsche.Opsche;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanEvent;
@@ -42,7 +43,7 @@ import java.util.function.Consumer;
 /** A simulated cluster with controllers, and a scheduler with the default profile and OPSche. Pods end in ten seconds by default. */
 final class PlanWorld {
   final List<PlanEvent> events = new ArrayList<>();
-  final OpscheArgs.Builder args = OpscheArgs.builder();
+  final OpscheArgs.Builder args = EagerArgs.builder();
   Solver solver = new LocalSearch();
   Duration solvingTime = Duration.ZERO;
   Consumer<Profile.Builder> profile = builder -> {};

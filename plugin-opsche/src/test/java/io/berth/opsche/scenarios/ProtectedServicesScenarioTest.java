@@ -5,8 +5,8 @@ import static io.berth.testkit.Fixtures.pdb;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.opsche.EagerArgs;
 import io.berth.opsche.Opsche;
-import io.berth.opsche.config.OpscheArgs;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.ScenarioAssertions;
 import io.berth.simulator.DisruptionController;
@@ -77,7 +77,7 @@ class ProtectedServicesScenarioTest {
   void itAlsoRestsAfterARestartOfTheScheduler() {
     Function<String, PodFixture> replica = name -> pod(name).cpu("1").ownerReference("apps/v1", "ReplicaSet", "web");
     Scenario.withNodes(node("n1").cpu("4").hostname(), node("n2").cpu("4").hostname()).strict().withStoredState()
-        .using(Opsche.NAME, Opsche.factory(OpscheArgs.builder().protectServices(true).build()))
+        .using(Opsche.NAME, Opsche.factory(EagerArgs.builder().protectServices(true).build()))
         .running(replica.apply("web-old").on("n1"))
         .arrives(pod("first").cpu("4").nodeSelector("kubernetes.io/hostname", "n1"))
         .after(Duration.ofSeconds(1))

@@ -7,6 +7,7 @@ import io.berth.defaults.internal.PodAdmission;
 import io.berth.fit.FitQuestion.Subject;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;
+import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.volumes.VolumeKinds;
@@ -17,11 +18,13 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.internal.cycle.Rehearsal.Outcome;
 import io.berth.scheduler.internal.events.Hypothesis;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
+import io.fabric8.kubernetes.api.model.ResourceQuota;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -46,6 +49,9 @@ final class Evaluation {
 
   /** The number of replicas with which the search for the headroom begins. */
   private static final int FIRST_BATCH = 16;
+  /** These apply to a pod that does not name them. Without them, a pod would seem to fit that the API server refuses or enlarges. */
+  private static final Set<ResourceKind<?>> LIMITS_OF_EVERY_POD =
+      Set.of(ResourceKind.of(ResourceQuota.class), ResourceKind.of(LimitRange.class));
 
   private final Context context;
   private final DryRunScheduler dryRun;
@@ -299,7 +305,12 @@ final class Evaluation {
     context.unseen.get().forEach(gaps::doubt);
     for (WatchFailure failure : dryRun.watchFailures()) {
       switch (failure.reason()) {
-        case FORBIDDEN -> gaps.doubt(failure.kind() + ", which cannot be listed; grant list and watch");
+        case FORBIDDEN -> {
+          if (LIMITS_OF_EVERY_POD.contains(failure.kind())) {
+            throw FitCheckException.needing(failure.kind());
+          }
+          gaps.doubt(failure.kind() + ", which cannot be listed; grant list and watch");
+        }
         case ERROR -> gaps.doubt(failure.kind() + ", whose watch fails: " + failure.detail());
         case UNREACHABLE -> gaps.doubt("the changes since the API server became unreachable");
         case NOT_SERVED -> { // no such object exists

@@ -93,7 +93,7 @@ final class FitAdmission {
   /** Without the kind, "not found" would be a wrong reason. */
   private static <T> Lister<T> listed(Lister<T> lister, ResourceKind<?> kind) {
     if (!lister.isAvailable()) {
-      throw new FitCheckException("the question needs " + kind + ", which cannot be listed; grant list and watch", null);
+      throw FitCheckException.needing(kind);
     }
     return lister;
   }

@@ -1,5 +1,6 @@
 package io.berth.fit;
 
+import io.berth.framework.cluster.ResourceKind;
 import org.jspecify.annotations.Nullable;
 
 /** A question that a {@link FitCheck} could not answer. The message names the cause. A pod that does not fit is an answer instead. */
@@ -8,5 +9,9 @@ public final class FitCheckException extends RuntimeException {
 
   FitCheckException(String message, @Nullable Throwable cause) {
     super(message, cause);
+  }
+
+  static FitCheckException needing(ResourceKind<?> kind) {
+    return new FitCheckException("the question needs " + kind + ", which cannot be listed; grant list and watch", null);
   }
 }

@@ -29,6 +29,7 @@ import io.berth.resize.plugins.QueueCapacity;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceQuota;
@@ -51,6 +52,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A check that follows a cluster. Events and questions share one queue, so a question sees every event that was sent before it. */
 final class FollowingTest {
@@ -263,14 +266,24 @@ final class FollowingTest {
     }
   }
 
-  @Test
-  void withoutTheRightToListQuotasTheCheckIsReadyAndItsAnswersAreInDoubt() throws InterruptedException {
+  @ParameterizedTest
+  @ValueSource(classes = {ResourceQuota.class, LimitRange.class})
+  void withoutTheRightToListTheLimitsOfNamespacesAQuestionFails(Class<? extends HasMetadata> type) {
     cluster.create(node("n1", "4"));
-    try (var check = followWithout(ResourceKind.of(ResourceQuota.class), DefaultProfile.profile())) {
+    try (var check = followWithout(ResourceKind.of(type), DefaultProfile.profile())) {
+      assertThatExceptionOfType(FitCheckException.class).isThrownBy(() -> check.ask(ROOM))
+          .withMessage("the question needs " + ResourceKind.of(type) + ", which cannot be listed; grant list and watch");
+    }
+  }
+
+  @Test
+  void withoutAKindThatThePodsDoNotNameTheCheckIsReadyAndItsAnswersAreInDoubt() throws InterruptedException {
+    cluster.create(node("n1", "4"));
+    try (var check = followWithout(ResourceKind.RESOURCE_CLAIM_TEMPLATES, DefaultProfile.profile())) {
       FitAnswer answer = check.ask(ROOM);
 
       assertThat(answer.fitting()).isEqualTo(4);
-      assertThat(answer.doubts()).singleElement().asString().startsWith("resourcequotas");
+      assertThat(answer.doubts()).singleElement().asString().startsWith("resourceclaimtemplates");
       assertThat(answer.staleReason()).isEmpty();
       assertThat(check.notReadyReason()).isEmpty();
     }

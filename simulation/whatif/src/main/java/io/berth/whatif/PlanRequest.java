@@ -79,7 +79,8 @@ public final class PlanRequest {
 
   /**
    * Returns a copy whose plan may also move kinds of pods that it leaves alone by default. A {@link Pin} is a reason why a pod must stay on
-   * its node: with {@link Pin#JOB}, for example, the pods of Jobs may move too.
+   * its node: with {@link Pin#JOB}, for example, the pods of Jobs may move too. With {@link Pin#LAST_READY}, a plan may evict all ready
+   * pods of a workload with several replicas.
    *
    * @param reasons the reasons to disregard, out of {@link Pin#LIFTABLE}; they replace those of an earlier call
    */

@@ -48,7 +48,7 @@ final class QuestionOptions {
       paramLabel = "KIND",
       split = ",",
       description = "Move pods that stay by default: jobs, not-safe-to-evict, local-volumes, standalone, non-preemptible, system, "
-          + "operator-managed, sessions, volume-claims.")
+          + "operator-managed, sessions, volume-claims, last-ready.")
   private List<String> alsoMove = new ArrayList<>();
 
   @Option(

@@ -50,7 +50,7 @@ public final class TemporaryRefusals {
 
   /** The names of the pins that end without any change to the pod, its workload or the configuration. */
   private static final Set<String> TEMPORARY_PINS = Set.of(Pin.BINDING.name(), Pin.NOMINATED.name(), Pin.ORDERED_SET.name(),
-      Pin.NOT_REPLACED.name(), "protect-services", BLOCKED_REPLACEMENT);
+      Pin.NOT_REPLACED.name(), Pin.LAST_READY.name(), "protect-services", BLOCKED_REPLACEMENT);
 
   private final Handle handle;
   private final OpscheArgs args;

@@ -35,6 +35,8 @@ import io.berth.whatif.internal.report.Devices;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.TableReport;
 import io.berth.whatif.result.Answer;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.time.Duration;
@@ -214,6 +216,11 @@ public final class FrozenCluster implements AutoCloseable {
 
   List<Pod> givenPods() {
     return Stream.concat(input.running().stream(), input.waiting().stream()).map(manifest -> (Pod) manifest.object()).toList();
+  }
+
+  Map<String, String> nodeUids() {
+    return input.nodes().stream().map(Manifest::object).filter(Workloads::hasUid).map(HasMetadata::getMetadata)
+        .collect(Collectors.toMap(ObjectMeta::getName, ObjectMeta::getUid));
   }
 
   /** Returns whether the input has workloads without their pods: controllers had to create some, and only node agents run. */

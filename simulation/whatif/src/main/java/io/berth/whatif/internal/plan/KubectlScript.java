@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -32,6 +33,12 @@ final class KubectlScript {
           ((SECONDS < end)) || { echo "timed out: $*" >&2; return 1; }
           sleep 1
         done
+      }
+      # same NODE UID: the cluster has this very node, and not just one of its name.
+      nodes=
+      same() {
+        nodes=${nodes:-$(kubectl get nodes -o 'jsonpath={range .items[*]}{.metadata.name} {.metadata.uid}{"\\n"}{end}')}
+        grep -qxF -- "$1 $2" <<< "$nodes" || { echo "Nothing was changed: kubectl's cluster lacks node $1 with the UID $2." >&2; exit 1; }
       }
       # gone NAMESPACE POD: the evicted pod has ended.
       gone() {
@@ -70,6 +77,7 @@ final class KubectlScript {
     report.snapshot().pods().stream()
         .filter(pod -> !pod.info().terminating() && pod.info().pod().getSpec().getNodeName() != null && !pod.isPending())
         .forEach(pod -> script.scheduled.merge(script.owner(pod), 1, Integer::sum));
+    script.checkNodes(report);
     report.byHand().steps().forEach(script::add);
     var text = new StringBuilder("#!/usr/bin/env bash\n");
     comment(report.headline(), text);
@@ -95,6 +103,13 @@ final class KubectlScript {
 
   private static void comment(String line, StringBuilder text) {
     text.append("# ").append(Printable.line(line)).append('\n');
+  }
+
+  /** Clusters often have equal names of nodes, so a script that runs in the wrong context would cordon the nodes of another one. */
+  private void checkNodes(PlanReport report) {
+    report.byHand().steps().stream().flatMap(step -> Stream.concat(step.nodes().stream(), step.pods().stream().map(Step::from)))
+        .distinct().sorted().forEach(node -> Optional.ofNullable(report.nodeUids().get(node))
+            .ifPresent(uid -> commands.add("same " + quoted(node) + " " + quoted(uid))));
   }
 
   private void add(ManualStep step) {

@@ -15,6 +15,7 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.opsche.snapshot.internal.ReadyPodBudgets;
 import io.berth.opsche.solver.Planner;
 import io.berth.whatif.result.ByHand;
 import io.berth.whatif.result.ManualStep;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the new node of each pod: the one that it got in the simulation if the plan comes true by hand, and else the planned one
  * @param drain the answer of {@code berth simulate --drain} for the nodes that the goal names; empty if it names none
  * @param given the pods of the input; all others were made up by simulated controllers
+ * @param nodeUids the UIDs that the input gives its nodes, by name
  * @param draGpus the number of GPUs that DRA drivers offer, by node
  * @param lacksPods whether the input has workloads, but no running pod of any
  * @param premises the sentences that put the whole answer in doubt, or state what it counts on
@@ -55,6 +57,7 @@ public record PlanReport(
     List<PlanCost> costs,
     Map<String, Object> drain,
     List<Pod> given,
+    Map<String, String> nodeUids,
     Map<String, Integer> draGpus,
     boolean lacksPods,
     List<String> premises) {
@@ -75,7 +78,7 @@ public record PlanReport(
       if (!evicts) {
         return step.isPlacement() ? "was pending" : "replacement, from " + step.from() + otherSize();
       }
-      String budget = step.pod().budget();
+      String budget = budgetOf(step.pod());
       return (step.isMove() ? "moves to " + step.to() : "gets no other node") + (budget == null ? "" : "; uses budget " + budget)
           + (step.isMove() && step.pod().hasUncheckedVolumes() ? "; its volumes were not considered" : "");
     }
@@ -89,6 +92,11 @@ public record PlanReport(
               + AmountText.forPeople(name, before.getExact(name)))
           .collect(Collectors.joining());
     }
+  }
+
+  /** Returns the pod's budget, unless that only stands for the rule that its workload keeps a ready pod. */
+  static @Nullable String budgetOf(SnapshotPod pod) {
+    return ReadyPodBudgets.isKey(pod.budget()) ? null : pod.budget();
   }
 
   public boolean isAnswered() {
@@ -233,18 +241,24 @@ public record PlanReport(
         .filter(pin -> kept.isEmpty() && pin.isVictimRule())
         .collect(Collectors.groupingBy(Pin::description, TreeMap::new, Collectors.counting()))
         .forEach((description, pods) -> notes.add(count(pods, "pod") + " " + description));
+    Map<String, Integer> left = new TreeMap<>();
+    relevant.stream().flatMap(pod -> Stream.ofNullable(pod.budget())).forEach(key -> left.put(key, snapshot.budgets().get(key)));
+    plan().victims().stream().flatMap(step -> Stream.ofNullable(step.pod().budget()))
+        .forEach(key -> left.computeIfPresent(key, (same, evictions) -> evictions - 1));
+    Map<String, Long> needed = evictionsToClearANode(relevant);
+    long lastReady = left.entrySet().stream()
+        .filter(budget -> ReadyPodBudgets.isKey(budget.getKey()) && needed.getOrDefault(budget.getKey(), 0L) > budget.getValue()).count();
+    left.keySet().removeIf(ReadyPodBudgets::isKey);
     for (Pin pin : Pin.LIFTABLE) {
-      long pods = relevant.stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(pin.name())).count();
+      long pods = relevant.stream().filter(pod -> pod.pin() != null && pod.pin().name().equals(pin.name())).count()
+          + (pin.equals(Pin.LAST_READY) ? lastReady : 0);
       if (pods > 0) {
         String option = pin.equals(Pin.VOLUME_CLAIM) ? "--ignore-volumes" : "--also-move " + pin.name();
         notes.add("Not moved without " + option + ": " + count(pods, "pod"));
       }
     }
-    Map<String, Integer> left = new TreeMap<>();
-    relevant.stream().flatMap(pod -> Stream.ofNullable(pod.budget())).forEach(key -> left.put(key, snapshot.budgets().get(key)));
-    plan().victims().stream().flatMap(step -> Stream.ofNullable(step.pod().budget())).forEach(key -> left.merge(key, -1, Integer::sum));
     if (kept.isEmpty()) {
-      addTightBudgets(left, notes);
+      addTightBudgets(left, needed, notes);
     }
     left.values().removeIf(evictions -> evictions > 0);
     if (!left.isEmpty() && kept.isEmpty()) {
@@ -252,15 +266,18 @@ public record PlanReport(
     }
   }
 
-  /** A plan evicts its pods together, so it cannot clear a node that has more pods of a budget than that budget has evictions left. */
-  private void addTightBudgets(Map<String, Integer> left, List<String> notes) {
+  /** Returns, for each budget, the most pods that it covers on one node among those that stay although they may move. */
+  private Map<String, Long> evictionsToClearANode(List<SnapshotPod> pods) {
     Set<SnapshotPod> victims = plan().victims().stream().map(Step::pod).collect(Collectors.toSet());
     Map<String, Long> needed = new TreeMap<>();
-    for (SnapshotNode node : snapshot.nodes()) {
-      node.pods().stream().filter(pod -> pod.pin() == null && !victims.contains(pod)).flatMap(pod -> Stream.ofNullable(pod.budget()))
-          .collect(Collectors.groupingBy(budget -> budget, Collectors.counting()))
-          .forEach((budget, pods) -> needed.merge(budget, pods, Math::max));
-    }
+    pods.stream().filter(pod -> !pod.isPending() && pod.pin() == null && pod.budget() != null && !victims.contains(pod))
+        .collect(Collectors.groupingBy(pod -> List.of(pod.node(), pod.budget()), Collectors.counting()))
+        .forEach((nodeAndBudget, count) -> needed.merge(nodeAndBudget.get(1), count, Math::max));
+    return needed;
+  }
+
+  /** A plan evicts its pods together, so it cannot clear a node that has more pods of a budget than that budget has evictions left. */
+  private static void addTightBudgets(Map<String, Integer> left, Map<String, Long> needed, List<String> notes) {
     List<String> tight = left.entrySet().stream()
         .filter(budget -> budget.getValue() > 0 && needed.getOrDefault(budget.getKey(), 0L) > budget.getValue())
         .map(budget -> budget.getKey() + " (" + budget.getValue() + " of " + needed.get(budget.getKey()) + ")").toList();

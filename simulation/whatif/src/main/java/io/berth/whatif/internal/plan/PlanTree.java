@@ -66,7 +66,7 @@ public final class PlanTree {
     fields.put("workload", Objects.requireNonNullElse(Pods.workload(step.pod().info()), ""));
     fields.put("from", step.from());
     fields.put("to", step.to());
-    fields.put("budget", Objects.requireNonNullElse(step.pod().budget(), ""));
+    fields.put("budget", Objects.requireNonNullElse(PlanReport.budgetOf(step.pod()), ""));
     fields.values().removeIf(String::isEmpty);
     return fields;
   }

@@ -241,7 +241,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     Map<String, Object> drain = goal.nodes().isEmpty() ? Map.of() : cluster.drain(goal.nodes().stream().sorted().toList(), ordinary);
     List<PlanCost> costs = Stream.concat(PlanCosts.of(snapshot, nodes, emptied).stream(), played.lostAlternatives().stream()).toList();
     return new PlanReport(snapshot, found.goal, savings, found.result, found.pending, found.kept, played.byHand(), nodes,
-        costs, drain, cluster.givenPods(), cluster.draGpus(), cluster.lacksPods(),
+        costs, drain, cluster.givenPods(), cluster.nodeUids(), cluster.draGpus(), cluster.lacksPods(),
         Stream.concat(cluster.premises().stream(), attempt.notes.stream()).toList());
   }
 
@@ -312,9 +312,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       PlanPremises.of(handle).readFromFile();
       if (plugin != null) {
         PlanPremises.of(handle).planForSubmission(!goal.equals(Goal.PLACE_PENDING));
-        if (plugin.protectServices()) {
-          reader.protectServices();
-        }
+      }
+      if (plugin == null ? !lifted.contains(Pin.LAST_READY) : plugin.protectServices()) {
+        reader.protectServices();
       }
       var probe = new Probe(handle, reader, handle.lister(ResourceKind.PODS), presumed);
       created.accept(probe);
