@@ -93,7 +93,8 @@ webhook:
 
 # These apply if a profile has queues, from QueueCapacity or GpuCluster.
 queues:
-  # Berth reads the queue label and the gang annotations of these custom workloads. A list in your own values replaces this one.
+  # Berth reads the queue label and the gang annotations of these custom workloads, and the policy protects their labels.
+  # A list in your own values replaces this one.
   ownerKinds:
     - {apiGroup: jobset.x-k8s.io, resource: jobsets}
     - {apiGroup: leaderworkerset.x-k8s.io, resource: leaderworkersets}

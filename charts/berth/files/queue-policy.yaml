@@ -11,6 +11,7 @@ spec:
     - {apiGroups: [apps], apiVersions: [v1], resources: [deployments, replicasets, statefulsets, daemonsets], operations: [UPDATE]}
     - {apiGroups: [batch], apiVersions: [v1], resources: [jobs, cronjobs], operations: [UPDATE]}
     - {apiGroups: [scheduling.run.ai], apiVersions: ["*"], resources: [podgroups], operations: [UPDATE]}
+    ${ownerRules}
   matchConditions:
   - name: not-kai-pod-grouper
     expression: request.userInfo.username != 'system:serviceaccount:kai-scheduler:pod-grouper'
@@ -21,7 +22,9 @@ spec:
       && !request.userInfo.username.startsWith('system:serviceaccount:kube-system:')
   variables:
   - {name: queueLabel, expression: ${queueLabel}}
-  - {name: kind, expression: request.kind.kind}
+  # The names of custom kinds can be those of built-in ones, such as Volcano's Job.
+  - name: kind
+    expression: "request.kind.group in ['', 'apps', 'batch', 'scheduling.run.ai'] ? request.kind.kind : 'custom'"
   - {name: before, expression: dyn(oldObject)}
   - {name: after, expression: dyn(object)}
   - {name: oldLabels, expression: "variables.before.metadata.?labels.orValue({})"}
@@ -36,28 +39,32 @@ spec:
       : variables.kind == 'CronJob' ? variables.before.spec.jobTemplate.spec.template.spec
       : variables.before.spec.template.spec
   - {name: schedulers, expression: ${schedulers}}
-  # A workload's status does not count its bound pods, so ready ones stand for them.
+  # A workload's status does not count its bound pods, and a tenant can keep them from being ready, so all its pods stand for them.
+  # Custom workloads have no common status, and some keep their pods while suspended. Argo labels a Workflow before it starts it.
   - name: running
     expression: >-
       variables.kind == 'Pod' ? variables.before.spec.?nodeName.orValue('') != ''
       && !(variables.before.?status.?phase.orValue('') in ['Succeeded', 'Failed'])
       : variables.kind == 'CronJob' ? has(variables.before.status.active)
-      : variables.kind == 'Job' ? variables.before.status.?ready.orValue(0) > 0
-      : variables.kind == 'DaemonSet' ? variables.before.status.?numberReady.orValue(0) > 0
-      : variables.before.status.?readyReplicas.orValue(0) > 0
+      : variables.kind == 'custom' ? request.kind.group != 'argoproj.io' || request.kind.kind != 'Workflow'
+      || variables.before.?status.?phase.orValue('') != ''
+      : ['replicas', 'terminatingReplicas', 'active', 'terminating', 'currentNumberScheduled']
+      .exists(count, variables.before.status[?count].orValue(0) > 0)
+  - name: hidesScheduler
+    expression: variables.kind == 'custom' && !variables.before.?spec.?template.?spec.?containers.hasValue()
   - name: charged
     expression: >-
       variables.kind != 'PodGroup' && variables.running
-      && (variables.namesQueue || variables.podSpec.?schedulerName.orValue('') in variables.schedulers)
+      && (variables.namesQueue || variables.hidesScheduler || variables.podSpec.?schedulerName.orValue('') in variables.schedulers)
   validations:
   - expression: >-
-      !variables.charged
-      || [variables.queueLabel, 'project', 'kai.scheduler/node-pool', 'kai.scheduler/preemptibility', 'priorityClassName']
-      .all(key, variables.oldLabels[?key].orValue('') == variables.newLabels[?key].orValue(''))
+      [variables.queueLabel, 'project', 'kai.scheduler/node-pool', 'kai.scheduler/preemptibility', 'priorityClassName',
+      'ray.io/priority-class-name'].all(key, variables.oldLabels[?key].orValue('') == variables.newLabels[?key].orValue(''))
+      || !variables.charged
     reason: Forbidden
     message: >-
       the labels that give the queue, priority and preemptibility of a bound pod cannot be changed;
-      delete the pod or scale its workload to 0 first
+      first delete the pod, scale its workload to 0 or suspend its Job, or create a custom workload anew
   - expression: >-
       !variables.charged || variables.kind != 'Pod'
       || [variables.oldAnnotations, variables.newAnnotations].all(annotations, annotations.all(key,
@@ -66,7 +73,7 @@ spec:
     reason: Forbidden
     message: the annotations that give the PodGroup and the GPU fraction of a bound pod cannot be changed; delete the pod instead
   - expression: >-
-      !variables.charged || variables.namesQueue || has(variables.before.metadata.deletionTimestamp)
+      variables.kind == 'custom' || !variables.charged || variables.namesQueue || has(variables.before.metadata.deletionTimestamp)
       || variables.before.metadata.?ownerReferences.orValue([]).map(owner, [owner.apiVersion, owner.kind, owner.name, owner.uid])
       == variables.after.metadata.?ownerReferences.orValue([]).map(owner, [owner.apiVersion, owner.kind, owner.name, owner.uid])
     reason: Forbidden

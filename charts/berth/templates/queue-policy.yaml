@@ -2,6 +2,11 @@
 {{- $required := .Values.queues.requireScheduler | default dict }}
 {{- if and (include "berth.hasQueues" .) (or .Values.queues.policy .Values.queues.namespaces $required.enabled $required.namespaces) }}
 {{- $text := .Files.Get "files/queue-policy.yaml" | replace "${namespaceMatch}" (include "berth.namespaceMatch" .) }}
+{{- $owners := list }}
+{{- range .Values.queues.ownerKinds }}
+  {{- $owners = append $owners (printf `- {apiGroups: [%q], apiVersions: ["*"], resources: [%q], operations: [UPDATE]}` .apiGroup .resource) }}
+{{- end }}
+{{- $text = replace "${ownerRules}" (join "\n    " $owners) $text }}
 {{- with .Values.queues.namespaces }}
   {{- $text = print $text ($.Files.Get "files/queue-namespaces.yaml" | replace "${allowed}" (toJson . | quote)) }}
   {{- $text = replace "${namespaceMatch}" "[{key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}]" $text }}

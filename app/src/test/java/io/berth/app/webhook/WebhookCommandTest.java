@@ -124,6 +124,7 @@ final class WebhookCommandTest {
             "ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingAdmissionPolicy",
             "ValidatingAdmissionPolicyBinding");
     assertThat(out.toString().replace("\\\"", "'")).contains("'kai.scheduler/queue'", "['kai-scheduler']", "{'a':['x','y','z']}");
+    assertThat(out.toString()).contains("\n    - {apiGroups: [\"ray.io\"], apiVersions: [\"*\"], resources: [\"rayclusters\"]");
     assertThat(refusal("manifests", "--queue-namespaces", "a")).contains("QUEUE=NAMESPACE");
     assertThat(refusal("manifests", "--queue-namespaces", "a=")).contains("invalid namespace");
   }

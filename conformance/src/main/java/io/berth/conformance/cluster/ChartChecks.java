@@ -108,6 +108,7 @@ public final class ChartChecks {
     checks.check("the roles let berth dump read everything, and tenants write PodGroups but no Queues", this::rolesSuffice);
     checks.check("with these values, the label of each custom workload of the manual gives the queue", owners::readsCustomWorkloads);
     checks.check("a relabelled pod is released and replaced, stays charged, and gets a warning", this::releasesPod);
+    checks.check("the policy refuses another queue for each custom workload", owners::keepsCustomWorkloadsInTheirQueue);
     checks.check("a Deployment can be deleted without its ReplicaSet, whose pods stay charged", owners::orphansDeployment);
     checks.check("a restarted webhook still checks those pods", this::checksOrphans);
     checks.check("a finished Job can be deleted without options", owners::deletesFinishedJob);

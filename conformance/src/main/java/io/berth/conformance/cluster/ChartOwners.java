@@ -79,6 +79,16 @@ final class ChartOwners {
     }
   }
 
+  /** Each custom workload is refused another queue, and still takes other labels. */
+  void keepsCustomWorkloadsInTheirQueue() {
+    for (int i = 0; i < WORKLOADS.size(); i++) {
+      String[] top = WORKLOADS.get(i).split("[ /]", -1);
+      var workload = client.genericKubernetesResources(top[0] + "/v1", top[1]).inNamespace(NAMESPACE).withName("custom-" + i);
+      expect(refusesLabel(workload, "kai.scheduler/queue"), "a " + top[1] + " can change its queue");
+      expect(!refusesLabel(workload, "team"), "a " + top[1] + " cannot get another label");
+    }
+  }
+
   void namesMissingRight() throws InterruptedException {
     createCustomWorkload("unlisted", "example.com/Trainer");
     awaitEvent("unlisted", "OwnerUnreadable", "grant list and watch on trainers.example.com, in the Helm chart with queues.ownerKinds");
@@ -96,6 +106,8 @@ final class ChartOwners {
     await("two bound replicas", () -> count("web", ChartOwners::isBound) == 2);
     Resource<Pod> debugged = client.resource(pods("web").get(0));
     await("the policy to refuse a tenant's change of owners", () -> refusesRelease(debugged));
+    await("the policy to refuse another queue for a Deployment without a ready pod",
+        () -> refusesLabel(client.apps().deployments().inNamespace(NAMESPACE).withName("web"), "kai.scheduler/queue"));
 
     debugged.patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\": {\"labels\": {\"app\": \"debug\"}}}");
 
@@ -182,11 +194,19 @@ final class ChartOwners {
   }
 
   private static boolean refusesRelease(Resource<Pod> pod) {
+    return refuses(pod, "{\"ownerReferences\": null}", "the owner of a bound pod");
+  }
+
+  private static boolean refusesLabel(Resource<?> workload, String key) {
+    return refuses(workload, "{\"labels\": {\"" + key + "\": \"other\"}}", "the labels that give the queue");
+  }
+
+  private static boolean refuses(Resource<?> object, String metadata, String reason) {
     try {
-      pod.dryRun().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\": {\"ownerReferences\": null}}");
+      object.dryRun().patch(PatchContext.of(PatchType.JSON_MERGE), "{\"metadata\": " + metadata + "}");
       return false;
     } catch (KubernetesClientException refused) {
-      expect(String.valueOf(refused.getMessage()).contains("the owner of a bound pod"), "a refusal for another reason: " + refused);
+      expect(String.valueOf(refused.getMessage()).contains(reason), "a refusal for another reason: " + refused);
       return true;
     }
   }

@@ -174,7 +174,9 @@ public final class WebhookManifests {
     String label = json(requireNonNullElse(policyLabel, JobRules.DEFAULT_QUEUE_LABEL));
     List<Object> everywhereElse = List.of(namespaceName("NotIn", List.of("kube-system")));
     String schedulers = scope.schedulerNames().isEmpty() ? CUSTOM_SCHEDULERS : json(scope.schedulerNames());
-    return fill("queue-policy.yaml", Map.of("queueLabel", label, "schedulers", schedulers, "namespaceMatch", namespaceMatch()))
+    var ownerRules = new Keyword(fill("owner-rules.yaml", Map.of()).indent(4).strip());
+    return fill("queue-policy.yaml",
+        Map.of("queueLabel", label, "schedulers", schedulers, "ownerRules", ownerRules, "namespaceMatch", namespaceMatch()))
         + (namespacesByQueue.isEmpty() ? "" : fill("queue-namespaces.yaml",
             Map.of("queueLabel", label, "allowed", json(namespacesByQueue), "namespaceMatch", everywhereElse)));
   }
