@@ -48,7 +48,8 @@ final class ManifestsCommand implements Callable<Integer> {
   @Option(names = "--image", paramLabel = "IMAGE", description = "An image whose entry point is berth (default: ${DEFAULT-VALUE}).")
   private String image = LOCAL_IMAGE;
 
-  @Option(names = "--namespace", paramLabel = "NAME", description = "Where to install; never checked itself (default: ${DEFAULT-VALUE}).")
+  @Option(names = "--namespace", paramLabel = "NAME",
+      description = "An existing namespace to install in; never checked itself (default: ${DEFAULT-VALUE}).")
   private String namespace = "berth-system";
 
   @Option(
@@ -69,7 +70,8 @@ final class ManifestsCommand implements Callable<Integer> {
 
   @Option(
       names = "--crds",
-      description = "Add the CRDs. The output then replaces KAI-Scheduler's, and deleting it deletes every Queue and PodGroup.")
+      description = "Add the CRDs and the Namespace. The output then replaces KAI-Scheduler's CRDs, and deleting it deletes every Queue "
+          + "and PodGroup, and everything in that namespace.")
   private boolean crds;
 
   @Option(names = "--crds-only", description = "Print only the CRDs of Queue, PodGroup and Topology.")
@@ -169,8 +171,10 @@ final class ManifestsCommand implements Callable<Integer> {
 
   private String render(WebhookManifests manifests) throws IOException {
     console.err().println(crds
-        ? "note: deleting this output deletes every Queue and PodGroup with their CRDs; see --crds-only"
-        : "note: the output has no CRDs; see --crds-only. If an earlier output had them and you prune, add --crds to keep every Queue");
+        ? "note: deleting this output deletes every Queue and PodGroup with their CRDs, and the namespace " + namespace
+            + "; see --crds-only"
+        : "note: the output has no CRDs and no Namespace; see --crds-only, and kubectl create namespace " + namespace
+            + ". If an earlier output had them and you prune, add --crds to keep every Queue");
     if (certManager) {
       return manifests.renderForCertManager();
     }

@@ -42,11 +42,11 @@ final class WebhookCommandTest {
 
   @Tag("slow")
   @Test
-  void defaultManifestsHaveNoCrdsAndCheckAllSchedulersWithALedger() {
+  void defaultManifestsHaveNoCrdsOrNamespaceAndCheckAllSchedulersWithALedger() {
     List<HasMetadata> objects = manifests();
 
     assertThat(objects).extracting(HasMetadata::getKind).containsExactly(
-        "Namespace", "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "PriorityClass",
+        "ServiceAccount", "ClusterRole", "ClusterRoleBinding", "Secret", "ConfigMap", "Service", "PriorityClass",
         "PodDisruptionBudget", "Deployment", "ValidatingWebhookConfiguration");
     ValidatingWebhook webhook = only(objects, ValidatingWebhookConfiguration.class).getWebhooks().get(0);
     assertThat(webhook.getRules().get(0).getResources()).containsExactly("pods/resize", "pods/dynamic");
@@ -103,7 +103,9 @@ final class WebhookCommandTest {
     assertThat(out.toString()).contains("commonName: berth-webhook-ca", "dnsNames: [\"berth-webhook.ops.svc\"]")
         .doesNotContain("kind: Secret");
     assertThat(objects).extracting(HasMetadata::getKind).startsWith("CustomResourceDefinition");
-    assertThat(err.toString()).contains("deletes every Queue");
+    assertThat(objects).filteredOn(object -> object.getKind().equals("Namespace")).extracting(object -> object.getMetadata().getName())
+        .containsExactly("ops");
+    assertThat(err.toString()).contains("deletes every Queue", "the namespace ops");
   }
 
   @Tag("slow")

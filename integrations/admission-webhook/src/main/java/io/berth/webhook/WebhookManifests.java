@@ -79,7 +79,10 @@ public final class WebhookManifests {
     return this;
   }
 
-  /** Sets whether the definitions of Queue, PodGroup and Topology are included. By default they are not. */
+  /**
+   * Sets whether the Namespace and the definitions of Queue, PodGroup and Topology are included. By default they are not, because deleting
+   * them deletes the objects of others.
+   */
   public WebhookManifests crds(boolean included) {
     this.crds = included;
     return this;
@@ -162,7 +165,8 @@ public final class WebhookManifests {
   private String renderAll(String caBundlePem, String secret) {
     var stateRule = new Keyword(stateName == null ? "# reads no stored state"
         : "- {apiGroups: [\"\"], resources: [configmaps], resourceNames: [" + json(stateName) + "], verbs: [list, watch]}");
-    return (crds ? renderCrds() : "") + fill("rbac.yaml", Map.of("namespace", namespace, "stateRule", stateRule)) + secret
+    String shared = crds ? renderCrds() + fill("namespace.yaml", Map.of("namespace", namespace)) : "";
+    return shared + fill("rbac.yaml", Map.of("namespace", namespace, "stateRule", stateRule)) + secret
         + (url == null ? workload(caBundlePem) : "") + configuration(caBundlePem) + policies();
   }
 
