@@ -90,7 +90,15 @@ final class DumpCommandTest {
     server.serve("/apis/ray.io/v1/rayjobs", object("""
         {"apiVersion": "ray.io/v1", "kind": "RayJob", "metadata": {"name": "r", "namespace": "a",
            "annotations": {"kubectl.kubernetes.io/last-applied-configuration": "{hush-9"}},
-         "spec": {"entrypoint": "train hush-10", "runtimeEnvYAML": "env_vars: {A: hush-11}"}}"""));
+         "spec": {"entrypoint": "train hush-10", "runtimeEnvYAML": "env_vars: {A: hush-11}",
+           "rayClusterSpec": {"gcsFaultToleranceOptions": {"redisUsername": {"value": "hush-12"},
+             "redisPassword": {"value": "hush-13"}}}}}"""));
+    server.serve("/apis/ray.io/v1/rayservices", object("""
+        {"apiVersion": "ray.io/v1", "kind": "RayService", "metadata": {"name": "s", "namespace": "a"},
+         "spec": {"serveConfigV2": "applications: [{args: {token: hush-14}}]"}}"""));
+    server.serve("/api/v1/replicationcontrollers", object("""
+        {"apiVersion": "v1", "kind": "ReplicationController", "metadata": {"name": "c", "namespace": "a",
+           "annotations": {"openshift.io/encoded-deployment-config": "{\\"value\\": \\"hush-15\\"}"}}}"""));
     server.serve("/apis/resource.k8s.io/v1/resourceslices", object("""
         {"apiVersion": "resource.k8s.io/v1", "kind": "ResourceSlice", "metadata": {"name": "d"},
          "spec": {"devices": [{"name": "gpu", "attributes": {"env": {"string": "lab"}}}]}}"""));
@@ -98,7 +106,7 @@ final class DumpCommandTest {
     assertThat(berth(0, "dump", kubeconfig)).doesNotContain("hush", "last-applied")
         .contains("PASSWORD", "env: prod", "env: staging", "17g", "string: lab");
     assertThat(berth(0, "dump", kubeconfig, "--full")).doesNotContain("omitted", "applied-fields")
-        .contains(IntStream.rangeClosed(1, 11).mapToObj(i -> "hush-" + i).toList());
+        .contains(IntStream.rangeClosed(1, 15).mapToObj(i -> "hush-" + i).toList());
   }
 
   @Test

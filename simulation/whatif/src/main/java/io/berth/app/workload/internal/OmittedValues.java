@@ -29,7 +29,7 @@ public final class OmittedValues {
   private static final Set<String> CONTAINER_LISTS = Set.of("containers", "initContainers", "ephemeralContainers");
   /** Fields of containers, and the fields that custom workloads have for the same purposes. */
   private static final Set<String> PRIVATE_FIELDS = Set.of("env", "envVars", "args", "arguments", "command", "entrypoint", "httpHeaders",
-      "javaOptions", "runtimeEnvYAML", "serveConfigV2", "hadoopConf");
+      "javaOptions", "runtimeEnvYAML", "serveConfigV2", "redisUsername", "redisPassword", "hadoopConf");
   /** Settings of Spark and Ray. They also give the sizes of pods, so only some entries are omitted. */
   private static final Set<String> SETTINGS = Set.of("sparkConf", "rayStartParams");
   private static final Pattern PRIVATE_SETTING =
@@ -38,7 +38,8 @@ public final class OmittedValues {
   private static final Pattern LABEL_FIELD = Pattern.compile("(?i).*(labels|annotations|selector)");
   /** The annotations in which other tools keep a manifest or a command line. */
   private static final Pattern PRIVATE_ANNOTATION = Pattern.compile(
-      ".*/last-(applied|handled).*|kapp\\.k14s\\.io/original.*|objectset\\.rio\\.cattle\\.io/applied|kubernetes\\.io/change-cause");
+      ".*/last-(applied|handled).*|kapp\\.k14s\\.io/original.*|objectset\\.rio\\.cattle\\.io/applied|kubernetes\\.io/change-cause"
+          + "|openshift\\.io/encoded-deployment-config");
 
   private final Map<Object, String> placeholders = new HashMap<>();
 
