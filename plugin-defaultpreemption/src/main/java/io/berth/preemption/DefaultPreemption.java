@@ -154,7 +154,7 @@ public final class DefaultPreemption
     return Set.of(ResourceKind.POD_DISRUPTION_BUDGETS);
   }
 
-  /** Budgets only rank victims, and controllers only tell which pods come back, so preemption works without them. */
+  /** Pods are scheduled without these kinds. Evictions then wait for budgets; controllers only tell which pods come back. */
   @Override
   public Set<ResourceKind<?>> optionalKinds() {
     Set<ResourceKind<?>> controllers = TerminationWait.isEnabled(handle) ? ComingRoom.OPTIONAL_KINDS : Set.of();

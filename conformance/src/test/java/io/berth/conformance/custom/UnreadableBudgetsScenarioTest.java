@@ -21,19 +21,18 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node is full of a pod that an urgent one could evict, and the scheduler may not read disruption budgets. */
 final class UnreadableBudgetsScenarioTest {
-  private static final WatchFailure FORBIDDEN = new WatchFailure(POD_DISRUPTION_BUDGETS, WatchFailure.Reason.FORBIDDEN, "no role");
-
   /** Plans require the kind, so their profile holds all its pods until the first list. */
   private static final String CAUSE = "(?s).*(PodDisruptionBudgets cannot be read|poddisruptionbudgets.policy/v1 is forbidden).*";
 
   private final VirtualTime time = VirtualTime.create();
   private final InMemoryCluster cluster = InMemoryCluster.on(time);
-  private Runnable refuse = () -> {};
+  private Consumer<WatchFailure.Reason> fail = reason -> {};
   private Runnable grant = () -> {};
 
   private final class Rights implements ClusterEvents {
@@ -48,7 +47,7 @@ final class UnreadableBudgetsScenarioTest {
       if (!kind.equals(POD_DISRUPTION_BUDGETS)) {
         return cluster.watch(kind, sink);
       }
-      refuse = () -> sink.interrupted(FORBIDDEN);
+      fail = reason -> sink.interrupted(new WatchFailure(POD_DISRUPTION_BUDGETS, reason, "no"));
       grant = listedOnce ? sink::resumed : () -> {
         sink.synced();
         sink.resumed();
@@ -59,17 +58,20 @@ final class UnreadableBudgetsScenarioTest {
 
   @ParameterizedTest
   @CsvSource(textBlock = """
-      bin-packing.yaml, own,   false, false
-      bin-packing.yaml, own,   false, true
-      gpu-cluster.yaml, own,   false, false
-      gpu-cluster.yaml, own,   true,  false
-      gpu-cluster.yaml, guest, false, false
-      gpu-cluster.yaml, guest, false, true
-      gpu-cluster.yaml, guest, true,  false
-      opsche.yaml,      own,   false, false
-      opsche.yaml,      own,   false, true
+      bin-packing.yaml, own,   false, false, FORBIDDEN
+      bin-packing.yaml, own,   false, true,  FORBIDDEN
+      bin-packing.yaml, own,   false, true,  ERROR
+      bin-packing.yaml, own,   false, true,  FORBIDDEN ERROR
+      bin-packing.yaml, own,   false, true,  FORBIDDEN UNREACHABLE
+      gpu-cluster.yaml, own,   false, false, FORBIDDEN
+      gpu-cluster.yaml, own,   true,  false, FORBIDDEN
+      gpu-cluster.yaml, guest, false, false, FORBIDDEN
+      gpu-cluster.yaml, guest, false, true,  FORBIDDEN
+      gpu-cluster.yaml, guest, true,  false, FORBIDDEN
+      opsche.yaml,      own,   false, false, FORBIDDEN
+      opsche.yaml,      own,   false, true,  FORBIDDEN
       """)
-  void nothingIsEvictedUntilBudgetsCanBeRead(String file, String queueOfVictim, boolean gang, boolean listedOnce) {
+  void nothingIsEvictedUntilBudgetsCanBeRead(String file, String queueOfVictim, boolean gang, boolean listedOnce, String failures) {
     var configuration = SchedulerConfiguration.load(Path.of("../examples/config", file));
     String name = configuration.profiles().get(0).schedulerName();
     cluster.createAll(List.of(node("n1").cpu("4").pods(110).obj(), KaiQueue.of("own", "").withQuota("cpu", 4000),
@@ -79,7 +81,9 @@ final class UnreadableBudgetsScenarioTest {
         .singleThreaded(time, time.executor()).build()) {
       scheduler.start();
       time.advance(Duration.ofHours(1));
-      refuse.run();
+      for (String reason : failures.split(" ", -1)) {
+        fail.accept(WatchFailure.Reason.valueOf(reason));
+      }
       for (String member : gang ? List.of("urgent", "second") : List.of("urgent")) {
         PodFixture pod = pod(member).schedulerName(name).cpu("2").priority(90).label("kai.scheduler/queue", "own");
         cluster.create((gang ? pod.annotation(KaiPodGroup.ANNOTATION, "gang") : pod).obj());

@@ -18,6 +18,7 @@ final class WatchState {
   private final boolean required;
   private volatile boolean synced;
   private volatile boolean skipped;
+  private volatile boolean refused;
   private volatile @Nullable WatchFailure failure;
   private volatile @Nullable String gap;
   private @Nullable BorrowedWatch borrowed;
@@ -38,10 +39,12 @@ final class WatchState {
     return skipped && !synced;
   }
 
-  /** Returns whether the kind was never listed, or has been refused since. */
+  /**
+   * Returns whether the kind was never listed, or the server has answered with an error and the watch has not resumed since. An outage
+   * alone does not count: it stops writes too, and all watches resume when it ends.
+   */
   boolean isUnreadable() {
-    WatchFailure cause = failure;
-    return isSkipped() || (cause != null && cause.isKindUnavailable());
+    return isSkipped() || refused;
   }
 
   /** Returns the watch if an application's informer feeds it. */
@@ -75,23 +78,32 @@ final class WatchState {
     if (isPending() && !scope.kind().equals(ResourceKind.PODS) && !scope.kind().equals(ResourceKind.NODES)) {
       skipped = true;
       warned = true;
-      LOG.warn("{}; {}", cause.message(), required ? "the pods of profiles that need this kind wait" : "scheduling without this kind");
+      LOG.warn("{}; {}", cause.message(),
+          required ? "the pods of profiles that need this kind wait" : effectOr("scheduling without this kind"));
     }
+  }
+
+  private String effectOr(String usual) {
+    return scope.equals(ResourceKind.POD_DISRUPTION_BUDGETS.all()) ? "no pod is evicted until this kind can be watched" : usual;
   }
 
   void interrupted(WatchFailure cause) {
     failure = cause;
+    if (cause.reason() != WatchFailure.Reason.UNREACHABLE) {
+      refused = true;
+    }
     if (cause.isKindUnavailable()) {
       skip(cause);
     }
     if (!warned && cause.reason() != WatchFailure.Reason.UNREACHABLE) { // an outage is logged once for all watches
       warned = true;
-      LOG.warn("{}; retrying", cause.message());
+      LOG.warn("{}; {}", cause.message(), effectOr("retrying"));
     }
   }
 
   void resumed() {
     failure = null;
+    refused = false;
     if (warned) {
       warned = false;
       LOG.info("{} can be watched now", scope);
