@@ -35,20 +35,20 @@ public final class InformerEvents implements ClusterEvents {
   }
 
   /**
-   * Returns a copy that reads a kind from an informer. The informer must cover the whole kind in all namespaces and store whole objects,
+   * Returns a copy that reads a kind from an informer. The informer must cover all that is watched of the kind and store whole objects,
    * which the application must not modify. The application starts it, before or after the scheduler, and stops it after the scheduler.
    * An informer does not report lost connections, so the scheduler's readiness does not show them.
    *
    * <p>An informer's selectors are not visible, so the kind's metadata are listed once. While the informer lacks one of those objects, a
    * scheduler does not begin to schedule and is not ready, and the answers of a fit check have a doubt.
    *
-   * @throws IllegalArgumentException if the informer has only one namespace
+   * <p>An informer of one namespace serves only watches of that namespace. Opening any other throws an {@link IllegalArgumentException}.
+   *
+   * @throws IllegalArgumentException if an informer of pods has only one namespace, since a scheduler always watches all pods
    */
   public <T extends HasMetadata> InformerEvents with(ResourceKind<T> kind, SharedIndexInformer<T> informer) {
-    Matcher confined = NAMESPACED.matcher(informer.toString());
-    if (kind.namespaced() && confined.find()) {
-      throw new IllegalArgumentException("the informer lacks the " + kind.plural() + " outside namespace " + confined.group(1)
-          + "; share only an informer of inAnyNamespace()");
+    if (kind.equals(ResourceKind.PODS)) {
+      requireNamespaces(kind.all(), informer);
     }
     Map<ResourceKind<?>, SharedIndexInformer<?>> more = new HashMap<>(informers);
     more.put(kind, informer);
@@ -67,7 +67,16 @@ public final class InformerEvents implements ClusterEvents {
     if (informer == null) {
       return others.watch(scope, sink);
     }
+    requireNamespaces(scope, informer);
     return InformerWatch.open(informer, new InformerCoverage(informer, scope, others), scope.filter(sink));
+  }
+
+  private static void requireNamespaces(WatchScope<?> scope, SharedIndexInformer<?> informer) {
+    Matcher confined = NAMESPACED.matcher(informer.toString());
+    if (scope.kind().namespaced() && confined.find() && !confined.group(1).equals(scope.namespace())) {
+      throw new IllegalArgumentException("the informer lacks the " + scope.kind().plural() + " outside namespace " + confined.group(1)
+          + "; share only an informer of inAnyNamespace()");
+    }
   }
 
   @Override

@@ -3,12 +3,14 @@ package io.berth.cluster;
 import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -54,6 +56,23 @@ final class InformerEventsTest {
     assertThat(sink.cause()).isNull();
     assertThat(informer.isRunning()).isTrue();
     assertThat(server.requestsSoFar()).as("the informer's list and watch").hasSize(2);
+  }
+
+  @Test
+  void anInformerOfOneNamespaceServesOnlyWatchesOfThatNamespace() throws InterruptedException {
+    ResourceKind<PodDisruptionBudget> kind = ResourceKind.POD_DISRUPTION_BUDGETS;
+    var budgets = new QueuedSink<PodDisruptionBudget>();
+    server.serve("/apis/policy/v1/namespaces/mine/poddisruptionbudgets", "1");
+    try (var confined = server.client().policy().v1().podDisruptionBudget().inNamespace("mine").inform()) {
+      InformerEvents shared = events.with(kind, confined);
+
+      shared.watch(kind.all().inNamespace("mine"), budgets).close();
+
+      assertThat(nextVerbs(budgets, 2)).containsExactly("synced", "stopped");
+      for (var scope : List.of(kind.all(), kind.all().inNamespace("other"))) {
+        assertThatIllegalArgumentException().isThrownBy(() -> shared.watch(scope, budgets)).withMessageContaining("outside namespace mine");
+      }
+    }
   }
 
   @Test
