@@ -91,7 +91,8 @@ public final class WebhookChecks {
     checks.check("a pod of any scheduler is checked if it has a queue", this::checksEveryScheduler);
     checks.check("a move between containers passes in a full queue, and a second resize cannot keep its excess", this::refusesSecondResize);
     checks.checkSince(38, world, "a resize and a new container through pods/dynamic are checked", this::checksDynamic);
-    checks.check("a pod without a PodGroup passes, and the client gets the warning", () -> expectAnswer("loose", 9, "200", "no PodGroup"));
+    checks.check("a pod without a queue passes, and a webhook for all schedulers gives no warning",
+        () -> Checks.expectEquals("200 []", resize("loose", 9, "").join(), "the answer"));
     checks.check("after an API server restart, a lowered limit is reported and a downsize passes", () -> {
       world.restartApiServer();
       client.resource(KaiQueue.of("parent", "").withLimit("cpu", 6000)).update();

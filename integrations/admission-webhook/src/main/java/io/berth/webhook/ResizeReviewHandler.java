@@ -110,6 +110,9 @@ public final class ResizeReviewHandler {
       String message = "the resize could not be checked against its queue; see the webhook's log";
       return failurePolicy == FailurePolicy.FAIL ? deny("Error", 500, "InternalError", message) : warn(allow("Error"), List.of(message));
     }
+    if (scope.schedulerNames().isEmpty() && decision.reason().equals("NoPodGroup")) {
+      return allow(decision.reason()); // the pods of most schedulers are not meant to have a queue
+    }
     return warn(decision.allowed() ? allow(decision.reason()) : deny(decision.reason(), 403, "Forbidden", decision.message()),
         decision.warnings());
   }

@@ -57,6 +57,18 @@ final class ResizeReviewHandlerTest {
   }
 
   @Test
+  void aPodWithoutAQueueGetsAWarningOnlyIfItsSchedulerIsNamed() {
+    String review = resizeTo("3").replace("pod-group-name", "other");
+    assertThat(respond(review).toString()).contains("was not checked against a queue");
+
+    handler = new ResizeReviewHandler(this::decide, WebhookScope.ofAllSchedulers(), FailurePolicy.IGNORE, metrics);
+
+    assertThat(allows(review)).isTrue();
+    assertThat(respond(review).path("warnings")).isEmpty();
+    assertThat(respond(resizeTo("3").replace("\"g\"", "\"missing\"")).toString()).contains("PodGroup missing was not found");
+  }
+
+  @Test
   void checksTheSubresourceDynamicToo() {
     assertThat(refusal(resizeTo("99").replace("resize", "dynamic"))).contains("delta 97000m");
     assertThat(allows(resizeTo("4").replace("resize", "dynamic"))).isTrue();
