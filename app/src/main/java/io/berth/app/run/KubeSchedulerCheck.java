@@ -21,11 +21,11 @@ final class KubeSchedulerCheck {
   private KubeSchedulerCheck() {}
 
   /**
-   * Returns a warning if kube-scheduler runs and the user has chosen its name, or if the name is the default and the Lease cannot be read.
-   * A process that competes for kube-scheduler's own Lease never schedules beside it. Blocks.
+   * Returns a warning if kube-scheduler runs and the user has chosen its name. A process that competes for kube-scheduler's own Lease
+   * never schedules beside it. Blocks.
    *
    * @param named whether the user has chosen the names of the profiles
-   * @throws UnusableException if kube-scheduler runs, and the profile has its name only by default
+   * @throws UnusableException if kube-scheduler runs or its Lease cannot be read, and the profile has its name only by default
    */
   static Optional<String> run(KubernetesClient client, List<Profile> profiles, boolean named, @Nullable LeaseOptions own, Instant now)
       throws UnusableException {
@@ -37,8 +37,12 @@ final class KubeSchedulerCheck {
       conflict = holder(client, now).map(holder -> holder + " holds the Lease " + LEASE + ", so kube-scheduler is running. Two schedulers "
           + "that place the pods of " + NAME + " can overfill nodes; choose another name with --scheduler-name or in --config");
     } catch (KubernetesClientException | DateTimeParseException unreadable) {
-      return named ? Optional.empty() : Optional.of("the Lease " + LEASE + " cannot be read, so kube-scheduler may be placing the pods of "
-          + NAME + " too; grant get on that Lease, or choose a name with --scheduler-name or in --config");
+      if (named) {
+        return Optional.empty();
+      }
+      throw new UnusableException("the Lease " + LEASE + " cannot be read, so kube-scheduler may be placing the pods of " + NAME
+          + " too; check the connection and grant get on that Lease, or choose a name with --scheduler-name or in --config: "
+          + unreadable.getMessage());
     }
     if (conflict.isPresent() && !named) {
       throw new UnusableException(conflict.get() + ", or stop kube-scheduler and wait a minute");

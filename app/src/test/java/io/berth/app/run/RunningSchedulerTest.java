@@ -230,7 +230,7 @@ final class RunningSchedulerTest {
 
   @ParameterizedTest
   @CsvSource({"default-scheduler, , 10, true", "default-scheduler, , 600, false", "berth, , 10, false",
-      "default-scheduler, kube-scheduler, 10, false"})
+    "default-scheduler, kube-scheduler, 10, false"})
   void warnsOfARunningKubeSchedulerThatServesTheSamePods(String profile, @Nullable String ownLease, int age, boolean warns)
       throws Exception {
     try (MockApiServer server = new MockApiServer(); var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
@@ -246,12 +246,24 @@ final class RunningSchedulerTest {
 
   @ParameterizedTest
   @CsvSource({"404, false", "403, true"})
-  void withoutANameItStartsIfKubeSchedulerHasNoLeaseAndWarnsIfThatIsUnknown(int status, boolean warns) throws Exception {
+  void aChosenNameOrAMissingLeaseOfKubeSchedulerLetsItStart(int status, boolean named) throws Exception {
     try (MockApiServer server = new MockApiServer(); var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
       server.refuse(".*/leases/kube-scheduler", status);
       var profiles = SchedulerConfiguration.ofDefaults(List.of("default-scheduler")).profiles();
 
-      assertThat(KubeSchedulerCheck.run(client, profiles, false, null, Instant.EPOCH).isPresent()).isEqualTo(warns);
+      assertThat(KubeSchedulerCheck.run(client, profiles, named, null, Instant.EPOCH)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"403", "500"})
+  void withoutANameItIsRefusedIfTheLeaseOfKubeSchedulerCannotBeRead(int status) throws Exception {
+    try (MockApiServer server = new MockApiServer(); var client = ClusterAccess.connect(server.kubeconfig(folder), Map.of())) {
+      server.refuse(".*/leases/kube-scheduler", status);
+      var profiles = SchedulerConfiguration.ofDefaults(List.of("default-scheduler")).profiles();
+
+      assertThatThrownBy(() -> KubeSchedulerCheck.run(client, profiles, false, null, Instant.EPOCH))
+          .isInstanceOf(UnusableException.class).hasMessageContainingAll("cannot be read", "grant get", "--scheduler-name");
     }
   }
 
@@ -267,7 +279,8 @@ final class RunningSchedulerTest {
       server.serve("/api/v1/nodes", node("n1").capacity("pods", "10").obj());
       server.serve("/api/v1/pods", pod("ours").schedulerName("berth").obj());
 
-      try (var running = RunningScheduler.start(electing, true, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, null)) {
+      try (var running =
+          RunningScheduler.start(electing, true, ZERO, server.kubeconfig(folder), ProcessSettings.DEFAULT, null, STATE, null)) {
         assertThat(server.nextWrite("/binding").getUtf8Body()).contains("ours");
         assertThat(running.end()).isEmpty();
       }
