@@ -342,11 +342,11 @@ final class ProfileReader {
     }
   }
 
-  /** No two profiles may serve the same pods. */
   static boolean hasName(ArgsReader profile) {
     return !Objects.requireNonNullElse(profile.string("schedulerName"), "").isEmpty();
   }
 
+  /** No two profiles may serve the same pods. */
   static void checkNames(List<Profile> profiles, ArgsReader reader) {
     var names = new HashSet<String>();
     for (Profile profile : profiles) {
