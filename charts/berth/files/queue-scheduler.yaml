@@ -27,7 +27,7 @@ spec:
       + '(tesla|geforce|quadro|titan|[rg]tx|radeon|instinct|a2|[lt]4|(g[abhpv]|tu|ad|mi|[abhklpv])[1-9][0-9])'
   - name: partsOfGpus
     expression: >-
-      '(?i)/.*(mem|cores|core$|tiles|monitoring|direct|audio|switch|usb)'
+      '(?i)/.*(mem|cores|core$|tiles|monitoring|direct|audio|switch|usb|rdma|sriov|roce|mlnx|hostdev|xilinx|[-_]ib[0-9]*$)'
   - {name: kind, expression: request.kind.kind}
   - {name: before, expression: dyn(oldObject)}
   - {name: after, expression: dyn(object)}

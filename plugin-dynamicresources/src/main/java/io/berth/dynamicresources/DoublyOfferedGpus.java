@@ -21,7 +21,8 @@ import java.util.TreeSet;
 
 /**
  * The nodes whose GPUs are offered by a vendor's device plugin and by its DRA driver. Neither knows what the other has handed out, so
- * without {@link OneGpuOffer} one GPU can go to two pods. Each such node gets a warning. Owned by the scheduler's thread.
+ * without {@link OneGpuOffer} one GPU can go to two pods. Each such node gets a warning. It stays listed when one of the offers ends,
+ * since its pods keep their GPUs. Owned by the scheduler's thread.
  */
 final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
   private final Informer<Node> nodes;
@@ -45,14 +46,6 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
 
   boolean exist() {
     return !doubled.isEmpty();
-  }
-
-  /** Returns whether a device plugin on the slice's node offers GPUs of the same vendor. The slice need not exist any more. */
-  boolean hasDevicePluginBeside(ResourceSlice slice) {
-    ResourceSliceSpec spec = slice.getSpec();
-    Node node =
-        spec == null || spec.getNodeName() == null || !GpuNames.USUAL.isDriver(spec.getDriver()) ? null : nodes.get(spec.getNodeName());
-    return node != null && pluginResourceOf(node, spec.getDriver()).isPresent();
   }
 
   private static Optional<ResourceName> pluginResourceOf(Node node, String driver) {
@@ -87,18 +80,17 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
         own.remove(slice.getMetadata().getName());
         return own.isEmpty() ? null : own;
       });
-      check(slice.getSpec().getNodeName());
     }
   }
 
   private void check(String name) {
-    doubled.remove(name);
-    Map<String, String> own = drivers.get(name);
-    Node node = own == null ? null : nodes.get(name);
-    if (own == null || node == null) {
+    Node node = nodes.get(name);
+    if (node == null) {
+      doubled.remove(name);
       return;
     }
-    own.values().stream().distinct().forEach(driver -> pluginResourceOf(node, driver).ifPresent(resource -> found(node, resource, driver)));
+    drivers.getOrDefault(name, Map.of()).values().stream().distinct()
+        .forEach(driver -> pluginResourceOf(node, driver).ifPresent(resource -> found(node, resource, driver)));
   }
 
   private void found(Node node, ResourceName resource, String driver) {
@@ -106,6 +98,7 @@ final class DoublyOfferedGpus implements ResourceEventHandler<ResourceSlice> {
     doubled.computeIfAbsent(name, unused -> new TreeSet<>()).add(driver);
     warnings.warnOnce(ObjectRef.of(ResourceKind.NODES, node), "GpusOfferedTwice",
         "node " + name + " offers GPUs both as " + resource + " and through the DRA driver " + driver
-            + ", so a profile without queues or packing may give one GPU to two pods; run only the device plugin or only the driver there");
+            + ", so a profile without queues or packing may give one GPU to two pods; "
+            + "drain the node, and run only the device plugin or only the driver there");
   }
 }

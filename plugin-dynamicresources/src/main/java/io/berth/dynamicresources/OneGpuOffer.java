@@ -1,5 +1,7 @@
 package io.berth.dynamicresources;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.dynamicresources.allocator.PackingAccess;
 import io.berth.dynamicresources.claims.ClaimAllocation;
 import io.berth.dynamicresources.claims.ClaimInfo;
@@ -7,7 +9,6 @@ import io.berth.dynamicresources.claims.ClaimReference;
 import io.berth.dynamicresources.slices.Device;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.internal.ExtendedRoomRules;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
@@ -19,7 +20,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,20 +61,13 @@ final class OneGpuOffer {
 
   /** Returns the events after which a rejected pod may pass. */
   List<ClusterEventWithHint<?>> events() {
-    return !isOn() ? List.of() : List.of(
-        ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE, (pod, gone, none) -> afterPod(gone)),
-        ClusterEventWithHint.of(ResourceKind.RESOURCE_SLICES.events(), ActionType.DELETE, (pod, gone, none) -> afterSlice(pod, gone)));
+    return !isOn() ? List.of()
+        : List.of(ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE, (pod, gone, none) -> afterPod(gone)));
   }
 
   /** A pod without a node has lost its nomination. */
   private QueueingHint afterPod(@Nullable PodInfo gone) {
     boolean mayHelp = (gone == null || gone.nodeName().isEmpty()) ? offers.exist() : !offers.driversOn(gone.nodeName()).isEmpty();
-    return mayHelp ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
-  }
-
-  /** The removal of a driver leaves the node to its device plugin. */
-  private QueueingHint afterSlice(PodInfo pod, @Nullable ResourceSlice gone) {
-    boolean mayHelp = gone != null && offers.hasDevicePluginBeside(gone) && gpuResources(pod).findAny().isPresent();
     return mayHelp ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
   }
 
@@ -106,11 +99,12 @@ final class OneGpuOffer {
     return gpuResources(pod).anyMatch(name -> GpuNames.USUAL.areOfOneVendor(name, driver) && isFromPlugin(name, pod, node));
   }
 
-  /** A running pod may have got the resource through DRA before the device plugin started. */
+  /** A running pod may have got the resource through DRA before the device plugin started, or from a plugin that has stopped. */
   private static boolean isFromPlugin(ResourceName name, PodInfo pod, NodeInfo node) {
     PodStatus status = pod.pod().getStatus();
     PodExtendedResourceClaimStatus claim = status == null || pod.nodeName().isEmpty() ? null : status.getExtendedResourceClaimStatus();
-    return node.allocatable().get(name) > 0
+    boolean isBound = !requireNonNullElse(pod.pod().getSpec().getNodeName(), "").isEmpty() && !pod.nodeName().isEmpty();
+    return (node.allocatable().get(name) > 0 || (isBound && name.isExtended()))
         && (claim == null || claim.getRequestMappings().stream().noneMatch(mapping -> name.name().equals(mapping.getResourceName())));
   }
 

@@ -33,8 +33,8 @@ final class GangCores {
   /** A gang with more levels is never placed. */
   private static final int MAX_DEPTH = 32;
   private static final Comparator<QueuePod> CORE_FIRST =
-      Comparator.comparing((QueuePod pod) -> LeaderLabels.find(pod.job()::label).isEmpty())
-          .thenComparing(pod -> requireNonNull(pod.runsSince())).thenComparing(QueuePod::key);
+      Comparator.comparing((QueuePod pod) -> !isLeader(pod)).thenComparing(pod -> requireNonNull(pod.runsSince()))
+          .thenComparing(QueuePod::key);
 
   private final Map<Minimum, Gang> gangs = new HashMap<>();
   private final Set<Minimum> changed = new LinkedHashSet<>();
@@ -64,7 +64,8 @@ final class GangCores {
     }
 
     boolean includes(QueuePod pod, Minimum minimum) {
-      return !pod.isTerminating() && (pods.contains(pod.key()) || shortLeaves.contains(minimum.leafOf(pod)));
+      boolean isLateLeader = pod.runsSince() == null && isLeader(pod); // it will take the place of a worker
+      return !pod.isTerminating() && (pods.contains(pod.key()) || shortLeaves.contains(minimum.leafOf(pod)) || isLateLeader);
     }
   }
 
@@ -121,6 +122,10 @@ final class GangCores {
     }
     changed.clear();
     return outdated;
+  }
+
+  private static boolean isLeader(QueuePod pod) {
+    return !LeaderLabels.find(pod.job()::label).isEmpty();
   }
 
   private static Core select(Minimum minimum, List<QueuePod> members) {

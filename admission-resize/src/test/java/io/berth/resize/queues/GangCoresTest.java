@@ -71,6 +71,12 @@ final class GangCoresTest {
   }
 
   @Test
+  void aLeaderThatComesLateNeedsQuota() {
+    assertCore(List.of(gang(1, null, List.of()), boundAt(1, member("a")), member("head").label("ray.io/node-type", "head").obj()),
+        "a", "head");
+  }
+
+  @Test
   void belowTheMinimumEachPodThatStaysNeedsQuota() {
     Pod leaving = boundAt(0, member("leaving"));
     leaving.getMetadata().setDeletionTimestamp("2026-01-01T00:01:00Z");

@@ -40,13 +40,24 @@ class DefaultQueuesScenarioTest {
     assertThat(outcome.message("loan")).contains("only as a loan", "too much work", "wait for pods to end, or raise the quota");
   }
 
+  private GpuOutcome inVolcanosGroupToo(Work gang) throws IOException {
+    GpuStory story = new GpuStory().node(8, "rack: r").queue("a", 8).withOnly("QueueCapacity", "VolcanoPodGroups")
+        .add("{apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup, metadata: {name: both}, spec: {minMember: 3}}");
+    return GpuOutcome.of(story.at("0s", gang.podAnnotated("scheduling.k8s.io/group-name: both")), "1m", folder);
+  }
+
   @Test
   void aGroupOfAnotherFormatComesBeforeTheMinimumOfTheOwner() throws IOException {
-    GpuStory story = GpuStory.nodes(1).queue("a", 8).withOnly("QueueCapacity", "VolcanoPodGroups")
-        .add("{apiVersion: scheduling.volcano.sh/v1beta1, kind: PodGroup, metadata: {name: both}, spec: {minMember: 3}}")
-        .at("0s", job("both", "a", 2).gang(3).podAnnotated("scheduling.k8s.io/group-name: both"));
+    assertThat(inVolcanosGroupToo(job("both", "a", 2).gang(3)).starts("both")).containsExactly(0, 0, 0);
+  }
 
-    assertThat(GpuOutcome.of(story, "1m", folder).starts("both")).containsExactly(0, 0, 0);
+  @Test
+  void aGroupOfAnotherFormatDropsNoRequiredTopology() throws IOException {
+    GpuOutcome outcome = inVolcanosGroupToo(
+        job("both", "a", 2).gang(3).annotated("kai.scheduler/topology: racks, kai.scheduler/topology-required-placement: rack"));
+
+    assertThat(outcome.starts("both")).isEmpty();
+    assertThat(outcome.message("both")).contains("remove it from all but one");
   }
 
   @Test

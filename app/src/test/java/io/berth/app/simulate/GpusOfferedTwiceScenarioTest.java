@@ -69,6 +69,17 @@ final class GpusOfferedTwiceScenarioTest {
     assertThat(input.simulate(PACKING, "--until=2m", "--script=" + script).nodesOf("p1")).containsExactly("n0");
   }
 
+  @Test
+  void aPodKeepsItsGpuWhenItsDevicePluginStops() throws IOException {
+    String stop = "{at: 10s, patch: node/n0, with: {status: {allocatable: {example.com/gpu: '0'}}}}";
+    Path script = folder.resolve("script.yaml");
+    GpuInput input = add(add(cluster(1), "p0", false), "p1", true);
+
+    assertThat(input.simulate(PACKING, "--until=10m", "--script=" + Files.writeString(script, "[" + stop + "]")).nodesOf("p1")).isEmpty();
+    Files.writeString(script, "[" + stop + ", {at: 20s, delete: pod/p0}]");
+    assertThat(input.simulate(PACKING, "--until=2m", "--script=" + script).nodesOf("p1")).containsExactly("n0");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void anOwnerReclaimsTheNodeFromABorrowerOfTheOtherOffer(boolean ownerByClaim) {

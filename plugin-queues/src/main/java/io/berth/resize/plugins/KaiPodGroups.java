@@ -286,7 +286,7 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
               + "; check that it runs for the scheduler " + pod.schedulerName() + ", or turn waitForPodGrouper off");
     }
     OwnerRef owner = job.gangOwner();
-    if (owner == null || (handle.podGroups() instanceof PodGroupIndex index && index.hasGroupBesides(NAME, pod))) {
+    if (owner == null || yieldsToOtherGroup(pod, job)) {
       return Resolution.NONE;
     }
     Map<String, String> annotations = job.gangAnnotations();
@@ -309,6 +309,12 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     } catch (IllegalArgumentException e) {
       return new Resolution.Blocked(owner + ": " + e.getMessage());
     }
+  }
+
+  /** A required topology does not yield, since the other group would ignore it. Such a pod is held back, with the reason. */
+  private boolean yieldsToOtherGroup(PodInfo pod, PodJob job) {
+    return !job.gangAnnotations().containsKey(AnnotationKeys.REQUIRED_PLACEMENT) && handle.podGroups() instanceof PodGroupIndex index
+        && index.hasGroupBesides(NAME, pod);
   }
 
   private PodGroupInfo build(KaiPodGroup group) {

@@ -4,23 +4,34 @@ import io.berth.conformance.histories.Seen;
 import io.berth.conformance.histories.ThemeRun;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Nodes that offer GPUs through a device plugin and through the driver. Their pods use only one offer, except in the plain profile. */
 final class DoubleOffers {
-  private DoubleOffers() {}
+  private final Set<String> withPlugin = new HashSet<>();
+  private final Set<String> withDriver = new HashSet<>();
 
-  static boolean existOn(Node node, Seen seen) {
-    return Devices.hasGpus(node) && seen.all(ResourceKind.RESOURCE_SLICES).stream().anyMatch(
-        slice -> node.getMetadata().getName().equals(slice.getSpec().getNodeName()) && PoolSpec.DRIVER.equals(slice.getSpec().getDriver()));
+  /** Remembers the present offers. Pods keep their GPUs when an offer ends. */
+  void note(Seen seen) {
+    seen.all(ResourceKind.NODES).stream().filter(Devices::hasGpus).forEach(node -> withPlugin.add(node.getMetadata().getName()));
+    seen.all(ResourceKind.RESOURCE_SLICES).stream().filter(slice -> PoolSpec.DRIVER.equals(slice.getSpec().getDriver()))
+        .flatMap(slice -> Stream.ofNullable(slice.getSpec().getNodeName())).forEach(withDriver::add);
+  }
+
+  boolean exist() {
+    return !Collections.disjoint(withPlugin, withDriver);
   }
 
   /** Returns whether the pod and another one on the node may use different offers. Any claim may be for GPUs. */
-  static boolean mayConflict(ThemeRun.Question question) {
+  boolean mayConflict(ThemeRun.Question question) {
+    note(question.seen());
     Pod pod = question.pod();
-    return existOn(question.node(), question.seen()) && neighbours(question)
+    String node = question.node().getMetadata().getName();
+    return withPlugin.contains(node) && withDriver.contains(node) && neighbours(question)
         .anyMatch(other -> (Devices.gpus(pod) > 0 && hasClaims(other)) || (hasClaims(pod) && Devices.gpus(other) > 0));
   }
 

@@ -1,5 +1,6 @@
 package io.berth.conformance.histories.dra;
 
+import io.berth.conformance.histories.Action;
 import io.berth.conformance.histories.PodStates;
 import io.berth.conformance.histories.Room;
 import io.berth.conformance.histories.Seen;
@@ -48,6 +49,7 @@ final class DraRun implements ThemeRun {
   private final boolean alpha;
   private final Map<String, PoolSpec> unfinished = new TreeMap<>();
   private final Map<String, Long> counts = new TreeMap<>();
+  private final DoubleOffers doubleOffers = new DoubleOffers();
   private final LostSlices lost = new LostSlices();
   private final NominationChecks nominations = new NominationChecks(this);
   private final LapsingClaims lapsing = new LapsingClaims(this);
@@ -190,7 +192,7 @@ final class DraRun implements ThemeRun {
     if (question.surely() && question.seen().isSchedulers() && lapsing.areNamedBy(question.pod())) {
       return "its claim may be about to be allocated anew";
     }
-    if (question.surely() && usesOneOffer(question.pod()) && DoubleOffers.mayConflict(question)) {
+    if (question.surely() && usesOneOffer(question.pod()) && doubleOffers.mayConflict(question)) {
       return "the node's pods may use the other offer of its GPUs";
     }
     Situation situation = situation(question);
@@ -223,18 +225,9 @@ final class DraRun implements ThemeRun {
     return others.stream().anyMatch(ThemeRun::packsGpus) || (handle != null && ExtendedRoomRules.of(handle).applyTo(profile));
   }
 
-  /** Returns whether a pod or slice has left a node that has a device plugin, and so may have ended a conflict between its offers. */
-  private boolean mayEndConflict(KnownCluster.Told told) {
-    KnownCluster known = Objects.requireNonNull(world).known();
-    if (known == null) {
-      return false;
-    }
-    if (told.object() instanceof ResourceSlice slice) {
-      Node node = slice.getSpec().getNodeName() == null ? null : known.node(slice.getSpec().getNodeName());
-      return node != null && Devices.hasGpus(node);
-    }
-    return told.before() instanceof Pod
-        && known.all(ResourceKind.NODES).stream().anyMatch(node -> DoubleOffers.existOn(node, Seen.by(known)));
+  @Override
+  public void before(Action action) {
+    doubleOffers.note(Seen.in(Objects.requireNonNull(world)));
   }
 
   private static boolean usesDevices(Pod pod) {
@@ -286,7 +279,7 @@ final class DraRun implements ThemeRun {
     if (told == null || told.object() instanceof ResourceClaim || told.object() instanceof DeviceTaintRule) {
       return true;
     }
-    if (usesOneOffer(pod.pod()) && mayEndConflict(told)) {
+    if (usesOneOffer(pod.pod()) && told.before() instanceof Pod && doubleOffers.exist()) {
       return true;
     }
     if (told.object() instanceof ResourceSlice) {

@@ -40,7 +40,11 @@ public record GpuNames(Set<String> extra) {
   /** Names such as {@code nvidia.com/a100}. The domain alone does not tell, since NVIDIA's network cards have it too. */
   private static final Pattern MODEL = Pattern.compile("(?i)(nvidia|amd)\\.com/(.*[-_.])?"
       + "(tesla|geforce|quadro|titan|[rg]tx|radeon|instinct|a2|[lt]4|(g[abhpv]|tu|ad|mi|[abhklpv])[1-9]\\d).*");
-  private static final Pattern NO_DEVICE = Pattern.compile("(?i).*/.*(mem|cores|core$|tiles|monitoring|direct|audio|switch|usb).*");
+  private static final Pattern NO_DEVICE =
+      Pattern
+          .compile("(?i).*/.*(mem|cores|core$|tiles|monitoring|direct|audio|switch|usb|rdma|sriov|roce|mlnx|hostdev|xilinx|[-_]ib\\d*$).*");
+  /** The domains of the resources of the drivers that have another one. */
+  private static final Map<String, String> RESOURCE_DOMAINS = Map.of("gaudi.intel.com", "habana.ai", "neuron.aws.com", "aws.amazon.com");
   private static final Map<ResourceName, BigDecimal> USUAL_UNITS = new ConcurrentHashMap<>();
 
   public GpuNames {
@@ -143,7 +147,7 @@ public record GpuNames(Set<String> extra) {
 
   /** Returns the last two parts of the domain of a resource or driver: {@code intel.com} for {@code gpu.intel.com/xe}. */
   static String vendorOf(String name) {
-    String domain = name.contains("/") ? name.substring(0, name.indexOf('/')) : name;
+    String domain = name.contains("/") ? name.substring(0, name.indexOf('/')) : RESOURCE_DOMAINS.getOrDefault(name, name);
     return domain.substring(domain.lastIndexOf('.', domain.lastIndexOf('.') - 1) + 1);
   }
 

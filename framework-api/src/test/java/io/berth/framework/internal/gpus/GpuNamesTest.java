@@ -26,12 +26,23 @@ class GpuNamesTest {
     "nvidia.com/mig-3g.20gb, 3",
     "nvidia.com/gpumem, 0",
     "nvidia.com/a100, 1",
+    "nvidia.com/rdma_h100, 0",
+    "nvidia.com/h100_ib0, 0",
+    "amd.com/xilinx_v70_gen5x8, 0",
     "nvidia.com/GA102_High_Definition_Audio_Controller, 0",
     "google.com/tpu, 1",
     "aws.amazon.com/neuroncore, 0",
     "cpu, 0"})
   void aUnitOfAResourceCountsByItsName(String resource, BigDecimal gpus) {
     assertThat(GpuNames.USUAL.perUnit(ResourceName.of(resource))).isEqualByComparingTo(gpus);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nvidia.com/gpu, gpu.nvidia.com, true", "habana.ai/gaudi, gaudi.intel.com, true",
+    "aws.amazon.com/neuron, neuron.aws.com, true",
+    "gpu.intel.com/i915, gaudi.intel.com, false"})
+  void aResourceAndADriverMayOfferTheSameDevices(String resource, String driver, boolean same) {
+    assertThat(GpuNames.USUAL.areOfOneVendor(ResourceName.of(resource), driver)).isEqualTo(same);
   }
 
   @Test
