@@ -58,7 +58,7 @@ public final class ManifestMerger {
     if (!assumed.equals(given)) {
       String what = "the dump omits environment values and arguments, so they are taken as unchanged, and a rollout may be missed";
       problems.guess("omitted values",
-          new Problem(manifest.origin(), manifest.subject(), "", what, "use --kubeconfig or berth dump --full"));
+          new Problem(manifest.origin(), manifest.subject(), "", what, "use --kubeconfig, or make the dump with --full"));
     }
     return assumed;
   }

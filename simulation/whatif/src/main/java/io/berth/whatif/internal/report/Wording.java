@@ -31,6 +31,8 @@ public enum Wording {
       new Rule("--config file", "file of withConfiguration()"),
       new Rule("--config", "withConfiguration()"),
       new Rule("--extended-resource-toleration", "withExtendedResourceToleration(true)"),
+      new Rule("--full", "berth dump --full"),
+      new Rule("--kubeconfig", "the cluster's own objects"),
       new Rule("--ignore-volumes", "ignoringVolumes()"),
       new Rule("--nodes-needed", "nodesNeeded()"),
       new Rule("--scheduler-name", "withConfiguration(SchedulerConfiguration.ofDefaults(names))"),
