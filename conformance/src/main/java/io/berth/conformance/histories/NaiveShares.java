@@ -134,7 +134,8 @@ final class NaiveShares {
   private long offered(Seen seen, Node node, String resource) {
     List<Pod> outside = seen.all(ResourceKind.PODS).stream().filter(pod -> !reader.usesQueues(pod) && !reader.isPlaceholder(pod))
         .filter(pod -> node.getMetadata().getName().equals(nodeOf(seen, pod))).toList();
-    return allocatable(node, resource) - outside.stream().mapToLong(pod -> takes(pod, resource)).sum()
+    Predicate<Pod> staysInTotal = pod -> !resource.equals("gpu") && takes(pod, "gpu") > 0 && reader.isPreemptibleWithoutQueue(pod);
+    return allocatable(node, resource) - outside.stream().filter(staysInTotal.negate()).mapToLong(pod -> takes(pod, resource)).sum()
         - (resource.equals("gpu") ? tree.gpus().taintedOn(node, outside) : 0);
   }
 

@@ -78,6 +78,14 @@ final class QueueReader {
     return savesWork && PodStates.priority(pod) < 0 && !usesQueues(pod);
   }
 
+  /** Returns whether a queue may reclaim the GPUs of a pod that has no queue, if it has any. */
+  boolean isPreemptibleWithoutQueue(Pod pod) {
+    PriorityClass named = world.cluster().get(QueueAccounting.PRIORITY_CLASSES, "", label(pod, JOB_CLASS));
+    String mode = label(pod, PREEMPTIBILITY);
+    boolean isPreemptible = mode.isEmpty() ? named == null || named.getValue() < 100 : mode.equals("preemptible");
+    return isPreemptible && !usesQueues(pod) && !PodStates.isSystemCritical(pod) && PodStates.isServedBy(world, pod, "FairShare");
+  }
+
   /** Returns whether the node's labels and taints admit the pod. */
   boolean mayRunOn(Pod pod, Node node) {
     return NaiveWorld.objectionOfLabelsOrTaints(fit.read(pod), fit.read(node)) == null;
