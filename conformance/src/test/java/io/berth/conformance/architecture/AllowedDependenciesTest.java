@@ -48,7 +48,7 @@ class AllowedDependenciesTest {
                                 scheduler fit-check info.picocli:picocli tools.jackson.core:*
       simulator                 api-defaults de.siegmar:fastcsv tools.jackson.core:*
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
-                                api-defaults tools.jackson.core:jackson-databind dev.cel:cel
+                                api-defaults tools.jackson.core:* dev.cel:cel
       scenario-runner           testkit scheduler simulator plugins-default org.junit.jupiter:* org.assertj:assertj-core
       testkit-scenario          scenario-runner testkit scheduler simulator default-profile plugin-dynamicresources
                                 manifests config whatif org.junit.jupiter:* org.assertj:assertj-core

@@ -102,7 +102,7 @@ class ApiListTest {
     String overview = Files.readString(Path.of("../packaging/overview.html"));
 
     assertThat(Pattern.compile("<code>(.*?)</code>").matcher(overview).results().map(found -> found.group(1)))
-        .hasSize(31).isSubsetOf(Files.readAllLines(Path.of("../packaging/api.txt")));
+        .hasSize(32).isSubsetOf(Files.readAllLines(Path.of("../packaging/api.txt")));
   }
 
   @Test
