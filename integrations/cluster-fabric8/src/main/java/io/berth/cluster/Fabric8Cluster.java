@@ -11,6 +11,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.internal.ApiServerSession;
+import io.berth.framework.internal.ApiServerSession.LeaseName;
 import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.HasMetadata;
