@@ -113,6 +113,7 @@ public final class UpgradeChecks {
     release.requireRoute();
     resizes.growTogether();
     resizes.delete();
+    release.stop("webhook"); // the next values have no webhook, so Helm deletes its role
   }
 
   private ChartRelease releaseOf(Path clone, String folder) throws IOException {
