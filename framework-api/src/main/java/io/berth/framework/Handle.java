@@ -9,7 +9,6 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
 import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.BlockingCall;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
@@ -91,9 +90,7 @@ public interface Handle {
   Planning planning();
 
   /** Returns the service that says which pods may be evicted, evicts them, and holds their room. One serves all profiles. */
-  default RoomService room() {
-    return RoomTracker.of(this);
-  }
+  RoomService room();
 
   /** Returns the pod groups of all profiles. */
   PodGroups podGroups();
@@ -209,9 +206,7 @@ public interface Handle {
    *
    * @throws IllegalArgumentException if the period is not positive
    */
-  default Timers.Timer every(Duration period, Runnable task) {
-    return PeriodicTask.start(this, period, task);
-  }
+  Timers.Timer every(Duration period, Runnable task);
 
   /** For work that must not occupy the scheduler's own thread. Any thread. */
   Executor workExecutor();

@@ -16,8 +16,8 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.UndecidedNodes;
 import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -126,7 +126,7 @@ final class ComingRelease {
     long nominees = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> !other.uid().equals(pod.uid()) && other.priority() >= pod.priority()).count();
     return untried > nominees
-        && PodAges.creationOf(pod.pod()).filter(created -> handle.timers().now().isBefore(created.plus(UnreleasedPods.COMING_FREE)))
+        && ObjectTimes.creationOf(pod.pod()).filter(created -> handle.timers().now().isBefore(created.plus(UnreleasedPods.COMING_FREE)))
             .isPresent();
   }
 

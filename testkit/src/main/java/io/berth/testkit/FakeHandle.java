@@ -26,7 +26,10 @@ import io.berth.framework.cluster.EventRecorder;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.event.ClusterEvent;
+import io.berth.framework.internal.PeriodicTask;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Planning;
@@ -39,6 +42,7 @@ import io.berth.framework.usage.Usage;
 import io.berth.framework.usage.UsageBooks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -345,6 +349,16 @@ public final class FakeHandle implements Handle {
   }
 
   /** Plans on {@link #cache()}, with the plugins given to {@link #running}. */
+  @Override
+  public RoomService room() {
+    return RoomTracker.of(this);
+  }
+
+  @Override
+  public Timers.Timer every(Duration period, Runnable task) {
+    return PeriodicTask.start(this, period, task);
+  }
+
   @Override
   public Planning planning() {
     checks.guard.checkThread("Handle.planning");

@@ -4,6 +4,7 @@ import io.berth.framework.internal.devices.DeviceSelectors;
 import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.internal.state.StoredParts;
 import io.berth.resize.queues.internal.GpuAccess;
 import java.util.List;
 
@@ -27,5 +28,10 @@ final class GpuInternals implements GpuAccess {
   @Override
   public ClaimCeilings ceilings(QueueAccounting accounting) {
     return accounting.ceilings();
+  }
+
+  @Override
+  public void storeJobs(QueueAccounting accounting, StoredParts state) {
+    new StoredJobs(accounting).addTo(state);
   }
 }

@@ -2,13 +2,11 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.Handle;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.PartialObjectMetadata;
 import java.util.ArrayDeque;
@@ -58,13 +56,8 @@ public final class OwnerWatches {
     accounting.owners().lookUpWith(this::request);
   }
 
-  /** Has a scheduler store the jobs whose owners its successor may be unable to read. */
-  public void storeJobs(Handle handle) {
-    new StoredJobs(accounting).addTo(StoredState.of(handle));
-  }
-
   /**
-   * Returns the change that gives an accounting the jobs which a scheduler has {@linkplain #storeJobs stored}. Apply it when the accounting
+   * Returns the change that gives an accounting the jobs which a scheduler has stored. Apply it when the accounting
    * has all pods and owners.
    *
    * @throws IllegalArgumentException if the state is damaged, or has a later format

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.internal.GoDurations;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.resize.kai.KaiQueue;
 import java.math.BigDecimal;
@@ -43,7 +43,7 @@ public final class QueueInfo {
     }
     hasLimits = !limits.isEmpty();
     reportedUsage = read(queue.getStatus());
-    created = PodAges.creationOf(queue).orElse(Instant.EPOCH); // the age only breaks ties
+    created = ObjectTimes.creationOf(queue).orElse(Instant.EPOCH); // the age only breaks ties
   }
 
   /** Creates a copy in which a function has replaced each quota that is not unlimited. */

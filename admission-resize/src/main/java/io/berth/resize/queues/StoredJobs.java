@@ -2,8 +2,8 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.internal.state.ConfigMapStorage;
-import io.berth.framework.internal.state.StoredState;
+import io.berth.framework.internal.state.StateFormat;
+import io.berth.framework.internal.state.StoredParts;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The jobs that the next leader may be unable to derive, as a part of the {@link StoredState}: those of the pods that have lost the owner
+ * The jobs that the next leader may be unable to derive, as a part of the stored state: those of the pods that have lost the owner
  * which names their queue, and those of the placed pods of deleted or custom owners. The list of a custom kind can fail while the API server
  * works. A stored job counts only where its owner cannot be read.
  */
@@ -42,14 +42,14 @@ final class StoredJobs {
   }
 
   /** Only a lost owner is stored at once. The pods of custom owners come and go too often, and {@link UnassignedPods} covers the latest. */
-  void addTo(StoredState state) {
+  void addTo(StoredParts state) {
     state.add(PART, Stored.class, this::save, this::restore);
     accounting.kept.onNewEntry(state::changed);
   }
 
   /** Parses a scheduler's state, and returns the change that gives its jobs to another accounting. */
   static Consumer<QueueAccounting> in(ConfigMap state) {
-    List<Stored> entries = ConfigMapStorage.entriesIn(state, PART, Stored.class);
+    List<Stored> entries = StateFormat.entriesIn(state, PART, Stored.class);
     return entries.isEmpty() ? accounting -> {} : accounting -> new StoredJobs(accounting).restore(entries);
   }
 

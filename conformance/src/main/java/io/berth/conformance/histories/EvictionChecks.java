@@ -10,7 +10,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
@@ -226,8 +226,8 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
       return !"Never".equals(pod.getSpec().getPreemptionPolicy());
     }
     count("winners stopped after a fault or change");
-    String workload = RoomService.workloadOf(PodInfo.of(pod, EffectiveRequests.upstream()));
-    if (disturbed.stream().noneMatch(it -> RoomService.workloadOf(it).equals(workload) || ThemeRun.areSiblings(themes, it.pod(), pod))) {
+    String workload = ControllerRef.keyOrPod(PodInfo.of(pod, EffectiveRequests.upstream()));
+    if (disturbed.stream().noneMatch(it -> ControllerRef.keyOrPod(it).equals(workload) || ThemeRun.areSiblings(themes, it.pod(), pod))) {
       requireNonNull(world).violated("brake", "the brake stops the evictions for " + workload + ", without a fault or change");
     }
     return false;
@@ -235,7 +235,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
 
   /** Returns whether the brake has protected the pod's workload. */
   boolean isBraked(Pod pod) {
-    return !braked.isEmpty() && braked.contains(RoomService.workloadOf(PodInfo.of(pod, EffectiveRequests.upstream())));
+    return !braked.isEmpty() && braked.contains(ControllerRef.keyOrPod(PodInfo.of(pod, EffectiveRequests.upstream())));
   }
 
   private void open(World here, Promise promise) {
@@ -259,7 +259,7 @@ final class EvictionChecks implements ThemeRun, WorldObserver {
     if (room.cause() == EvictionCause.PREEMPTION) {
       endUpstreamsLoop(here, room);
     } else if (room.holdsAgainstAll() && promise.excuse() == null) {
-      evicted.stream().map(RoomService::workloadOf).distinct().forEach(evictedSinceChange::add);
+      evicted.stream().map(ControllerRef::keyOrPod).distinct().forEach(evictedSinceChange::add);
     }
   }
 

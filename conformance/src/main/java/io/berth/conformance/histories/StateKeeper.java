@@ -1,5 +1,6 @@
 package io.berth.conformance.histories;
 
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.state.MemoryStorage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.scenario.World;
@@ -12,6 +13,6 @@ final class StateKeeper implements WorldObserver {
 
   @Override
   public void schedulerStarted(World world, Scheduler scheduler) {
-    StoredState.of(scheduler.room()).keepIn(storage);
+    StoredState.of(((RoomTracker) scheduler.room()).handle()).keepIn(storage);
   }
 }

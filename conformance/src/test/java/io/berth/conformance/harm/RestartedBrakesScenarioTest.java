@@ -5,6 +5,7 @@ import static io.berth.conformance.harm.FullCluster.victims;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.harm.FullCluster.Remedy;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.state.MemoryStorage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.scenario.Stage;
@@ -29,7 +30,7 @@ final class RestartedBrakesScenarioTest implements WorldObserver {
 
   @Override
   public void schedulerStarted(World world, Scheduler scheduler) {
-    StoredState.of(scheduler.room()).keepIn(storage);
+    StoredState.of(((RoomTracker) scheduler.room()).handle()).keepIn(storage);
   }
 
   private static void restart(Stage stage) {

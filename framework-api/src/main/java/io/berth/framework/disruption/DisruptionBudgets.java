@@ -4,7 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.RoomAccess;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public final class DisruptionBudgets implements ResourceEventHandler<PodDisrupti
         () -> {
           DisruptionBudgets budgets = new DisruptionBudgets();
           informer.addHandler(budgets);
-          RoomTracker room = RoomTracker.of(handle);
+          RoomAccess room = RoomAccess.of(handle);
           room.onVictimChange(pod -> budgets.victimChanged(pod, room.isVictim(pod)));
           return budgets;
         });

@@ -3,12 +3,12 @@ package io.berth.framework.disruption;
 import io.berth.framework.CycleState;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.internal.Evictor;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
+import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.RoomAccess;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.util.List;
@@ -29,25 +29,25 @@ public final class PreemptionExecutor {
 
   private final Handle handle;
   private final String plugin;
-  private final RoomTracker room;
+  private final RoomAccess room;
   private final Status gated;
 
   /** Creates an executor that acts in the name of a plugin. */
   public PreemptionExecutor(Handle handle, String pluginName) {
     this.handle = handle;
     this.plugin = pluginName;
-    this.room = RoomTracker.of(handle);
+    this.room = RoomAccess.of(handle);
     this.gated = Status.unresolvable(WAITING).withPlugin(pluginName);
   }
 
   /** Returns whether the pod's status shows that a scheduler has preempted it. */
   public static boolean isVictim(PodInfo pod) {
-    return Evictor.isMarked(pod);
+    return PodConditions.isPreempted(pod.pod());
   }
 
   /** Returns a rejection while the pod's victims are being removed, and success otherwise. */
   public Status preEnqueue(PodInfo pod) {
-    return room.preemptors().holdsBack(pod, plugin, handle.planning().isInTrial()) ? gated : Status.SUCCESS;
+    return room.blocksPreemptor(pod, plugin, handle.planning().isInTrial()) ? gated : Status.SUCCESS;
   }
 
   /** Returns the event on which a held preemptor is checked again. The plugins that rejected it decide whether it is retried. */
@@ -58,7 +58,7 @@ public final class PreemptionExecutor {
 
   /** Returns whether a preemption for the pod is in progress. If so, the pod is woken when that preemption ends. */
   public boolean turnAway(PodInfo pod) {
-    return room.preemptors().turnAway(pod);
+    return room.turnAway(pod);
   }
 
   /**

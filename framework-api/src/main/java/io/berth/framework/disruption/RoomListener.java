@@ -1,5 +1,6 @@
 package io.berth.framework.disruption;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ public interface RoomListener {
   /**
    * Called when reclaims and plans stop evicting a workload's pods.
    *
-   * @param workload as {@link RoomService#workloadOf} names it
+   * @param workload as {@link ControllerRef#keyOrPod} names it
    */
   default void brakeApplied(String workload, Instant until) {}
 

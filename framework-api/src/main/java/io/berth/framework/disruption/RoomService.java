@@ -3,10 +3,8 @@ package io.berth.framework.disruption;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
 import io.berth.framework.Status;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,10 +86,4 @@ public interface RoomService {
 
   /** Adds a listener for all requests. */
   void addListener(RoomListener listener);
-
-  /** Returns the pod's controller as {@code Kind/namespace/name}, or {@code Pod/namespace/name} for a standalone pod. */
-  static String workloadOf(PodInfo pod) {
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    return owner == null ? "Pod/" + pod.key() : owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
-  }
 }

@@ -1,5 +1,6 @@
 package io.berth.framework.internal;
 
+import io.berth.framework.podgroup.PodGroupSource;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -18,7 +19,7 @@ public final class AnnotationKeys {
   public static final String REQUIRED_PLACEMENT = "kai.scheduler/topology-required-placement";
   public static final String PREFERRED_PLACEMENT = "kai.scheduler/topology-preferred-placement";
   public static final String SKIP_POD_GROUPER = "kai.scheduler/skip-podgrouper";
-  public static final String STALENESS_GRACE_PERIOD = "kai.scheduler/staleness-grace-period";
+  public static final String STALENESS_GRACE_PERIOD = PodGroupSource.STALENESS_GRACE_PERIOD;
   public static final String EXCLUSIVE_TOPOLOGY = "alpha.jobset.sigs.k8s.io/exclusive-topology";
   public static final String EXCLUSIVE_BY_NODE_SELECTOR = "alpha.jobset.sigs.k8s.io/node-selector";
 

@@ -124,6 +124,6 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
   private static Instant deadline(JobStatus status, @Nullable Long seconds) {
     return seconds == null || ObjectBounds.isEndless(seconds)
         ? Instant.MAX
-        : PodAges.parseTime(status.getStartTime()).map(start -> start.plusSeconds(Math.max(0, seconds))).orElse(Instant.MAX);
+        : ObjectTimes.parseTime(status.getStartTime()).map(start -> start.plusSeconds(Math.max(0, seconds))).orElse(Instant.MAX);
   }
 }

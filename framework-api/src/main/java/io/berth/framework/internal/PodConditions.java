@@ -2,7 +2,6 @@ package io.berth.framework.internal;
 
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
-import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -30,8 +29,9 @@ public final class PodConditions {
     return Optional.ofNullable(find(pod, "PodScheduled")).map(PodCondition::getMessage);
   }
 
-  /** Returns when the pod was bound, by the API server's clock. */
-  public static Optional<Instant> boundAt(Pod pod) {
-    return ifTrue(pod, "PodScheduled").flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()));
+  /** Returns whether the pod's status shows that a scheduler has preempted it. */
+  public static boolean isPreempted(Pod pod) {
+    PodCondition condition = find(pod, "DisruptionTarget");
+    return condition != null && "True".equals(condition.getStatus()) && "PreemptionByScheduler".equals(condition.getReason());
   }
 }

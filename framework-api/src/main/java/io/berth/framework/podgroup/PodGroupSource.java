@@ -3,7 +3,6 @@ package io.berth.framework.podgroup;
 import io.berth.framework.Plugin;
 import io.berth.framework.Status;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.model.PodInfo;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +46,7 @@ public interface PodGroupSource extends Plugin {
   String GANG_SCHEDULING = "GangScheduling";
 
   /** The annotation, on a PodGroup or its pods, with the gang's own {@linkplain #stalenessGracePeriodOf grace period}. It is KAI's. */
-  String STALENESS_GRACE_PERIOD = AnnotationKeys.STALENESS_GRACE_PERIOD;
+  String STALENESS_GRACE_PERIOD = "kai.scheduler/staleness-grace-period";
 
   /** A source's answer for one pod. */
   sealed interface Resolution {

@@ -1,11 +1,11 @@
 package io.berth.framework.resource;
 
-import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.resource.PodFigures;
 import io.berth.framework.internal.resource.PodResourcesOptions;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -50,7 +50,7 @@ final class UpstreamRequests implements EffectiveRequests {
     HandwrittenPods.check(pod);
     PodFigures figures = new PodFigures(pod);
     boolean hasEntries = nodeOptions.useDraNodeAllocatableResourceClaimStatus() && ExtraResources.areIn(pod);
-    if (hasEntries && (pod.getSpec() == null || Beans.isEmpty(pod.getSpec().getNodeName()))) {
+    if (hasEntries && (pod.getSpec() == null || Objects.toString(pod.getSpec().getNodeName(), "").isEmpty())) {
       return withoutClaims.get().of(pod); // a failed attempt has left them
     }
     Map<String, ExactQuantity> incomingList =

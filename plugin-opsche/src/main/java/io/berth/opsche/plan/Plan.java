@@ -1,5 +1,6 @@
 package io.berth.opsche.plan;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.snapshot.Pods;
 import java.util.Comparator;
@@ -120,7 +121,7 @@ public final class Plan {
   /** Returns the destination of each standalone pod by UID, as a new map. */
   public Map<String, String> placeByName() {
     Map<String, String> nodes = new LinkedHashMap<>();
-    arrivals().stream().filter(step -> Pods.workload(step.pod().info()) == null).forEach(step -> nodes.put(step.pod().uid(), step.to()));
+    arrivals().stream().filter(step -> ControllerRef.keyOf(step.pod().info()) == null).forEach(step -> nodes.put(step.pod().uid(), step.to()));
     return nodes;
   }
 
@@ -128,7 +129,7 @@ public final class Plan {
   public Map<String, Map<String, Integer>> quotas() {
     Map<String, Map<String, Integer>> quotas = new TreeMap<>();
     for (Step step : arrivals()) {
-      String workload = Pods.workload(step.pod().info());
+      String workload = ControllerRef.keyOf(step.pod().info());
       if (workload != null) {
         quotas.computeIfAbsent(workload, key -> new TreeMap<>()).merge(step.to(), 1, Integer::sum);
       }

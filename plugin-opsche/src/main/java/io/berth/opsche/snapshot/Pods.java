@@ -1,6 +1,7 @@
 package io.berth.opsche.snapshot;
 
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.OwnerReferences;
@@ -46,12 +47,6 @@ public final class Pods {
 
   private static boolean isAlwaysProtected(PodInfo pod) {
     return "true".equals(pod.labels().get(PROTECTED_LABEL)) || isNodeAgent(pod);
-  }
-
-  /** Returns the pod's controller as {@code Kind/namespace/name}, or {@code null} for a standalone pod. */
-  public static @Nullable String workload(PodInfo pod) {
-    OwnerReference owner = OwnerReferences.controllerOf(pod.pod());
-    return owner == null ? null : owner.getKind() + "/" + pod.namespace() + "/" + owner.getName();
   }
 
   public static boolean runsOnce(PodInfo pod) {
@@ -177,12 +172,12 @@ public final class Pods {
   }
 
   /**
-   * Returns the pod's {@link #workload}, or its key if it has none. The pods of a Deployment count together, since a rollout spreads them
+   * Returns the pod's controller, or its key if it has none. The pods of a Deployment count together, since a rollout spreads them
    * over several ReplicaSets.
    */
   public static String rootWorkload(PodInfo pod) {
     String kind = pod.labels().containsKey(ReplicaNames.ARGO_HASH) ? "Rollout" : "Deployment";
     return ReplicaNames.deploymentOf(pod.pod()).map(name -> kind + "/" + pod.namespace() + "/" + name)
-        .orElseGet(() -> Objects.requireNonNullElse(workload(pod), pod.key()));
+        .orElseGet(() -> Objects.requireNonNullElse(ControllerRef.keyOf(pod), pod.key()));
   }
 }

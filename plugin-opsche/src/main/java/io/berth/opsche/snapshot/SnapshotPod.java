@@ -1,5 +1,6 @@
 package io.berth.opsche.snapshot;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.ResourceName;
@@ -79,7 +80,7 @@ public final class SnapshotPod {
 
   /** Returns whether this pod's replacement is created only when the other pod, a lower member of its StatefulSet, is ready. */
   public boolean isReplacedAfter(SnapshotPod other) {
-    return other.ordinal != OrderedSets.NONE && ordinal > other.ordinal && Objects.equals(Pods.workload(info), Pods.workload(other.info));
+    return other.ordinal != OrderedSets.NONE && ordinal > other.ordinal && Objects.equals(ControllerRef.keyOf(info), ControllerRef.keyOf(other.info));
   }
 
   /** Returns the same as {@link #replacement}, except that a pinned pod keeps its node name. Allocates nothing. */

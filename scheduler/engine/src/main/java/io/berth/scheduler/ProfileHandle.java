@@ -21,8 +21,11 @@ import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.internal.LikelyMistakes;
+import io.berth.framework.internal.PeriodicTask;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.guard.HandleGuard;
 import io.berth.framework.metrics.SchedulerMetrics;
@@ -155,6 +158,11 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
           + "call it in the plugin's constructor and keep the result in a field", pluginName, usageCalls);
     }
     return guard.guard(parts.usage().add(pluginName, new UsageBooks<K>(key, amount)));
+  }
+
+  @Override
+  public RoomService room() {
+    return RoomTracker.of(this);
   }
 
   @Override
@@ -336,7 +344,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public Timers.Timer every(Duration period, Runnable task) {
-    return Handle.super.every(period, () -> PluginExceptions.run(pluginName, "a periodic task", task));
+    return PeriodicTask.start(this, period, () -> PluginExceptions.run(pluginName, "a periodic task", task));
   }
 
   @Override

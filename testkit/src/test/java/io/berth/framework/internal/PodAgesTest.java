@@ -28,8 +28,8 @@ class PodAgesTest {
     Pod evicted = deleted.edit().editOrNewStatus().addNewCondition().withType("DisruptionTarget").withStatus("True")
         .withLastTransitionTime(CREATED.toString()).endCondition().endStatus().build();
 
-    assertThat(PodAges.startOfTermination(deleted)).isEmpty();
-    assertThat(PodAges.startOfTermination(evicted)).contains(CREATED);
+    assertThat(ObjectTimes.startOfTermination(deleted)).isEmpty();
+    assertThat(ObjectTimes.startOfTermination(evicted)).contains(CREATED);
   }
 
   @Test

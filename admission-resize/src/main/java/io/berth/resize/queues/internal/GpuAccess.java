@@ -5,11 +5,12 @@ import io.berth.framework.internal.devices.DeviceSelectors;
 import io.berth.framework.internal.gpus.ClaimCeilings;
 import io.berth.framework.internal.gpus.GpuPool;
 import io.berth.framework.internal.gpus.GpuUse;
+import io.berth.framework.internal.state.StoredParts;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import java.util.List;
 
-/** The package-private methods of the accounting of GPUs that Berth's other packages need. */
+/** The package-private methods of the accounting that Berth's other packages need. */
 public interface GpuAccess {
   Bridge<GpuAccess> BRIDGE = new Bridge<>();
 
@@ -24,4 +25,7 @@ public interface GpuAccess {
   List<GpuPool> gpuPoolsOn(QueueAccounting accounting, String node);
 
   ClaimCeilings ceilings(QueueAccounting accounting);
+
+  /** Has a scheduler store the jobs whose owners its successor may be unable to read. */
+  void storeJobs(QueueAccounting accounting, StoredParts state);
 }

@@ -5,7 +5,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.podgroup.PodGroupState;
@@ -70,7 +70,7 @@ final class WaitingJobs {
     for (PodWait wait : waits) {
       PodGroupState group = scheduler.podGroupOf(wait.pod().key()).orElse(null);
       String gang = group == null ? null : group.root().toString();
-      Instant own = PodAges.creationOf(wait.pod().pod()).orElse(wait.since());
+      Instant own = ObjectTimes.creationOf(wait.pod().pod()).orElse(wait.since());
       Instant since = group == null ? own : gangs.computeIfAbsent(gang, name -> firstCreation(group).orElse(own));
       String queue = queues == null ? null : queues.queueOf(wait.pod()).orElse(null);
       WaitReason reason = SchedulerAccess.get().reasonOf(scheduler.queue(), wait.pod().key()).orElse(WaitReason.NONE);
@@ -80,7 +80,7 @@ final class WaitingJobs {
   }
 
   private static Optional<Instant> firstCreation(PodGroupState group) {
-    return group.pending().stream().flatMap(member -> PodAges.creationOf(member.pod()).stream()).min(Comparator.naturalOrder());
+    return group.pending().stream().flatMap(member -> ObjectTimes.creationOf(member.pod()).stream()).min(Comparator.naturalOrder());
   }
 
   /** Publishes the age of the oldest waiting job. It is read at each scrape; while the scheduler's thread is stuck, it goes on growing. */
@@ -96,6 +96,6 @@ final class WaitingJobs {
   /** A pod with a scheduling gate waits for whatever has set the gate. */
   private void findOldest(Scheduler scheduler) {
     oldest = scheduler.queue().waits().stream().filter(wait -> wait.pod().pod().getSpec().getSchedulingGates().isEmpty())
-        .map(wait -> PodAges.creationOf(wait.pod().pod()).orElse(wait.since())).min(Comparator.naturalOrder()).orElse(null);
+        .map(wait -> ObjectTimes.creationOf(wait.pod().pod()).orElse(wait.since())).min(Comparator.naturalOrder()).orElse(null);
   }
 }

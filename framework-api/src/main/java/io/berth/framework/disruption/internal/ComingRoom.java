@@ -3,7 +3,7 @@ package io.berth.framework.disruption.internal;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.LivePods;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -91,7 +91,7 @@ public final class ComingRoom {
    * ReplicaSet up and its old one down in separate requests, so the scheduler often sees the new pod before the old one terminates.
    */
   public Optional<Instant> endOfRolloutStep(PodInfo pod) {
-    return PodAges.creationOf(pod.pod()).flatMap(created -> endOfFirst(ROLLOUT_STEP, created)).filter(end -> controllers.isInRollout(pod));
+    return ObjectTimes.creationOf(pod.pod()).flatMap(created -> endOfFirst(ROLLOUT_STEP, created)).filter(end -> controllers.isInRollout(pod));
   }
 
   /**
@@ -100,7 +100,7 @@ public final class ComingRoom {
    */
   public Optional<Instant> endOfOutdatedWait(PodInfo pod) {
     return controllers.laterRevisionOf(pod).stream()
-        .flatMap(revision -> Stream.concat(PodAges.creationOf(pod.pod()).stream(), controllers.latestStepOf(revision).stream()))
+        .flatMap(revision -> Stream.concat(ObjectTimes.creationOf(pod.pod()).stream(), controllers.latestStepOf(revision).stream()))
         .flatMap(start -> endOfFirst(PATIENCE, start).stream()).max(Comparator.naturalOrder());
   }
 

@@ -133,8 +133,7 @@ public final class Evictor {
 
   /** Returns whether the pod's status shows that a scheduler has preempted it. */
   public static boolean isMarked(PodInfo pod) {
-    PodCondition condition = PodConditions.find(pod.pod(), DISRUPTION_TARGET);
-    return condition != null && "True".equals(condition.getStatus()) && PREEMPTION_BY_SCHEDULER.equals(condition.getReason());
+    return PodConditions.isPreempted(pod.pod());
   }
 
   /** Returns whether the pod's status shows any disruption, such as a preemption, a drain or a lost node. */

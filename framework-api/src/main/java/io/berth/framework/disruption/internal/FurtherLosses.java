@@ -2,11 +2,10 @@ package io.berth.framework.disruption.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.internal.IndexedGroup;
-import io.berth.framework.podgroup.internal.PodGroupIndex;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -20,36 +19,46 @@ import java.util.stream.Stream;
  * request just ends.
  */
 public final class FurtherLosses {
+  /** A gang as this rule sees it. */
+  public interface Gang {
+    List<PodInfo> pending();
+
+    List<PodInfo> placed();
+
+    List<PodInfo> leaving();
+
+    boolean hasQuorumWithout(List<PodInfo> some);
+
+    boolean wasEvicted();
+  }
 
   private final RoomTracker room;
-  private final PodGroupIndex groups;
-  private final Set<IndexedGroup> due = new HashSet<>();
+  private final Set<Gang> due = new HashSet<>();
   private final Set<OpenReservation> contested = new HashSet<>();
 
-  private FurtherLosses(RoomTracker room, PodGroupIndex groups) {
+  private FurtherLosses(RoomTracker room) {
     this.room = room;
-    this.groups = groups;
   }
 
-  /** Applies this rule to the gangs of the handle's scheduler. Call it once, while plugins are created. */
-  public static void follow(Handle handle) {
-    PodGroupIndex groups = PodGroupIndex.of(handle);
-    var losses = new FurtherLosses(RoomTracker.of(handle), groups);
-    groups.onMemberLost((gang, member) -> losses.memberLost(gang));
+  /** Applies this rule to the handle's scheduler. Call it once, while plugins are created, and report each {@link #memberLost}. */
+  public static FurtherLosses follow(Handle handle) {
+    var losses = new FurtherLosses(RoomTracker.of(handle));
     losses.room.onPodChange(handle, losses::podChanged);
+    return losses;
   }
 
-  private void memberLost(IndexedGroup gang) {
+  /** Reviews the gang's requests in a later task. The supplier returns the gang as it is then. */
+  public void memberLost(Gang gang, Supplier<Gang> later) {
     if (!room.held().isEmpty() && due.add(gang)) {
       room.handle().schedulingExecutor().execute(() -> {
         due.remove(gang);
-        IndexedGroup current = groups.current(gang);
+        Gang current = later.get();
         requestsThatCannotStart(current).forEach(request -> endAfterLoss(request, current));
       });
     }
   }
 
-  private List<OpenReservation> requestsThatCannotStart(IndexedGroup gang) {
+  private List<OpenReservation> requestsThatCannotStart(Gang gang) {
     List<PodInfo> pending = gang.pending();
     if (!room.handle().planning().isRunning() || gang.hasQuorumWithout(pending.stream().filter(pod -> room.slotOf(pod) == null).toList())) {
       return List.of();
@@ -58,7 +67,7 @@ public final class FurtherLosses {
         .filter(request -> request.managedBy != ManagedBy.PLUGIN).toList();
   }
 
-  private void endAfterLoss(OpenReservation request, IndexedGroup gang) {
+  private void endAfterLoss(OpenReservation request, Gang gang) {
     if (gang.wasEvicted() || (gang.placed().isEmpty() && gang.leaving().stream().anyMatch(room::isVictim))) {
       room.revoke(request, "the gang's running members are evicted");
     } else {

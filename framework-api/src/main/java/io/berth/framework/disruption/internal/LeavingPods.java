@@ -7,7 +7,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.LivePods;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class LeavingPods {
-  public static final Duration OVERRUN = PodAges.GRACE_OVERRUN;
+  public static final Duration OVERRUN = ObjectTimes.GRACE_OVERRUN;
 
   /** How far this process's clock may be ahead of the API server's, for a deletion that it has not asked for. */
   private static final Duration SKEW = Duration.ofMinutes(2);
@@ -88,7 +88,7 @@ public final class LeavingPods {
 
   /** Returns when the grace period of a terminating pod ends. */
   public static Optional<Instant> endOfGrace(PodInfo pod) {
-    return PodAges.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
+    return ObjectTimes.parseTime(pod.pod().getMetadata().getDeletionTimestamp());
   }
 
   /** Returns the same for a leaving pod, whose grace period begins now if it has not begun. */

@@ -13,8 +13,8 @@ import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.NodeInfo;
@@ -395,7 +395,7 @@ public final class PodControllers {
 
   /** Returns when the rollout to this ReplicaSet has begun, or has last made progress. */
   Optional<Instant> latestStepOf(ReplicaSet set) {
-    return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).map(Steps::lastProgress).or(() -> PodAges.creationOf(set));
+    return Optional.ofNullable(latestSteps.get(set.getMetadata().getUid())).map(Steps::lastProgress).or(() -> ObjectTimes.creationOf(set));
   }
 
   private static String creationOf(ReplicaSet set) {

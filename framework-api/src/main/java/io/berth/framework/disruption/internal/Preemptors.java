@@ -16,7 +16,7 @@ import java.util.Set;
  *
  * <p>Source: pkg/scheduler/framework/preemption/executor.go (Executor), v1.38.0-rc.0.
  */
-public final class Preemptors {
+final class Preemptors {
   private static final int REMEMBERED_FAILURES = 1000;
   private static final Duration ECHO_WAIT = Duration.ofMillis(100);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
@@ -57,7 +57,7 @@ public final class Preemptors {
   Preemptors() {}
 
   /** Returns whether the plugin's preemption keeps the pod out of the active queue: victims are left, and the last is still there. */
-  public boolean holdsBack(PodInfo pod, String plugin, boolean inTrial) {
+  boolean holdsBack(PodInfo pod, String plugin, boolean inTrial) {
     if (!inTrial) {
       awaitingWakeUp.remove(pod.uid());
     }
@@ -70,7 +70,7 @@ public final class Preemptors {
   }
 
   /** Returns whether a preemption for the pod is in progress. If so, the pod is woken when it ends. */
-  public boolean turnAway(PodInfo pod) {
+  boolean turnAway(PodInfo pod) {
     Preemption preemption = running.get(pod.uid());
     if (preemption != null) {
       preemption.heldBack = true;

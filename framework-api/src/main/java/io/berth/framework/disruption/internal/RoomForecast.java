@@ -1,5 +1,6 @@
 package io.berth.framework.disruption.internal;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.podgroup.internal.GangLookup;
 import static java.util.Objects.requireNonNull;
 
@@ -7,7 +8,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
@@ -150,7 +150,7 @@ final class RoomForecast {
     Set<Object> unseated = new HashSet<>();
     int rivals = 0;
     for (Job job : jobs) {
-      Object replicas = List.of(RoomService.workloadOf(job.head()), job.head().resources().incoming());
+      Object replicas = List.of(ControllerRef.keyOrPod(job.head()), job.head().resources().incoming());
       PodInfo known = earlier.get(job.head().uid());
       if (job.role != Role.RIVAL) {
         if (!seat(trial, job) && job.gang == null) {

@@ -15,7 +15,6 @@ import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.EvictionLimits;
-import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
@@ -25,6 +24,7 @@ import io.berth.framework.disruption.internal.TrialView.Assumption;
 import io.berth.framework.internal.DecisionLog;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.internal.RoomAccess;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
@@ -59,7 +59,7 @@ import org.slf4j.event.Level;
  * preemptor calls {@link #preempt} inside its cycle, and the result of that cycle nominates it. Both put the winners' room into the
  * {@link HeldRoom}, and evict in a later task.
  */
-public final class RoomTracker implements RoomService {
+public final class RoomTracker implements RoomAccess {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
   private static final Status ONLY_REHEARSED = Status.unschedulable("the request was only rehearsed");
   private static final Status FITS_BESIDE_PLAN = Status.unschedulable("no victims are needed, since a placement plan leaves enough room");
@@ -124,7 +124,7 @@ public final class RoomTracker implements RoomService {
     return budgetsUnreadable.getAsBoolean();
   }
 
-  /** Adds a callback for a pod that becomes a victim or ceases to be one. */
+  @Override
   public void onVictimChange(Consumer<PodInfo> callback) {
     victims.onChange = victims.onChange.andThen(callback);
   }
@@ -142,9 +142,14 @@ public final class RoomTracker implements RoomService {
     podListeners.add(callback);
   }
 
-  /** Returns the preemptors that wait for their evictions. */
-  public Preemptors preemptors() {
-    return preemptors;
+  @Override
+  public boolean blocksPreemptor(PodInfo pod, String plugin, boolean inTrial) {
+    return preemptors.holdsBack(pod, plugin, inTrial);
+  }
+
+  @Override
+  public boolean turnAway(PodInfo pod) {
+    return preemptors.turnAway(pod);
   }
 
   /** Returns the store of held room. */
@@ -281,7 +286,7 @@ public final class RoomTracker implements RoomService {
         .filter(status -> !status.isSuccess()).findFirst().orElse(Status.SUCCESS);
   }
 
-  /** Opens a preemption inside its pod's cycle. The cycle's result makes the nomination. */
+  @Override
   public Status preempt(Handle handle, CycleState state, RoomRequest request) {
     PodInfo pod = request.placements().get(0).pod();
     String node = request.placements().get(0).node();
@@ -395,11 +400,7 @@ public final class RoomTracker implements RoomService {
     pods.forEach(victims.onChange);
   }
 
-  /**
-   * Evicts one victim without a reservation; see {@link PreemptionExecutor#evict}.
-   *
-   * @param preemptor {@code null} if the eviction makes room for no pod
-   */
+  @Override
   public CompletionStage<Optional<Duration>> evict(
       Handle handle, String plugin, PodInfo victim, @Nullable PodInfo preemptor, String message) {
     if (lacksBudgets()) {

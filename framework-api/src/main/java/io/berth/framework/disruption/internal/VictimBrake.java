@@ -9,8 +9,8 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.Plurals;
 import io.berth.framework.internal.ProtectionEnds;
@@ -96,12 +96,12 @@ final class VictimBrake implements RoomListener {
   VictimBrake(RoomTracker room, StoredState state) {
     this.room = room;
     this.state = state;
-    this.gauge = new BrakeGauge(room::handle, EvictionGauges::brakedWorkloads, braked::keySet, RoomService::workloadOf);
+    this.gauge = new BrakeGauge(room::handle, EvictionGauges::brakedWorkloads, braked::keySet, ControllerRef::keyOrPod);
     state.add("victimBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   PreemptionEligibility mayEvict(PodInfo pod) {
-    Instant until = braked.isEmpty() ? null : braked.get(RoomService.workloadOf(pod));
+    Instant until = braked.isEmpty() ? null : braked.get(ControllerRef.keyOrPod(pod));
     if (until != null) {
       ProtectionEnds.of(room.handle()).reportProtection(until);
     }
@@ -128,7 +128,7 @@ final class VictimBrake implements RoomListener {
   public void evicted(Reservation reservation, RoomRequest.Victim victim) {
     Instant now = room.handle().timers().now();
     Attempt attempt = open.get(reservation);
-    String workload = RoomService.workloadOf(victim.pod());
+    String workload = ControllerRef.keyOrPod(victim.pod());
     if (attempt != null && attempt.victimsByWorkload.putIfAbsent(workload, Victim.of(victim.pod())) == null) {
       Deque<Attempt> attempts = workloads.computeIfAbsent(workload, key -> new Workload()).attempts;
       attempts.add(attempt);

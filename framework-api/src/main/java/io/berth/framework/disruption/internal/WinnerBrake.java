@@ -6,8 +6,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.EventNote;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.EvictionGauges;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.Plurals;
@@ -87,7 +87,7 @@ final class WinnerBrake {
   WinnerBrake(RoomTracker room, StoredState state) {
     this.room = room;
     this.state = state;
-    this.gauge = new BrakeGauge(room::handle, EvictionGauges::stoppedWinners, this::stoppedWorkloads, this::workloadOf);
+    this.gauge = new BrakeGauge(room::handle, EvictionGauges::stoppedWinners, this::stoppedWorkloads, this::brakeKeyOf);
     state.add("winnerBrake", Stored.class, this::save, entries -> entries.forEach(this::restore));
   }
 
@@ -117,7 +117,7 @@ final class WinnerBrake {
   }
 
   private @Nullable Failures find(PodInfo pod) {
-    Failures failures = byWorkload.isEmpty() ? null : byWorkload.get(workloadOf(pod));
+    Failures failures = byWorkload.isEmpty() ? null : byWorkload.get(brakeKeyOf(pod));
     return failures != null && failures.shapes.contains(shapeOf(pod)) ? failures : null;
   }
 
@@ -154,13 +154,13 @@ final class WinnerBrake {
       Failures failures = recordOf(winner);
       if (!now().isBefore(failures.until) && counted.add(failures) && failures.refusals++ > 0) {
         failures.pod = winner.key();
-        pause(workloadOf(winner), failures, FIRST_BACKOFF.multipliedBy(1L << Math.min(failures.refusals - 2, BACKOFF_DOUBLINGS)), cause);
+        pause(brakeKeyOf(winner), failures, FIRST_BACKOFF.multipliedBy(1L << Math.min(failures.refusals - 2, BACKOFF_DOUBLINGS)), cause);
       }
     }
   }
 
   private Failures recordOf(PodInfo winner) {
-    Failures failures = byWorkload.compute(workloadOf(winner),
+    Failures failures = byWorkload.compute(brakeKeyOf(winner),
         (name, known) -> known == null || known.until.plus(MEMORY).isBefore(now()) ? new Failures() : known);
     failures.shapes.add(shapeOf(winner));
     state.changed();
@@ -169,7 +169,7 @@ final class WinnerBrake {
   }
 
   private void stop(PodInfo winner, Failures failures, String cause) {
-    String workload = workloadOf(winner);
+    String workload = brakeKeyOf(winner);
     Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.min(failures.rounds - 1, DOUBLINGS));
     failures.waived = false;
     pause(workload, failures, pause, "its last evictions were in vain: " + cause);
@@ -196,7 +196,7 @@ final class WinnerBrake {
     // The members of a gang are bound side by side, and another one may yet fail.
     boolean isSuccessor = room.handle().pod(failures.pod) == null && room.handle().podGroups().of(pod) == null;
     if (failures.pod.equals(pod.key()) || isSuccessor) {
-      String workload = workloadOf(pod);
+      String workload = brakeKeyOf(pod);
       byWorkload.remove(workload);
       state.changed();
       if (now().isBefore(failures.until)) {
@@ -213,7 +213,7 @@ final class WinnerBrake {
     }
     gauge.update();
     List<PodInfo> pods = handle.podWaits().stream().map(PodWait::pod)
-        .filter(pod -> workloadOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
+        .filter(pod -> brakeKeyOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
     for (PodInfo pod : pods) {
       Refusals.of(handle).withdraw(pod, Remedy.EVICTION);
       RemedyOrder.of(handle).beforePlans().startOver(pod);
@@ -226,9 +226,9 @@ final class WinnerBrake {
         .collect(Collectors.toSet());
   }
 
-  private String workloadOf(PodInfo pod) {
+  private String brakeKeyOf(PodInfo pod) {
     PodGroupState gang = OwnerReferences.controllerOf(pod.pod()) == null ? room.handle().podGroups().of(pod) : null;
-    String name = gang == null ? RoomService.workloadOf(pod) : "PodGroup/" + pod.namespace() + "/" + gang.root().name();
+    String name = gang == null ? ControllerRef.keyOrPod(pod) : "PodGroup/" + pod.namespace() + "/" + gang.root().name();
     Matcher scheduled = JOB_OF_CRON_JOB.matcher(name);
     return scheduled.matches() ? "Cron" + scheduled.group(1) : name;
   }

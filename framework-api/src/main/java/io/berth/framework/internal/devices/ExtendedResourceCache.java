@@ -1,7 +1,7 @@
 package io.berth.framework.internal.devices;
 
 import io.berth.framework.cluster.ResourceEventHandler;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.resource.ResourceName;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.time.Instant;
@@ -86,6 +86,6 @@ final class ExtendedResourceCache implements DeviceClassResolver, ResourceEventH
 
   /** A class that does not say when it was created, or says it in no known way, is older than every other. */
   private static Instant created(DeviceClass deviceClass) {
-    return PodAges.creationOf(deviceClass).orElse(Instant.MIN);
+    return ObjectTimes.creationOf(deviceClass).orElse(Instant.MIN);
   }
 }

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.GoDurations;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -61,7 +61,7 @@ public enum NodeRemoval {
       return Instant.MIN;
     }
     String start = pod.getStatus() == null ? null : pod.getStatus().getStartTime();
-    return PodAges.parseTime(start).map(time -> time.plus(period)).orElse(Instant.MAX);
+    return ObjectTimes.parseTime(start).map(time -> time.plus(period)).orElse(Instant.MAX);
   }
 
   private static String annotation(Pod pod, String key) {

@@ -1,6 +1,6 @@
 package io.berth.framework.internal.nodes;
 
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Taint;
@@ -68,7 +68,7 @@ public final class NodeStates {
   /** Returns since when the node is unreachable, if its condition says so. */
   public static Optional<Instant> unreachableSince(Node node) {
     return conditions(node).filter(NodeStates::isSilence).findAny()
-        .flatMap(condition -> PodAges.parseTime(condition.getLastTransitionTime()));
+        .flatMap(condition -> ObjectTimes.parseTime(condition.getLastTransitionTime()));
   }
 
   private static boolean isSilence(NodeCondition condition) {
@@ -95,7 +95,7 @@ public final class NodeStates {
   }
 
   public static boolean isYoung(Node node, Instant now) {
-    return PodAges.creationOf(node).filter(now.minus(LONGEST_START)::isBefore).isPresent();
+    return ObjectTimes.creationOf(node).filter(now.minus(LONGEST_START)::isBefore).isPresent();
   }
 
   /** Returns whether the node is young, and nothing shows that its start has been given up. */

@@ -1,6 +1,5 @@
 package io.berth.framework.internal.state;
 
-import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.berth.framework.cluster.ClusterWrites;
@@ -10,14 +9,11 @@ import io.berth.framework.cluster.WriteOutcome;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import java.util.Base64;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** Storage under one key of a ConfigMap. It needs {@code get} and {@code update}, and {@code create} unless the ConfigMap exists. */
 public final class ConfigMapStorage implements StateStorage {
   private static final ResourceKind<ConfigMap> KIND = ResourceKind.of(ConfigMap.class);
-  private static final String KEY = "state.json.gz";
 
   private final ClusterWrites cluster;
   private final ObjectRef<ConfigMap> ref;
@@ -43,32 +39,22 @@ public final class ConfigMapStorage implements StateStorage {
 
   private CompletionStage<WriteOutcome<ConfigMap>> replace(WriteOutcome<ConfigMap> found, String text) {
     if (found instanceof WriteOutcome.Done<ConfigMap> existing) {
-      return cluster.update(KIND, existing.object().edit().removeFromData(KEY).addToBinaryData(KEY, text).build());
+      return cluster.update(KIND, existing.object().edit().removeFromData(StateFormat.KEY)
+          .addToBinaryData(StateFormat.KEY, text).build());
     }
     if (found instanceof WriteOutcome.NotFound) {
       return cluster.create(KIND, new ConfigMapBuilder().withNewMetadata().withNamespace(ref.namespace()).withName(ref.name()).endMetadata()
-          .addToBinaryData(KEY, text).build());
+          .addToBinaryData(StateFormat.KEY, text).build());
     }
     return completedFuture(found);
   }
 
   private WriteOutcome<byte[]> content(WriteOutcome<ConfigMap> outcome) {
     if (outcome instanceof WriteOutcome.Done<ConfigMap> done) {
-      return new WriteOutcome.Done<>(bytesIn(done.object()));
+      return new WriteOutcome.Done<>(StateFormat.bytesIn(done.object()));
     }
     String advice = StoredState.isForbidden(outcome) ? ". Create the ConfigMap if it is missing, and grant get and update on it" : "";
     return new WriteOutcome.Failed<>(outcome.describe() + advice, null);
-  }
-
-  /** Returns one part of a state for a program that only reads it, or throws IllegalArgumentException with the reason. */
-  public static <T> List<T> entriesIn(ConfigMap stored, String part, Class<T> type) {
-    byte[] bytes = bytesIn(stored);
-    return bytes.length == 0 ? List.of() : StateFormat.read(bytes).entries(part, type);
-  }
-
-  private static byte[] bytesIn(ConfigMap stored) {
-    Map<String, String> data = requireNonNullElse(stored.getBinaryData(), Map.of());
-    return Base64.getDecoder().decode(requireNonNullElse(data.get(KEY), ""));
   }
 
   @Override

@@ -1,10 +1,14 @@
 package io.berth.framework.internal.state;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.berth.framework.internal.ModelJson;
+import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -25,9 +29,12 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>Jackson is optional in this module, so only a scheduler that stores its state loads this class.
  */
-final class StateFormat {
+public final class StateFormat {
+  /** The key of the state in its ConfigMap. */
+  public static final String KEY = "state.json.gz";
+
   /** Half of what a ConfigMap can hold. */
-  static final int MAX_BYTES = 512 * 1024;
+  public static final int MAX_BYTES = 512 * 1024;
   private static final int MAX_UNPACKED_BYTES = 16 * 1024 * 1024;
   private static final int VERSION = 1;
   private static final JsonMapper JSON = ModelJson.builder()
@@ -41,7 +48,7 @@ final class StateFormat {
   }
 
   /** Returns the bytes of these parts. While they are too many, the largest part loses its first half, and the callback gets its name. */
-  static byte[] write(Map<String, List<?>> parts, Consumer<String> onShortened) {
+  public static byte[] write(Map<String, List<?>> parts, Consumer<String> onShortened) {
     Map<String, List<?>> kept = new TreeMap<>(parts);
     kept.values().removeIf(List::isEmpty);
     while (true) {
@@ -67,8 +74,20 @@ final class StateFormat {
     return bytes.toByteArray();
   }
 
+  /** Returns one part of a state for a program that only reads it, or throws IllegalArgumentException with the reason. */
+  public static <T> List<T> entriesIn(ConfigMap stored, String part, Class<T> type) {
+    byte[] bytes = bytesIn(stored);
+    return bytes.length == 0 ? List.of() : read(bytes).entries(part, type);
+  }
+
+  /** Returns the stored bytes, which are empty if there is no state. */
+  public static byte[] bytesIn(ConfigMap stored) {
+    Map<String, String> data = requireNonNullElse(stored.getBinaryData(), Map.of());
+    return Base64.getDecoder().decode(requireNonNullElse(data.get(KEY), ""));
+  }
+
   /** Parses stored bytes, or throws IllegalArgumentException with the reason. */
-  static StateFormat read(byte[] packed) {
+  public static StateFormat read(byte[] packed) {
     JsonNode root = unpack(packed);
     JsonNode version = root.path("version");
     if (version.isInt() && version.intValue() != VERSION) {
@@ -93,7 +112,7 @@ final class StateFormat {
   }
 
   /** Returns the entries of a part, or throws IllegalArgumentException with the reason. */
-  <T> List<T> entries(String part, Class<T> type) {
+  public <T> List<T> entries(String part, Class<T> type) {
     String invalid = "it is damaged: the part " + part + " has an invalid entry";
     if (hasNullElement(parts.path(part))) {
       throw new IllegalArgumentException(invalid);

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.disruption.RoomService;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.metrics.Gauge;
 import java.time.Duration;
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * <p>The scheduler can always work without the state, so each failure is one warning, and the gauge {@code berth_stored_state_up} is 0
  * while it lasts. Owned by the scheduler's thread.
  */
-public final class StoredState {
+public final class StoredState implements StoredParts {
   /** The longest time between two writes of a state that changes with time. A leader has thus ended at most so long after its last write. */
   public static final Duration WRITE_PERIOD = Duration.ofMinutes(5);
 
@@ -85,11 +83,6 @@ public final class StoredState {
     return handle.shared(StoredState.class, () -> new StoredState(() -> handle));
   }
 
-  /** Returns the instance of the scheduler whose {@code room()} this is. */
-  public static StoredState of(RoomService room) {
-    return of(((RoomTracker) room).handle());
-  }
-
   /** Sets the storage. Call it on any thread, before the scheduler starts. */
   public void keepIn(StateStorage place) {
     storage = place;
@@ -100,13 +93,7 @@ public final class StoredState {
     enabled = true;
   }
 
-  /**
-   * Adds a part before the scheduler starts. Parts are restored in this order. The name and the type are a {@link StateFormat}.
-   *
-   * @param save returns immutable entries in a stable order; the first ones are left out if the state is too large
-   * @param restore is called only if there is a usable state, and after a failed read while cycles run already. Its entries may be
-   *     outdated, and the scheduler may have entries of its own
-   */
+  @Override
   public <T> void add(String name, Class<T> type, Supplier<List<T>> save, Consumer<List<T>> restore) {
     parts.add(new Part<>(name, type, save, restore));
   }
@@ -180,7 +167,7 @@ public final class StoredState {
     }
   }
 
-  static boolean isForbidden(WriteOutcome<?> outcome) {
+  public static boolean isForbidden(WriteOutcome<?> outcome) {
     return outcome.describe().contains("forbidden");
   }
 
@@ -224,7 +211,7 @@ public final class StoredState {
     return Collections.min(List.of(time, now().plus(fromNow)));
   }
 
-  /** Requests a write in a later task. */
+  @Override
   public void changed() {
     StateWriter current = writer;
     if (current != null) {

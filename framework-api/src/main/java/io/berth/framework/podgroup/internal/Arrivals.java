@@ -1,7 +1,7 @@
 package io.berth.framework.podgroup.internal;
 
 import io.berth.framework.Timers;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,7 +37,7 @@ final class Arrivals {
 
   /** Returns whether a pod that has not been in its gang yet must wait for others with this key. It is then resolved again later. */
   boolean holds(Member member, String subgroup) {
-    boolean isOld = PodAges.creationOf(member.pod.pod()).filter(timers.now().minus(OLDEST)::isAfter).isPresent();
+    boolean isOld = ObjectTimes.creationOf(member.pod.pod()).filter(timers.now().minus(OLDEST)::isAfter).isPresent();
     if (member.phase != Member.Phase.PENDING || isOld || !member.pod.nominatedNodeName().isEmpty()) {
       return false;
     }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.Evictor;
+import io.berth.framework.disruption.internal.FurtherLosses;
 import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.internal.WatchedJobs;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One pod group with its members, counted by leaf. Owned by the scheduler's thread. */
-public final class IndexedGroup implements PodGroupState {
+public final class IndexedGroup implements PodGroupState, FurtherLosses.Gang {
   final String id;
   final PodGroupSource source;
   final Scaling scaling = new Scaling(this);
@@ -404,6 +405,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   /** Returns whether enough members would exist without some of the placed and pending ones. */
+  @Override
   public boolean hasQuorumWithout(List<PodInfo> some) {
     Map<PodGroupInfo, List<PodInfo>> lost = byLeaf(some);
     return root.hasMinimum(leaf -> existingIn(leaf) - lost.getOrDefault(leaf, List.of()).size());
@@ -416,6 +418,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   /** Returns whether a scheduler has evicted a member that the group needs, since the group was last whole. */
+  @Override
   public boolean wasEvicted() {
     return evicted;
   }
@@ -434,6 +437,7 @@ public final class IndexedGroup implements PodGroupState {
   }
 
   /** Returns the members that are terminating or are victims. */
+  @Override
   public List<PodInfo> leaving() {
     return leaving.stream().map(member -> member.pod).sorted(Member.ORDER).toList();
   }

@@ -3,7 +3,7 @@ package io.berth.framework.podgroup.internal;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.internal.JobState;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.WatchedJobs;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -88,7 +88,7 @@ final class Runs {
       if (job == null) {
         return null;
       }
-      return PodAges.parseTime(job.start()).filter(observedSince::isAfter)
+      return ObjectTimes.parseTime(job.start()).filter(observedSince::isAfter)
           .filter(start -> job.failed() > 0 || !firstCreated.isBefore(start.plus(WatchedJobs.SHORTEST_BACKOFF))).isPresent()
               ? job.start()
               : null;
@@ -117,7 +117,7 @@ final class Runs {
     Pod pod = member.pod.pod();
     run.leaf = member.leaf;
     mayHaveSucceeded |= member.phase == Member.Phase.SUCCEEDED || run.reported() > 0;
-    run.firstCreated = PodAges.creationOf(pod).filter(run.firstCreated::isAfter).orElse(run.firstCreated);
+    run.firstCreated = ObjectTimes.creationOf(pod).filter(run.firstCreated::isAfter).orElse(run.firstCreated);
     if (member.phase == Member.Phase.SUCCEEDED) {
       if (!CompletedJobs.isStandIn(member.pod)) {
         run.setSucceeded(member.pod.key(), member.leaf);

@@ -12,6 +12,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.RoomTracker;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.WatchedJobs;
@@ -306,7 +307,7 @@ final class Slots {
       replacementGpus.restrict(slot.step, pod); // its claims may be created after it has taken the slot
       return slot.step;
     }
-    List<Slot> vacant = olderPods.contains(pod.uid()) ? null : vacantByWorkload.get(Pods.workload(pod));
+    List<Slot> vacant = olderPods.contains(pod.uid()) ? null : vacantByWorkload.get(ControllerRef.keyOf(pod));
     if (vacant == null || vacant.isEmpty() || !LivePods.isPending(handle, pod) || hasOtherRoom(pod)) {
       return null;
     }
@@ -333,7 +334,7 @@ final class Slots {
 
   /** A StatefulSet's pods have their own volumes, so one cannot stand in for another. */
   private static boolean hasStableName(PodInfo pod) {
-    return String.valueOf(Pods.workload(pod)).startsWith("StatefulSet/");
+    return String.valueOf(ControllerRef.keyOf(pod)).startsWith("StatefulSet/");
   }
 
   private void give(Slot slot, PodInfo pod) {
@@ -347,7 +348,7 @@ final class Slots {
 
   /** Offers the slot to replacements. A standalone pod has none, so its slot is finished. */
   private void vacate(Slot slot) {
-    String workload = Pods.workload(slot.planned());
+    String workload = ControllerRef.keyOf(slot.planned());
     if (slot.holder != null) {
       if (workload != null) {
         reservation().handOver(slot.holder, standIn(slot), true);
@@ -457,7 +458,7 @@ final class Slots {
     Set<String> expected = unfinished.stream().anyMatch(slot -> slot.holder == null) ? offerVacantSlots() : Set.of();
     List<Step> open = new ArrayList<>();
     for (Slot slot : unfinished) {
-      if (slot.holder != null || awaitsReplacements || expected.contains(Pods.workload(slot.planned()))) {
+      if (slot.holder != null || awaitsReplacements || expected.contains(ControllerRef.keyOf(slot.planned()))) {
         open.add(slot.step);
       } else {
         endTurn(slot);
@@ -486,7 +487,7 @@ final class Slots {
       if (pod.schedulingGates().isEmpty() && assign(pod) != null) {
         handle.activate(pod);
       } else if (wait.isHeld() && !wait.isHeldBy(SnapshotReader.PLUGIN)) {
-        held.add(Pods.workload(pod));
+        held.add(ControllerRef.keyOf(pod));
       }
     }
     return held;

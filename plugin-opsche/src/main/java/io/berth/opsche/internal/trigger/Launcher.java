@@ -8,7 +8,7 @@ import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.LoopFailures;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.internal.RemedyOrder;
@@ -169,7 +169,7 @@ final class Launcher {
   /** A pod without a creation time does not wait. */
   Optional<Instant> endOfMinPendingTime(PodInfo pod) {
     return minPendingTime.isZero() ? Optional.empty()
-        : PodAges.creationOf(pod.pod()).map(created -> created.plus(minPendingTime)).filter(timers.now()::isBefore);
+        : ObjectTimes.creationOf(pod.pod()).map(created -> created.plus(minPendingTime)).filter(timers.now()::isBefore);
   }
 
   /** Takes a snapshot without the jobs of which a pod {@link #mustWait}. */

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.internal.CustomLimits;
 import io.berth.framework.disruption.internal.SearchFailures;
 import io.berth.framework.disruption.internal.StartCheck;
 import io.berth.framework.disruption.internal.UndecidedNodes;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.planning.Trial;
 import io.berth.opsche.internal.PlanChecks;
 import io.berth.opsche.plan.Cut;
@@ -16,7 +17,6 @@ import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
-import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.util.ArrayList;
@@ -161,10 +161,10 @@ final class FilterCheck {
    * take one round each. A rejection that evictions might resolve is tried on replicas of the same workload only.
    */
   private Optional<Status> sameRejection(SnapshotPod pod, Map<Step, Status> rejected) {
-    String workload = Pods.workload(pod.info());
+    String workload = ControllerRef.keyOf(pod.info());
     Map<String, Status> byNode = new LinkedHashMap<>();
     rejected.forEach((step, status) -> {
-      if (status.code() != Code.UNSCHEDULABLE || (workload != null && workload.equals(Pods.workload(step.pod().info())))) {
+      if (status.code() != Code.UNSCHEDULABLE || (workload != null && workload.equals(ControllerRef.keyOf(step.pod().info())))) {
         byNode.putIfAbsent(step.to(), status);
       }
     });

@@ -5,10 +5,10 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.internal.CustomLimits;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.snapshot.Pin;
-import io.berth.opsche.snapshot.Pods;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,7 +38,7 @@ final class BlockedReplacements {
     Map<String, Pin> pins = new HashMap<>();
     Set<String> admittedWorkloads = new HashSet<>();
     for (PodInfo pod : refused) {
-      String workload = requireNonNullElse(Pods.workload(pod), pod.uid());
+      String workload = requireNonNullElse(ControllerRef.keyOf(pod), pod.uid());
       Status status = admittedWorkloads.contains(workload) ? Status.SUCCESS : handle.planning().trial(trial -> {
         trial.remove(pod);
         return gate.apply(pod);

@@ -6,7 +6,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
@@ -49,20 +49,20 @@ final class MissingReplacements implements RoomListener {
   }
 
   boolean concern(PodInfo pod) {
-    return !podsByWorkload.isEmpty() && podsByWorkload.containsKey(RoomService.workloadOf(pod));
+    return !podsByWorkload.isEmpty() && podsByWorkload.containsKey(ControllerRef.keyOrPod(pod));
   }
 
   @Override
   public void evicted(Reservation reservation, RoomRequest.Victim victim) {
     if (victim.cause() == EvictionCause.PLAN_MOVE && reservation.state().isOpen()) {
-      owed.merge(RoomService.workloadOf(victim.pod()), 1, Integer::sum);
+      owed.merge(ControllerRef.keyOrPod(victim.pod()), 1, Integer::sum);
     }
   }
 
   @Override
   public void held(Reservation reservation, RoomRequest.Placement placement) {
     if (reservation.request().cause().isPlan() && !placement.standIn() && !reservation.request().placements().contains(placement)) {
-      owed.merge(RoomService.workloadOf(placement.pod()), -1, Integer::sum);
+      owed.merge(ControllerRef.keyOrPod(placement.pod()), -1, Integer::sum);
     }
   }
 
@@ -93,7 +93,7 @@ final class MissingReplacements implements RoomListener {
     }
     Set<String> seen = new HashSet<>();
     return Stream.concat(nodes.stream().flatMap(node -> node.pods().stream()), handle.podWaits().stream().map(PodWait::pod))
-        .filter(pod -> !pod.terminating() && workloads.contains(RoomService.workloadOf(pod)) && seen.add(pod.uid()))
-        .collect(Collectors.groupingBy(RoomService::workloadOf));
+        .filter(pod -> !pod.terminating() && workloads.contains(ControllerRef.keyOrPod(pod)) && seen.add(pod.uid()))
+        .collect(Collectors.groupingBy(ControllerRef::keyOrPod));
   }
 }

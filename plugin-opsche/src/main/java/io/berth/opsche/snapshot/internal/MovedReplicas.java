@@ -4,9 +4,9 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.LeavingPods;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ControllerRef;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
@@ -61,15 +61,15 @@ final class MovedReplicas implements RoomListener {
       Instant now = handle.timers().now();
       byWorkload.values().forEach(evictions -> evictions.removeIf(each -> !each.restsUntil().isAfter(now)));
       byWorkload.values().removeIf(List::isEmpty);
-      add(new Eviction(RoomService.workloadOf(victim.pod()), now, LeavingPods.endOfGrace(victim.pod(), now)));
+      add(new Eviction(ControllerRef.keyOrPod(victim.pod()), now, LeavingPods.endOfGrace(victim.pod(), now)));
       StoredState.of(handle).changed();
     }
   }
 
   /** Returns until when the pod is left alone, or {@link Instant#MIN}. */
   Instant restsUntil(PodInfo pod) {
-    List<Eviction> evictions = byWorkload.isEmpty() ? List.of() : byWorkload.getOrDefault(RoomService.workloadOf(pod), List.of());
-    return evictions.stream().filter(each -> PodAges.creationOf(pod.pod()).filter(each::mayBeReplacedAt).isPresent())
+    List<Eviction> evictions = byWorkload.isEmpty() ? List.of() : byWorkload.getOrDefault(ControllerRef.keyOrPod(pod), List.of());
+    return evictions.stream().filter(each -> ObjectTimes.creationOf(pod.pod()).filter(each::mayBeReplacedAt).isPresent())
         .map(Eviction::restsUntil)
         .max(Comparator.naturalOrder()).orElse(Instant.MIN);
   }

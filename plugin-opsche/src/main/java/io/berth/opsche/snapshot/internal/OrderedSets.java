@@ -2,11 +2,11 @@ package io.berth.opsche.snapshot.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ControllerRef;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
-import io.berth.opsche.snapshot.Pods;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.time.Instant;
@@ -36,7 +36,7 @@ public final class OrderedSets {
     this.facts = facts;
     this.owners = owners;
     pods.filter(pod -> position(pod) != NONE)
-        .forEach(pod -> members.computeIfAbsent(Pods.workload(pod), set -> new TreeMap<>()).put(ordinal(pod), pod));
+        .forEach(pod -> members.computeIfAbsent(ControllerRef.keyOf(pod), set -> new TreeMap<>()).put(ordinal(pod), pod));
   }
 
   static int ordinal(PodInfo pod) {
@@ -56,7 +56,7 @@ public final class OrderedSets {
 
   /** Returns from when the lower members of the pod's ordered set are available, or {@link Instant#MAX} if one is missing or not ready. */
   Instant lowerMembersAvailableAt(PodInfo pod) {
-    NavigableMap<Integer, PodInfo> set = position(pod) == NONE ? null : members.get(Pods.workload(pod));
+    NavigableMap<Integer, PodInfo> set = position(pod) == NONE ? null : members.get(ControllerRef.keyOf(pod));
     if (set == null) {
       return Instant.MIN;
     }
@@ -64,7 +64,7 @@ public final class OrderedSets {
     int first = spec == null ? set.firstKey() : ReplicaNames.firstOrdinalOf(spec);
     int seconds = spec == null || reportsAvailable(pod, set.size()) ? 0 : requireNonNullElse(spec.getMinReadySeconds(), 0);
     return ordinal(pod) <= first ? Instant.MIN
-        : availability.computeIfAbsent(Pods.workload(pod), unused -> availabilityOf(set, first, seconds)).getOrDefault(ordinal(pod) - 1,
+        : availability.computeIfAbsent(ControllerRef.keyOf(pod), unused -> availabilityOf(set, first, seconds)).getOrDefault(ordinal(pod) - 1,
             Instant.MAX);
   }
 
@@ -79,7 +79,7 @@ public final class OrderedSets {
     Instant latest = Instant.MIN;
     for (PodInfo member = set.get(first); member != null && isReady(member); member = set.get(first + times.size())) {
       Instant available = minReadySeconds == 0 ? Instant.MIN : PodConditions.ifTrue(member.pod(), "Ready")
-          .flatMap(ready -> PodAges.parseTime(ready.getLastTransitionTime())).orElse(Instant.MIN).plusSeconds(minReadySeconds);
+          .flatMap(ready -> ObjectTimes.parseTime(ready.getLastTransitionTime())).orElse(Instant.MIN).plusSeconds(minReadySeconds);
       latest = Collections.max(List.of(latest, available));
       times.put(first + times.size(), latest);
     }

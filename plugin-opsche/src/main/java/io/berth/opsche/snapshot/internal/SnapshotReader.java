@@ -14,6 +14,7 @@ import io.berth.framework.disruption.internal.ComingRoom;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.disruption.internal.SearchFailures;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.LoopFailures;
 import io.berth.framework.internal.NodeConfinement;
@@ -270,7 +271,7 @@ public final class SnapshotReader {
       Stream<PodInfo> candidates = nodes.stream().flatMap(node -> node.pods().stream().filter(pod -> ownPin(pod, node) == null));
       blocked = BlockedReplacements.among(candidates, owners, handle);
       if (lifted.contains(Pin.JOB.name())) {
-        running.forEach(pod -> jobSizes.merge(String.valueOf(Pods.workload(pod)), 1, Integer::sum));
+        running.forEach(pod -> jobSizes.merge(String.valueOf(ControllerRef.keyOf(pod)), 1, Integer::sum));
       }
     }
 
@@ -340,7 +341,7 @@ public final class SnapshotReader {
       String budget = covering.isEmpty() || !covering.get(0).chargesEvictionOf(pod.pod()) ? null : covering.get(0).key();
       int retriesLeft = ReplacingControllers.retriesLeft(pod, next.owner());
       if (retriesLeft < Integer.MAX_VALUE) {
-        String job = String.valueOf(Pods.workload(pod));
+        String job = String.valueOf(ControllerRef.keyOf(pod));
         int atStake = Math.min(jobSizes.getOrDefault(job, 1), budget == null ? Integer.MAX_VALUE : covering.get(0).evictionsAllowed());
         if (retriesLeft == 0 || (retriesLeft < atStake && budget != null)) { // a pod is charged to one budget only
           return pinned(pod, Pin.NO_RETRY);

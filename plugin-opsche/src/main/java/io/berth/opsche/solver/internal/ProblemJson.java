@@ -1,5 +1,6 @@
 package io.berth.opsche.solver.internal;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.plan.Goal;
@@ -7,7 +8,6 @@ import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.PodDevices.Demand;
-import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.TopologyRule;
@@ -74,7 +74,7 @@ final class ProblemJson {
   private void pod(SnapshotPod pod, ObjectNode out) {
     PodInfo info = pod.info();
     Pin pin = pod.pin();
-    out.put("uid", pod.uid()).put("namespace", info.namespace()).put("name", info.name()).put("workload", Pods.workload(info));
+    out.put("uid", pod.uid()).put("namespace", info.namespace()).put("name", info.name()).put("workload", ControllerRef.keyOf(info));
     out.put("priority", info.priority()).put("neverPreempts", info.neverPreempts()).put("node", pod.isPending() ? null : pod.node());
     out.put("pin", pin == null ? null : pin.name()).put("budget", pod.budget()).put("moveCost", pod.moveCost());
     out.putPOJO("requests", amounts(pod.requests())).putPOJO("holds", amounts(pod.isPending() ? Resources.EMPTY : pod.holds()));

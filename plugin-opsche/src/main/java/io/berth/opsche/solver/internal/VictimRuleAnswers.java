@@ -1,11 +1,11 @@
 package io.berth.opsche.solver.internal;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Refusal;
 import io.berth.opsche.plan.internal.Validator;
 import io.berth.opsche.snapshot.PlanSnapshot;
-import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotPod;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +42,7 @@ final class VictimRuleAnswers {
     Map<List<Object>, Refusal> bySimilarity = new HashMap<>();
     for (SnapshotPod pod : snapshot.pending()) {
       PodInfo info = pod.info();
-      List<Object> similar = List.of(info.namespace(), String.valueOf(Pods.workload(info)), info.labels(), info.priority());
+      List<Object> similar = List.of(info.namespace(), String.valueOf(ControllerRef.keyOf(info)), info.labels(), info.priority());
       if (rejected.contains(pod.uid())) {
         byPod.put(pod.uid(), validator.refusalFor(pod, snapshot));
       } else if (!byPod.containsKey(pod.uid()) && (bySimilarity.containsKey(similar) || isAffordable(bySimilarity.size(), snapshot))) {

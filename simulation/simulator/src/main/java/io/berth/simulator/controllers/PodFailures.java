@@ -1,7 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
@@ -98,7 +98,7 @@ final class PodFailures {
     if (ready != null && "False".equals(ready.getStatus()) && ready.getLastTransitionTime() != null) {
       return Optional.of(Instant.parse(ready.getLastTransitionTime()));
     }
-    return PodAges.startOfTermination(pod)
+    return ObjectTimes.startOfTermination(pod)
         .or(() -> Optional.ofNullable(pod.getStatus().getReason()).map(rejected -> pod.getMetadata().getCreationTimestamp())
             .map(Instant::parse));
   }

@@ -3,9 +3,9 @@ package io.berth.resize.plugins.internal.accounting;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.framework.internal.AnnotationKeys;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
@@ -59,7 +59,7 @@ public final class Dependents {
     fileChanged();
     PodJob job = queues.job(pod);
     Set<String> owned = keysOf(new Parent(job.membership().queue(), List.of(pod.uid())));
-    Set<String> workers = job.role() == PodJob.Role.LEADER ? keysOf(workloadOf(pod, job)) : Set.of();
+    Set<String> workers = job.role() == PodJob.Role.LEADER ? keysOf(parentOf(pod, job)) : Set.of();
     return owned.isEmpty() && workers.isEmpty() ? List.of() : Stream.concat(owned.stream(), workers.stream()).distinct()
         .map(this::counted).filter(other -> !queues.isAssumedGone(other)).map(queues::info)
         .filter(other -> !other.uid().equals(pod.uid()) && !other.terminating() && !handle.room().isVictim(other)).toList();
@@ -118,10 +118,10 @@ public final class Dependents {
     Stream<Parent> owningPods = Stream.ofNullable(pod.pod().getMetadata().getOwnerReferences()).flatMap(List::stream)
         .filter(owner -> "Pod".equals(owner.getKind()) && owner.getUid() != null).map(OwnerReference::getUid)
         .map(uid -> new Parent(job.membership().queue(), List.of(uid)));
-    return Stream.concat(owningPods, Stream.of(workloadOf(pod, job))).collect(Collectors.toUnmodifiableSet());
+    return Stream.concat(owningPods, Stream.of(parentOf(pod, job))).collect(Collectors.toUnmodifiableSet());
   }
 
-  private static Parent workloadOf(PodInfo pod, PodJob job) {
+  private static Parent parentOf(PodInfo pod, PodJob job) {
     String queue = job.membership().queue();
     OwnerRef top = job.topOwner();
     String simulated = job.topOwnerAnnotations().get(AnnotationKeys.CUSTOM_WORKLOAD); // each role has a Deployment of its own there
@@ -132,6 +132,6 @@ public final class Dependents {
       return new Parent(queue, List.of(top.kind(), top.namespace(), top.name()));
     }
     String group = job.membership().podGroup();
-    return new Parent(queue, List.of(pod.namespace(), group.isEmpty() ? RoomService.workloadOf(pod) : group));
+    return new Parent(queue, List.of(pod.namespace(), group.isEmpty() ? ControllerRef.keyOrPod(pod) : group));
   }
 }

@@ -6,8 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.internal.VictimUnit;
-import io.berth.framework.internal.PodAges;
-import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.internal.RayPods;
@@ -127,8 +126,8 @@ public final class RunningJobs {
     if (stored == null || stored.nodeName().isEmpty()) {
       return requireNonNullElse(pod.startTime(), now);
     }
-    return PodConditions.boundAt(stored.pod())
+    return ObjectTimes.boundAt(stored.pod())
         .or(() -> Optional.ofNullable(pod.startTime()))
-        .or(() -> PodAges.creationOf(stored.pod())).orElse(Instant.EPOCH);
+        .or(() -> ObjectTimes.creationOf(stored.pod())).orElse(Instant.EPOCH);
   }
 }

@@ -124,7 +124,7 @@ public final class SchedulerQueues implements QueueListener {
     FitCheckLink.of(handle).mayWatchOwners();
     owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
     StoredState.of(handle).enable();
-    owners.storeJobs(handle);
+    GpuAccess.get().storeJobs(accounting, StoredState.of(handle));
     podWarnings = new PodWarnings(handle, accounting, owners, QueuePublisher.DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));

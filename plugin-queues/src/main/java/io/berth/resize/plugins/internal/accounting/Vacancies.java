@@ -2,12 +2,12 @@ package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
@@ -189,7 +189,7 @@ public final class Vacancies {
   }
 
   private static boolean areOfOneRevision(@Nullable PodInfo one, @Nullable PodInfo other) {
-    return one != null && other != null && RoomService.workloadOf(one).equals(RoomService.workloadOf(other));
+    return one != null && other != null && ControllerRef.keyOrPod(one).equals(ControllerRef.keyOrPod(other));
   }
 
   /** Exchanges the nodes and devices of two places. */

@@ -1,7 +1,7 @@
 package io.berth.resize.plugins.internal.accounting;
 
 import io.berth.framework.disruption.internal.PodControllers.Replica;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
@@ -194,12 +194,12 @@ public final class Vacancy {
 
   /** Returns whether the other pod was created after the old one had begun to terminate, or in that second. */
   public boolean precedes(PodInfo other) {
-    return secondOfLoss() <= PodAges.creationOf(other.pod()).orElse(Instant.MIN).getEpochSecond();
+    return secondOfLoss() <= ObjectTimes.creationOf(other.pod()).orElse(Instant.MIN).getEpochSecond();
   }
 
   /** Returns the epoch second in which the old pod began to terminate. */
   public long secondOfLoss() {
-    return PodAges.startOfTermination(pod.pod()).orElse(firstDue).getEpochSecond();
+    return ObjectTimes.startOfTermination(pod.pod()).orElse(firstDue).getEpochSecond();
   }
 
   /** Exchanges the nodes and devices of two places. */

@@ -15,6 +15,7 @@ import io.berth.framework.internal.Alarm;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.LongRunning;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.WatchedJobs;
@@ -156,7 +157,7 @@ final class LostJobHolds {
   private List<PodInfo> replacementsIn(String controller, Loss loss) {
     Instant second = loss.began.truncatedTo(ChronoUnit.SECONDS);
     return pods.charges(controller).stream().map(charge -> requireNonNullElse(LivePods.latest(handle, charge.pod()), charge.pod()))
-        .filter(pod -> PodAges.creationOf(pod.pod()).filter(second::isAfter).isEmpty()).toList();
+        .filter(pod -> ObjectTimes.creationOf(pod.pod()).filter(second::isAfter).isEmpty()).toList();
   }
 
   private void hold(String controller, Loss loss, List<PodInfo> missing) {

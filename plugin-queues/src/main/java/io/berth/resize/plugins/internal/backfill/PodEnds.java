@@ -9,7 +9,7 @@ import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.JobState;
 import io.berth.framework.internal.LongRunning;
 import io.berth.framework.internal.ObjectBounds;
-import io.berth.framework.internal.PodConditions;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.WatchedJobs;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.PodsOnUnreachableNodes;
@@ -116,7 +116,7 @@ final class PodEnds {
   /** The kubelet sets the start time a moment after the binding. */
   private static Instant startOf(PodInfo pod, Instant now) {
     Instant start = pod.startTime();
-    return start != null ? start : PodConditions.boundAt(pod.pod()).orElse(now);
+    return start != null ? start : ObjectTimes.boundAt(pod.pod()).orElse(now);
   }
 
   private static Instant after(Instant start, @Nullable Long seconds) {

@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.JobRoom;
@@ -14,10 +13,11 @@ import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.RoomHold;
 import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.Alarm;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.EnginePlanning;
 import io.berth.framework.internal.FitCheckLink;
 import io.berth.framework.internal.LivePods;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.internal.refusals.Remedy;
@@ -164,7 +164,7 @@ final class ReplicaHolds {
   }
 
   private static Instant creationOf(PodInfo pod) {
-    return PodAges.creationOf(pod.pod()).orElse(Instant.MIN);
+    return ObjectTimes.creationOf(pod.pod()).orElse(Instant.MIN);
   }
 
   private void restoreHeirs() {
@@ -406,7 +406,7 @@ final class ReplicaHolds {
   private List<PodInfo> samplesIn(Replica replica) {
     Set<String> revisions = new HashSet<>();
     List<PodInfo> samples = matcher.waitingIn(replica).stream()
-        .filter(pod -> matcher.replicaUnlessSurplus(pod) != null && revisions.add(RoomService.workloadOf(pod))).toList();
+        .filter(pod -> matcher.replicaUnlessSurplus(pod) != null && revisions.add(ControllerRef.keyOrPod(pod))).toList();
     return samples.stream().allMatch(pod -> WaitingJob.of(pod, handle) != null && !queues.job(pod).awaitsOwner()) ? samples : List.of();
   }
 }

@@ -3,11 +3,11 @@ package io.berth.resize.plugins.internal.backfill;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.HeldRoom;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ControllerRef;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -89,7 +89,7 @@ final class ReplicaPredecessors {
   private @Nullable Predecessor ofSurgePod(PodInfo pod, Replica replica) {
     Map<Boolean, List<PodInfo>> byRevision = pods.charges(replica).stream().filter(Charge::allocated).map(Charge::pod)
         .filter(other -> Predecessor.haveSameClaims(pod, other))
-        .collect(Collectors.partitioningBy(other -> RoomService.workloadOf(other).equals(RoomService.workloadOf(pod))));
+        .collect(Collectors.partitioningBy(other -> ControllerRef.keyOrPod(other).equals(ControllerRef.keyOrPod(pod))));
     List<PodInfo> running = requireNonNull(byRevision.get(false));
     if (running.isEmpty()) {
       return null;
@@ -111,7 +111,7 @@ final class ReplicaPredecessors {
 
   /** Returns the sizes of so many of the youngest pods, largest first. */
   private List<BigDecimal> sizesOfLatest(int count, List<PodInfo> added) {
-    return added.stream().sorted(Comparator.comparing((PodInfo each) -> PodAges.creationOf(each.pod()).orElse(Instant.MIN)).reversed())
+    return added.stream().sorted(Comparator.comparing((PodInfo each) -> ObjectTimes.creationOf(each.pod()).orElse(Instant.MIN)).reversed())
         .limit(count).map(this::gpusOf).sorted(Comparator.reverseOrder()).toList();
   }
 

@@ -3,10 +3,10 @@ package io.berth.resize.plugins.internal.backfill;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.disruption.internal.PodControllers.Replica;
 import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.LivePods;
 import io.berth.framework.internal.SetMaps;
 import io.berth.framework.model.PodInfo;
@@ -99,7 +99,7 @@ final class VacancyMatcher {
     Replica replica = controllers.replicaOf(pod);
     Position position = replica == null ? null : positionOf(replica);
     boolean isSurplus =
-        position != null && position.matching.waitsWithoutPlace(pod) && position.surplusRevision.equals(RoomService.workloadOf(pod));
+        position != null && position.matching.waitsWithoutPlace(pod) && position.surplusRevision.equals(ControllerRef.keyOrPod(pod));
     return isSurplus ? null : replica;
   }
 
@@ -198,7 +198,7 @@ final class VacancyMatcher {
     boolean wasWanted = place.isWanted();
     boolean staysClaimed = place.claimant() != null && !isRenewal;
     if (place.claimant() != null) {
-      SetMaps.remove(position.claimedWhole, RoomService.workloadOf(place.claimant()), place);
+      SetMaps.remove(position.claimedWhole, ControllerRef.keyOrPod(place.claimant()), place);
     }
 
     PodInfo pod = position.matching.podFor(place);
@@ -206,7 +206,7 @@ final class VacancyMatcher {
         pod != null && !place.isNodeGivenUp() && (staysClaimed || isComingFree(place)) && hasGpusFor(place, pod) ? pod : null;
     vacancies.match(place, position.matching.stateOf(place), claimant);
     if (claimant != null && needsWhole(place, claimant)) {
-      SetMaps.add(position.claimedWhole, RoomService.workloadOf(claimant), place);
+      SetMaps.add(position.claimedWhole, ControllerRef.keyOrPod(claimant), place);
     } else if (!wasWanted && place.isWanted() && !vacancies.isGone(place)) { // its quota is passed on from now on
       retryAllIn(place.replica);
     }

@@ -1,8 +1,8 @@
 package io.berth.resize.plugins.internal.formats;
 
 import io.berth.framework.Handle;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.PendingPluginTimers;
-import io.berth.framework.internal.PodAges;
 import io.berth.framework.model.PodInfo;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ public final class GrouperWaits {
 
   private Instant startOf(PodInfo pod) {
     Instant now = handle.timers().now();
-    Instant created = PodAges.creationOf(pod.pod()).orElse(Instant.EPOCH);
+    Instant created = ObjectTimes.creationOf(pod.pod()).orElse(Instant.EPOCH);
     String uid = pod.uid();
     if (created.isAfter(now) && firstSeen.putIfAbsent(uid, now) == null) {
       runAt(created.plus(LONGEST), () -> firstSeen.remove(uid));

@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.limits;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.internal.EvictionHarm;
 import io.berth.framework.disruption.internal.WaitAllowance;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.plugins.internal.accounting.Dependents;
@@ -38,7 +38,7 @@ public record CheaperVictims(Instant deadline, Dependents dependents) {
     if (!queues.savesWork() || handle.planning().isInTrial()) {
       return Optional.empty();
     }
-    return PodAges.creationOf(pod.pod()).map(created -> created.plus(WaitAllowance.IN_ALL))
+    return ObjectTimes.creationOf(pod.pod()).map(created -> created.plus(WaitAllowance.IN_ALL))
         .filter(handle.timers().now()::isBefore).map(deadline -> new CheaperVictims(deadline, queues.dependents()));
   }
 

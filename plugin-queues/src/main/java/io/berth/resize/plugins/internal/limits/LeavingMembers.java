@@ -3,7 +3,7 @@ package io.berth.resize.plugins.internal.limits;
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
@@ -59,7 +59,7 @@ final class LeavingMembers {
   }
 
   private @Nullable Refusal judge(IndexedGroup gang, List<PodInfo> leaving) {
-    Instant end = gang.pending().stream().flatMap(member -> PodAges.creationOf(member.pod()).stream()).min(Comparator.naturalOrder())
+    Instant end = gang.pending().stream().flatMap(member -> ObjectTimes.creationOf(member.pod()).stream()).min(Comparator.naturalOrder())
         .orElse(Instant.EPOCH).plus(LONGEST_WAIT);
     if (!new GangOutlook(queues, handle, gang, handle.snapshot()).hasEnoughNodesWithout(leaving)) {
       return PreemptionRefusals.tooFewNodesRemain(leaving);

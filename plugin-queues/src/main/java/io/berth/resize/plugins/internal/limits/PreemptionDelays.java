@@ -4,7 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.disruption.internal.JobRoom;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.PodInfo;
@@ -103,7 +103,7 @@ public final class PreemptionDelays {
     Duration delay = pod.nodeName().isEmpty() ? delayOf(pod, queues, podGroups).orElse(Duration.ZERO) : Duration.ZERO;
     return delay.isZero()
         ? Instant.MIN
-        : PodAges.creationOf(pod.pod()).orElse(Instant.EPOCH).plus(delay);
+        : ObjectTimes.creationOf(pod.pod()).orElse(Instant.EPOCH).plus(delay);
   }
 
   /** Returns the delay that the pod's workload states. */

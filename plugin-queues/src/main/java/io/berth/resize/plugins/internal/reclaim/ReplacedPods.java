@@ -4,13 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.disruption.internal.Evictor;
 import io.berth.framework.disruption.internal.LeavingPods;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.LongRunning;
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.PodAges;
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -133,7 +132,7 @@ public final class ReplacedPods {
   void reclaimed(PodInfo victim, PodInfo winner, Instant time) {
     victimsOfReclaims.put(victim.uid(), time);
     winners.add(winner.uid());
-    losers.add(workload(victim));
+    losers.add(ageKeyOf(victim));
   }
 
   void spared(PodInfo victim) {
@@ -156,7 +155,7 @@ public final class ReplacedPods {
   }
 
   boolean isOfLoser(PodInfo pod) {
-    return !losers.isEmpty() && losers.contains(workload(pod));
+    return !losers.isEmpty() && losers.contains(ageKeyOf(pod));
   }
 
   void protect(PodInfo pod) {
@@ -169,7 +168,7 @@ public final class ReplacedPods {
     Instant reclaimedAt = victimsOfReclaims.remove(pod.uid());
     if (evicted) {
       Reclaimed reclaims = reclaimedAt == null ? earlierReclaims(pod) : earlierReclaims(pod).againAt(reclaimedAt);
-      awaitReplacement(new Past(workload(pod), pod.uid(), now, since.apply(pod), reclaims));
+      awaitReplacement(new Past(ageKeyOf(pod), pod.uid(), now, since.apply(pod), reclaims));
     } else {
       demandChanged();
     }
@@ -181,7 +180,7 @@ public final class ReplacedPods {
 
   /** The earlier reclaims are not passed on, or each upgrade of a pool would renew the protection of its borrowers. */
   void lostItsNode(PodInfo pod, Instant time) {
-    awaitReplacement(new Past(workload(pod), pod.uid(), time, since.apply(pod), Reclaimed.NEVER));
+    awaitReplacement(new Past(ageKeyOf(pod), pod.uid(), time, since.apply(pod), Reclaimed.NEVER));
     left(pod, false, time);
   }
 
@@ -197,17 +196,17 @@ public final class ReplacedPods {
     if (!missing.isEmpty()) {
       dropOutdatedFor(pod);
     }
-    if (missing.isEmpty() || !missing.containsKey(workload(pod))) {
+    if (missing.isEmpty() || !missing.containsKey(ageKeyOf(pod))) {
       demandChanged();
       return;
     }
-    pasts.put(pod.uid(), takeAwaited(workload(pod)));
+    pasts.put(pod.uid(), takeAwaited(ageKeyOf(pod)));
     onChange.run();
   }
 
   /** A pod that comes long after a loss replaces nothing: its service has grown, or a new job has the same name. */
   private void dropOutdatedFor(PodInfo pod) {
-    missing.computeIfPresent(workload(pod), (workload, awaited) -> {
+    missing.computeIfPresent(ageKeyOf(pod), (workload, awaited) -> {
       while (!awaited.isEmpty() && awaited.element().evicted.isBefore(since.apply(pod).minus(longestWaitFor(pod)))) {
         awaited.remove();
       }
@@ -291,7 +290,7 @@ public final class ReplacedPods {
   }
 
   private void leftEarlier(PodInfo victim) {
-    Instant evicted = PodAges.startOfTermination(victim.pod()).orElse(Instant.EPOCH);
+    Instant evicted = ObjectTimes.startOfTermination(victim.pod()).orElse(Instant.EPOCH);
     if (!Evictor.isMarked(victim)) {
       lostItsNode(victim, evicted);
       return;
@@ -303,7 +302,7 @@ public final class ReplacedPods {
   }
 
   private boolean mayBeHeir(PodInfo pod) {
-    return !pasts.containsKey(pod.uid()) && isAwaited(workload(pod), since.apply(pod));
+    return !pasts.containsKey(pod.uid()) && isAwaited(ageKeyOf(pod), since.apply(pod));
   }
 
   /** Returns whether the workload has lost a pod before this time, and that pod has no replacement yet. */
@@ -330,12 +329,12 @@ public final class ReplacedPods {
     }
   }
 
-  /** Returns the pod's controller, else its PodGroup, else its own name. */
-  private static String workload(PodInfo pod) {
+  /** Returns the pod's controller, else its PodGroup, else its own name. The stored state has this spelling. */
+  private static String ageKeyOf(PodInfo pod) {
     ObjectMeta meta = pod.pod().getMetadata();
-    OwnerReference owner = OwnerReferences.controllerOf(meta);
-    if (owner != null) {
-      return pod.namespace() + "/" + owner.getKind() + "/" + owner.getName();
+    ControllerRef controller = ControllerRef.of(pod);
+    if (controller != null) {
+      return controller.namespace() + "/" + controller.kind() + "/" + controller.name();
     }
     String group = meta.getAnnotations() == null ? null : meta.getAnnotations().get(KaiPodGroup.ANNOTATION);
     return group == null ? pod.key() : pod.namespace() + "/PodGroup/" + group;

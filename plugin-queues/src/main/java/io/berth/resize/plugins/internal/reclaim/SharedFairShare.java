@@ -19,6 +19,7 @@ import io.berth.framework.internal.ReclaimablePods;
 import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
@@ -123,7 +124,9 @@ public final class SharedFairShare implements QueueListener {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
       WaitAllowance.of(handle).allowAllForOneNode();
-      FurtherLosses.follow(handle);
+      PodGroupIndex groups = PodGroupIndex.of(handle);
+      FurtherLosses losses = FurtherLosses.follow(handle);
+      groups.onMemberLost((gang, member) -> losses.memberLost(gang, () -> groups.current(gang)));
       NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
     }
     shares = new Shares(queues, args, handle.timers().now(), StoredState.of(handle)::changed);

@@ -2,8 +2,8 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
-import io.berth.opsche.snapshot.Pods;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -41,7 +41,7 @@ final class Replacements {
 
   /** Notes that a plan is about to evict the pod. */
   void expect(PodInfo victim) {
-    if (Pods.workload(victim) != null) {
+    if (ControllerRef.keyOf(victim) != null) {
       victims.add(victim.uid());
     }
   }

@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.engine;
 
+import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.internal.state.MemoryStorage;
 import io.berth.framework.internal.state.StoredState;
 import io.berth.scheduler.Scheduler;
@@ -28,7 +29,7 @@ final class Restarts implements SimulationFeature {
 
   @Override
   public void schedulerBuilt(Scheduler scheduler) {
-    StoredState.of(scheduler.room()).keepIn(storage);
+    StoredState.of(((RoomTracker) scheduler.room()).handle()).keepIn(storage);
   }
 
   @Override

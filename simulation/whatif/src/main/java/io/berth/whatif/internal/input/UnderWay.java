@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.input;
 
+import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.PodAges;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.internal.nodes.NodeStates;
@@ -181,7 +181,7 @@ public final class UnderWay {
   /** Reports the terminating pods whose end or replacement is in doubt. */
   public void warnOfDoubts(Problems problems) {
     for (Pod pod : terminatingPods) {
-      if (!isWithin(PodAges.GRACE_OVERRUN, pod.getMetadata().getDeletionTimestamp())) {
+      if (!isWithin(ObjectTimes.GRACE_OVERRUN, pod.getMetadata().getDeletionTimestamp())) {
         problems.guess("hanging pod", new Problem(null, Workloads.subject(pod), "",
             "is still terminating after its grace period, and is assumed to end", "check its finalizers and its node"));
       }

@@ -1,6 +1,7 @@
 package io.berth.whatif.internal.plan;
 
 import io.berth.framework.internal.ControlCharacters;
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
@@ -157,7 +158,7 @@ final class KubectlScript {
 
   /** Returns the {@code Kind/name} of the pod's controller, or else of the pod. */
   private static String controller(PodInfo pod) {
-    String workload = Pods.workload(pod);
+    String workload = ControllerRef.keyOf(pod);
     return workload == null ? "Pod/" + pod.name() : withoutNamespace(workload);
   }
 

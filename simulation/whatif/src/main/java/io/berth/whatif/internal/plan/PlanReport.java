@@ -2,6 +2,7 @@ package io.berth.whatif.internal.plan;
 
 import static io.berth.framework.internal.Plurals.count;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
@@ -220,7 +221,7 @@ public record PlanReport(
     if (isRefusedByAdmission()) {
       return "Correct the workload's template, or the rule that refuses it, and plan again.";
     }
-    if (plan().moves().stream().anyMatch(move -> Pods.workload(move.pod().info()) == null)) {
+    if (plan().moves().stream().anyMatch(move -> ControllerRef.keyOf(move.pod().info()) == null)) {
       return "You must create the moved pods that have no controller again yourself.";
     }
     if (!goal.equals(Goal.PLACE_PENDING) || plan().moves().stream().anyMatch(move -> Pods.isSystemPod(move.pod().info()))) {

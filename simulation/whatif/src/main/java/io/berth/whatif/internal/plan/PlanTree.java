@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.plan;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
-import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.result.ByHand;
@@ -63,7 +63,7 @@ public final class PlanTree {
   private static Map<String, String> step(Step step) {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("pod", step.pod().toString());
-    fields.put("workload", Objects.requireNonNullElse(Pods.workload(step.pod().info()), ""));
+    fields.put("workload", Objects.requireNonNullElse(ControllerRef.keyOf(step.pod().info()), ""));
     fields.put("from", step.from());
     fields.put("to", step.to());
     fields.put("budget", Objects.requireNonNullElse(PlanReport.budgetOf(step.pod()), ""));

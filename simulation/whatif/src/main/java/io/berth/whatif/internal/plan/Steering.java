@@ -1,5 +1,6 @@
 package io.berth.whatif.internal.plan;
 
+import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.planning.Planning;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
@@ -295,8 +296,8 @@ final class Steering {
   /** Returns the other waiting pods that fit on one of the nodes. Among pending replicas of one workload, any may get the room. */
   private List<SnapshotPod> rivals(List<Step> pods, Set<String> nodes) {
     Set<SnapshotPod> own = new LinkedHashSet<>(pods.stream().map(Step::pod).toList());
-    String workload = pods.isEmpty() ? null : Pods.workload(pods.get(0).pod().info());
-    Predicate<SnapshotPod> twin = pod -> workload != null && pod.isPending() && workload.equals(Pods.workload(pod.info()))
+    String workload = pods.isEmpty() ? null : ControllerRef.keyOf(pods.get(0).pod().info());
+    Predicate<SnapshotPod> twin = pod -> workload != null && pod.isPending() && workload.equals(ControllerRef.keyOf(pod.info()))
         && pod.requests().equals(pods.get(0).pod().requests());
     boolean alike = own.stream().allMatch(twin);
     return waiting.stream()

@@ -1,12 +1,12 @@
-package io.berth.framework;
+package io.berth.framework.internal;
 
-import io.berth.framework.internal.FitCheckLink;
-import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.Handle;
+import io.berth.framework.Timers;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** The implementation of {@link Handle#every}. Thread-safe. */
-final class PeriodicTask implements Timers.Timer {
+public final class PeriodicTask implements Timers.Timer {
   private final Handle handle;
   private final Duration period;
   private final Runnable task;
@@ -19,7 +19,7 @@ final class PeriodicTask implements Timers.Timer {
     this.task = task;
   }
 
-  static PeriodicTask start(Handle handle, Duration period, Runnable task) {
+  public static PeriodicTask start(Handle handle, Duration period, Runnable task) {
     if (period.isNegative() || period.isZero()) {
       throw new IllegalArgumentException("the period of a task must be positive, not " + period);
     }
