@@ -9,9 +9,9 @@ import io.berth.resize.admission.ResizeDecision;
 import io.berth.resize.admission.ResizePolicy;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
+import io.berth.resize.queues.Block;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
-import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
@@ -59,7 +59,7 @@ final class KaiCase {
       fill(name(level), Bound.LIMIT, amounts(level.path("allocated")));
     }
     group(JOB, name(path.get(0)), data.path("preemptible").asBoolean(bound == Bound.LIMIT));
-    Hold hold = new CapacityCheck(accounting).hold(QueuePod.of(KaiPods.requesting(JOB, amounts(data.required("ask")), ""), RULE));
+    Block hold = new CapacityCheck(accounting).hold(QueuePod.of(KaiPods.requesting(JOB, amounts(data.required("ask")), ""), RULE));
     expect("fits", data.required("fits").asBoolean(), hold == null);
     if (hold != null) {
       expect("blockedBy", data.path("blockedBy").asString(hold.queue()), hold.queue());

@@ -2,11 +2,11 @@ package io.berth.conformance;
 
 import static java.util.Objects.requireNonNull;
 
+import io.berth.queues.internal.fairshare.Division;
+import io.berth.queues.internal.fairshare.ReclaimCheck;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
-import io.berth.resize.fairshare.internal.Division;
-import io.berth.resize.fairshare.internal.ReclaimCheck;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;

@@ -1,8 +1,8 @@
 package io.berth.conformance;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.controllers.DaemonSetController;

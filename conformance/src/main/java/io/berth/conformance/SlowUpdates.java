@@ -3,7 +3,7 @@ package io.berth.conformance;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.ForwardingCluster;
+import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.simulator.VirtualTime;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.berth.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.berth.framework.FeatureGates;
-import io.berth.framework.internal.ResizeEvaluation;
+import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.plugins.deferredpodscheduling.DeferredPodScheduling;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.resize.kai.KaiPodGroup;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.internal.GoDurations;
 import io.berth.framework.internal.LabelSyntax;
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.QuantityFormatException;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.internal.joblog.JobLog;
 import io.berth.simulator.record.RecordingReader;
 import io.berth.simulator.record.UnreadableRecordingException;

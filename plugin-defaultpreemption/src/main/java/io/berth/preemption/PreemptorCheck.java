@@ -8,12 +8,12 @@ import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
-import io.berth.framework.disruption.internal.CustomReleases;
-import io.berth.framework.disruption.internal.LeavingPods;
-import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.room.CustomReleases;
+import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Instant;
 import java.util.List;
 

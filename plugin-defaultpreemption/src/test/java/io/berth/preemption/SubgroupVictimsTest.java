@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.podgroup.PodGroupInfo;
-import io.berth.framework.podgroup.internal.IndexedGroup;
+import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.testkit.PodFixture;
 import java.util.List;
 import java.util.stream.Stream;

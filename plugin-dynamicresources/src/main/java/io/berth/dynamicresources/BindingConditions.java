@@ -2,7 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
-import io.berth.framework.internal.ObjectTimes;
+import io.berth.objects.internal.ObjectTimes;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocatedDeviceStatus;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;

@@ -8,7 +8,7 @@ import io.berth.dynamicresources.internal.claims.ClaimTracker;
 import io.berth.framework.Cancellation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.internal.PreBindWaits;
+import io.berth.services.internal.base.PreBindWaits;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
 import java.time.Instant;
 import java.util.ArrayList;

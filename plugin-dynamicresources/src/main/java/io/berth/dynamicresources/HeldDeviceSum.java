@@ -1,7 +1,7 @@
 package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
-import io.berth.framework.disruption.internal.JobRoom;
+import io.berth.services.internal.room.JobRoom;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.Collections;
 import java.util.IdentityHashMap;

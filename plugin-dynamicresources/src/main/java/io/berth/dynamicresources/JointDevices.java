@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The two entries of a cycle state by which the members of a gang get their devices together. In a trial, one makes a member {@linkplain
- * io.berth.framework.internal.JointAllocator join} a node. The other carries the trial's devices into the cycle that reserves them, where
+ * io.berth.services.internal.base.JointAllocator join} a node. The other carries the trial's devices into the cycle that reserves them, where
  * a search for the first member alone would take devices that the later ones need.
  */
 final class JointDevices {

@@ -3,7 +3,7 @@ package io.berth.dynamicresources;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.dynamicresources.slices.PoolId;
-import io.berth.framework.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.DeviceSelectors;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;

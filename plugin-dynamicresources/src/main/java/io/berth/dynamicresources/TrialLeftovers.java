@@ -2,8 +2,8 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.framework.CycleState;
-import io.berth.framework.internal.LeftoverClaims;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.LeftoverClaims;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,8 +2,8 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.claims.ClaimListener;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import io.berth.framework.podgroup.PlacementFeasiblePlugin;
 import io.berth.framework.podgroup.PlacementGeneratePlugin;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.framework.podgroup.internal.PodGroupIndex;
+import io.berth.services.internal.gangs.PodGroupIndex;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.berth.resize.admission;
 
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.PodResources;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.resize.admission.ResizeAdmission.UsageSource;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.QueueAccounting;

@@ -45,12 +45,12 @@ public final class CapacityCheck {
   }
 
   /** Returns why a pending pod cannot be placed on any node, or {@code null} if its queues have room or it has no queue. */
-  public @Nullable Hold hold(QueuePod pod) {
+  public @Nullable Block hold(QueuePod pod) {
     return hold(pod, "");
   }
 
   /** Returns why a pending pod cannot be placed on one node, or {@code null}. See {@link QueueAccounting#demandDependsOnNode}. */
-  public @Nullable Hold hold(QueuePod pod, String node) {
+  public @Nullable Block hold(QueuePod pod, String node) {
     PodJob job = accounting.job(pod);
     if (pod.ended() || !job.usesQueues()) {
       return null;
@@ -58,14 +58,14 @@ public final class CapacityCheck {
     Membership member = job.membership();
     String mistake = mistake(pod, job);
     if (mistake != null) {
-      return Hold.of(member.queue(), mistake);
+      return Block.of(member.queue(), mistake);
     }
     QueueAmounts demand = accounting.demand(pod, node);
     QueueAmounts againstQuota =
         member.preemptible() || pod.gpus().claims().isEmpty() ? demand : accounting.demand(pod, node, member.queue(), true);
     List<Breach> breaches = new ArrayList<>(0);
     Breach ofLargerAlternative = null;
-    Hold inDoubt = null;
+    Block inDoubt = null;
     for (QueueInfo queue : tree.path(member.queue())) {
       if (!queue.bounds(member.preemptible())) {
         continue;
@@ -79,7 +79,7 @@ public final class CapacityCheck {
       }
     }
     Breach first = breaches.isEmpty() ? ofLargerAlternative : Collections.min(breaches, NAMED_FIRST);
-    return first == null ? inDoubt : Hold.of(first, 1);
+    return first == null ? inDoubt : Block.of(first, 1);
   }
 
   private QueueUsage usageAgainst(QueuePod pod, QueueInfo queue) {
@@ -102,12 +102,12 @@ public final class CapacityCheck {
   }
 
   /** Returns the first bound that pending pods exceed together, or {@code null}. A claim that they share counts once. */
-  public @Nullable Hold holdTogether(List<QueuePod> pods) {
+  public @Nullable Block holdTogether(List<QueuePod> pods) {
     return holdTogether(pods, QueueAmounts.ZERO);
   }
 
   /** As {@link #holdTogether(List)}, with an amount for pods of the first one's job that do not exist yet. */
-  public @Nullable Hold holdTogether(List<QueuePod> pods, QueueAmounts toCome) {
+  public @Nullable Block holdTogether(List<QueuePod> pods, QueueAmounts toCome) {
     Map<String, QueueUsage> sums = new LinkedHashMap<>();
     if (!toCome.isZero()) {
       Membership job = accounting.membership(pods.get(0));
@@ -124,7 +124,7 @@ public final class CapacityCheck {
       tree.path(member.queue()).forEach(queue -> sums.merge(queue.name(), usage, QueueUsage::plus));
     }
     List<Breach> breaches = new ArrayList<>();
-    List<Hold> inDoubt = new ArrayList<>();
+    List<Block> inDoubt = new ArrayList<>();
     sums.forEach((name, sum) -> {
       QueueUsage usage = tree.usage(name).plus(reserved.apply(pods.get(0), name));
       boolean preemptible = sum.allocatedNonPreemptible().isZero();
@@ -136,7 +136,7 @@ public final class CapacityCheck {
       }
     });
     return breaches.stream().min(NAMED_FIRST)
-        .map(breach -> Hold.of(breach, toCome.isZero() ? pods.size() : Hold.WHOLE_GROUP))
+        .map(breach -> Block.of(breach, toCome.isZero() ? pods.size() : Block.WHOLE_GROUP))
         .orElse(inDoubt.isEmpty() ? null : inDoubt.get(0));
   }
 

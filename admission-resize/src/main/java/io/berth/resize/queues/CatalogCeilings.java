@@ -1,6 +1,6 @@
 package io.berth.resize.queues;
 
-import io.berth.framework.internal.gpus.ClaimCeilings;
+import io.berth.objects.internal.gpus.ClaimCeilings;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;

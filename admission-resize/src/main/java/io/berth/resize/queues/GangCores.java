@@ -3,7 +3,7 @@ package io.berth.resize.queues;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.LeaderLabels;
+import io.berth.objects.internal.workloads.LeaderLabels;
 import io.berth.resize.kai.KaiPodGroup;
 import java.util.ArrayList;
 import java.util.Comparator;

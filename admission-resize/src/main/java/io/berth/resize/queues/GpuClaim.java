@@ -2,9 +2,9 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.gpus.ClaimCeilings;
-import io.berth.framework.internal.gpus.GpuPart;
-import io.berth.framework.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.ClaimCeilings;
+import io.berth.objects.internal.gpus.GpuPart;
+import io.berth.objects.internal.gpus.GpuPool;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.CapacityRequirements;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClaim;

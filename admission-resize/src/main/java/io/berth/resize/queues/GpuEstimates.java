@@ -1,9 +1,9 @@
 package io.berth.resize.queues;
 
-import io.berth.framework.internal.devices.DeviceSelectors;
-import io.berth.framework.internal.gpus.GpuPart;
-import io.berth.framework.internal.gpus.GpuPool;
-import io.berth.framework.internal.gpus.GpuSupply;
+import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.gpus.GpuPart;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.GpuSupply;
 import io.berth.resize.queues.GpuClaim.Ask;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSliceSpec;

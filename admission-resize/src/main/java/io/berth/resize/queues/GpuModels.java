@@ -2,7 +2,7 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;

@@ -2,8 +2,8 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.AnnotationKeys;
 import io.fabric8.kubernetes.api.model.ContainerExtendedResourceRequest;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;

@@ -2,9 +2,9 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.LabelWarnings;
-import io.berth.framework.internal.LeaderLabels;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.LabelWarnings;
+import io.berth.objects.internal.workloads.LeaderLabels;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.model.annotation.Group;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.berth.resize.queues;
 
-import io.berth.framework.internal.gpus.GpuNames;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Pod;

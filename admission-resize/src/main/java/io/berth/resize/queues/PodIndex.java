@@ -1,6 +1,6 @@
 package io.berth.resize.queues;
 
-import io.berth.framework.internal.SetMaps;
+import io.berth.objects.internal.SetMaps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

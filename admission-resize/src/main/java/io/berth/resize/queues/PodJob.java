@@ -1,6 +1,6 @@
 package io.berth.resize.queues;
 
-import io.berth.framework.internal.AnnotationKeys;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.resize.kai.KaiPodGroup;
 import java.util.LinkedHashMap;
 import java.util.Locale;

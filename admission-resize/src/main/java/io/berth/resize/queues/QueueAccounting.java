@@ -5,15 +5,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.LikelyMistakes;
-import io.berth.framework.internal.devices.DeviceSelectors;
-import io.berth.framework.internal.gpus.ClaimCeilings;
-import io.berth.framework.internal.gpus.GpuPool;
-import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.gpus.ClaimCeilings;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.queues.internal.GpuAccess;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueAccounting {
   static {
-    GpuAccess.BRIDGE.set(new GpuInternals());
+    AccountingAccess.BRIDGE.set(new AccountingInternals());
   }
 
   /** The kind of priority classes, which decide a preemptibility that is not set. */

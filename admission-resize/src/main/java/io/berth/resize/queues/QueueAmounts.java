@@ -2,10 +2,10 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.math.BigDecimal;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.berth.resize.queues;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.internal.GoDurations;
-import io.berth.framework.internal.gpus.GpuNames;
-import io.berth.framework.internal.gpus.GpuSupply;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.gpus.GpuSupply;
 import io.berth.resize.kai.KaiQueue;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.berth.resize.queues;
 
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.math.BigDecimal;
 import java.util.ArrayList;

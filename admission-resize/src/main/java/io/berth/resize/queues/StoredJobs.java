@@ -2,8 +2,8 @@ package io.berth.resize.queues;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.framework.internal.state.StateFormat;
-import io.berth.framework.internal.state.StoredParts;
+import io.berth.objects.internal.state.StateFormat;
+import io.berth.objects.internal.state.StoredParts;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -56,11 +56,11 @@ final class UnassignedPods {
   }
 
   /** Returns a hold if the demand would exceed a bound of the queue together with these pods, or else {@code null}. */
-  @Nullable Hold hold(QueueInfo queue, QueueUsage usage, QueueAmounts demand, boolean preemptible) {
+  @Nullable Block hold(QueueInfo queue, QueueUsage usage, QueueAmounts demand, boolean preemptible) {
     if (failingKinds.isEmpty() || Breach.ofPlacement(queue, usage.plus(QueueUsage.placed(sum, false)), demand, preemptible).isEmpty()) {
       return null;
     }
-    return Hold.of(queue.name(),
+    return Block.of(queue.name(),
         "queue " + queue + " may be full: the queues of some running pods are unknown until the API server can list "
             + String.join(" and ", failingKinds) + "; the scheduler's log has the error");
   }

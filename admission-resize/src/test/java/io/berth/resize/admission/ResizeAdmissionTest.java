@@ -8,9 +8,9 @@ import static io.berth.resize.admission.ResizePods.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
-import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.RequestRule;
+import io.berth.objects.internal.ModelJson;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.queues.Breach;

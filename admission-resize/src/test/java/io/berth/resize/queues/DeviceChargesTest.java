@@ -8,8 +8,8 @@ import static io.berth.testkit.DeviceFixtures.slice;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.gpus.GpuUse;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.HasMetadata;

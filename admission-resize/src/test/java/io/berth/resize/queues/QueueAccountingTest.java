@@ -5,8 +5,8 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.internal.LikelyMistakes;
-import io.berth.framework.internal.ModelJson;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.ModelJson;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.testkit.PodFixture;

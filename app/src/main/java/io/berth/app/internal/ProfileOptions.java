@@ -2,8 +2,8 @@ package io.berth.app.internal;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.config.internal.FeatureGatesOption;
 import io.berth.app.internal.dump.ClusterDump;
+import io.berth.config.internal.FeatureGatesOption;
 import io.berth.framework.Profile;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;

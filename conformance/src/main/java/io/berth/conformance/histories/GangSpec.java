@@ -2,8 +2,8 @@ package io.berth.conformance.histories;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.podgroup.CompositePodGroup;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;

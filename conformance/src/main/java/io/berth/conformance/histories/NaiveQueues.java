@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.ObjectTimes;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.Node;

@@ -1,7 +1,5 @@
 package io.berth.conformance.histories;
 
-import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
 import io.berth.scenario.World;
 import io.berth.scenario.internal.KnownCluster;
@@ -9,6 +7,8 @@ import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.ports.RemedyOrder;
+import io.berth.services.internal.room.RoomTracker;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,8 +1,6 @@
 package io.berth.conformance.histories;
 
 import io.berth.dynamicresources.DynamicResources;
-import io.berth.framework.disruption.internal.AwaitedEvents;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.preemption.DefaultPreemption;
@@ -14,6 +12,8 @@ import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.room.AwaitedEvents;
+import io.berth.services.internal.room.RoomTracker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.EventSink;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.trace.TraceStatistics;
 import io.berth.simulator.trace.TraceStatistics.PodStatistics;
 import io.berth.simulator.trace.WorkloadTrace;

@@ -2,8 +2,8 @@ package io.berth.conformance.opsche;
 
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
-import io.berth.framework.internal.RemedyOrder;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.ports.RemedyOrder;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -1,6 +1,6 @@
 package io.berth.conformance.tenants;
 
-import io.berth.framework.internal.AnnotationKeys;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.resize.kai.KaiPodGroup;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Quantity;

@@ -2,8 +2,8 @@ package io.berth.conformance.tenants;
 
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.FeatureGates;
-import io.berth.resize.plugins.internal.formats.SpecObject.SchedulerPluginsPodGroup;
-import io.berth.resize.plugins.internal.formats.SpecObject.VolcanoPodGroup;
+import io.berth.queues.internal.formats.SpecObject.SchedulerPluginsPodGroup;
+import io.berth.queues.internal.formats.SpecObject.VolcanoPodGroup;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;

@@ -1,6 +1,6 @@
 package io.berth.conformance.tenants;
 
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import tools.jackson.core.json.JsonReadFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;

@@ -2,7 +2,7 @@ package io.berth.conformance.architecture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.AnnotationKeys;
+import io.berth.objects.internal.AnnotationKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

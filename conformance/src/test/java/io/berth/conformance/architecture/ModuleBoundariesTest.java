@@ -45,22 +45,22 @@ final class ModuleBoundariesTest {
 
   /** For each internal package of {@code framework-api}, the modules that may use it. An entry does not cover subpackages. */
   private static final Map<String, Set<String>> FRAMEWORK_FRIENDS = Map.ofEntries(
-      entry("io.berth.framework.disruption.internal", Set.of(
+      entry("io.berth.services.internal.room", Set.of(
           "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
           "conformance")),
-      entry("io.berth.framework.podgroup.internal", Set.of(
+      entry("io.berth.services.internal.gangs", Set.of(
           "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "whatif", "testkit")),
-      entry("io.berth.framework.internal.refusals", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app")),
-      entry("io.berth.framework.internal.state", Set.of(
+      entry("io.berth.services.internal.waiting", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app")),
+      entry("io.berth.services.internal.state", Set.of(
           "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "conformance")),
-      entry("io.berth.framework.internal.gpus", Set.of("plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
-      entry("io.berth.framework.internal.devices", Set.of("plugins-default", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
-      entry("io.berth.framework.internal.guard", Set.of("scheduler", "testkit")),
+      entry("io.berth.objects.internal.gpus", Set.of("plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
+      entry("io.berth.objects.internal.devices", Set.of("plugins-default", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
+      entry("io.berth.services.internal.guard", Set.of("scheduler", "testkit")),
       entry("io.berth.framework.internal.resource", Set.of(
           "scheduler", "plugins-default", "plugin-dynamicresources", "resize-accounting", "api-defaults", "manifests", "simulator",
           "whatif", "conformance")),
-      entry("io.berth.framework.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "whatif")),
-      entry("io.berth.framework.internal.volumes", Set.of("plugins-default", "plugin-opsche", "api-defaults", "fit-check", "simulator", "whatif")),
+      entry("io.berth.objects.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "whatif")),
+      entry("io.berth.objects.internal.volumes", Set.of("plugins-default", "plugin-opsche", "api-defaults", "fit-check", "simulator", "whatif")),
       entry("io.berth.framework.internal", Set.of(
           "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
           "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "whatif", "app", "testkit",
@@ -112,14 +112,14 @@ final class ModuleBoundariesTest {
   static final ArchRule thePackagesOfTheClusterHaveNoCycle = haveNoCycle("io.berth.cluster");
 
   @ArchTest
-  static final ArchRule thePartsOfTheQueuePluginsHaveNoCycle = haveNoCycle("io.berth.resize.plugins.internal");
+  static final ArchRule thePartsOfTheQueuePluginsHaveNoCycle = haveNoCycle("io.berth.queues.internal");
 
   /** The parts may use the public values, such as {@code Reclaim}. A call of a plugin would close a cycle through the public package. */
   @ArchTest
   static final ArchRule thePartsOfTheQueuePluginsCallNoPlugin =
       noClasses()
           .that()
-          .resideInAPackage("io.berth.resize.plugins.internal..")
+          .resideInAPackage("io.berth.queues.internal..")
           .should()
           .accessClassesThat(
               JavaClass.Predicates.resideInAPackage("io.berth.resize.plugins").and(JavaClass.Predicates.implement(Plugin.class)));
@@ -250,7 +250,7 @@ final class ModuleBoundariesTest {
   /** The indexes and sums of {@code Vacancies} would miss a change by another class of its package. */
   @ArchTest
   static void onlyVacanciesSeesTheMutableFieldsOfAVacancy(JavaClasses classes) {
-    Stream<String> users = classes.get("io.berth.resize.plugins.internal.accounting.Vacancy").getFields().stream()
+    Stream<String> users = classes.get("io.berth.queues.internal.accounting.Vacancy").getFields().stream()
         .filter(field -> !field.getModifiers().containsAll(Set.of(JavaModifier.PUBLIC, JavaModifier.FINAL)))
         .flatMap(field -> field.getAccessesToSelf().stream())
         .map(access -> access.getOriginOwner().getSimpleName());

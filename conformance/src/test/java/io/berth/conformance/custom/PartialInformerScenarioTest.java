@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.BorrowedWatch;
+import io.berth.objects.internal.watches.BorrowedWatch;
 import io.berth.profile.DefaultProfile;
 import io.berth.scheduler.Scheduler;
 import io.berth.simulator.InMemoryCluster;

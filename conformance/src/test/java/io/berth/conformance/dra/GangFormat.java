@@ -6,11 +6,11 @@ import static io.berth.testkit.Fixtures.pod;
 
 import io.berth.conformance.GpuCluster;
 import io.berth.framework.FeatureGates;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.simulator.controllers.ResourceClaimController;

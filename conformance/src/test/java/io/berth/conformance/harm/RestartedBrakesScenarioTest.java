@@ -5,14 +5,14 @@ import static io.berth.conformance.harm.FullCluster.victims;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.conformance.harm.FullCluster.Remedy;
-import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.internal.state.MemoryStorage;
-import io.berth.framework.internal.state.StoredState;
 import io.berth.scenario.Stage;
 import io.berth.scenario.World;
 import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.state.MemoryStorage;
+import io.berth.services.internal.state.StoredState;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.faults.WriteFault;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.scenario.World;
 import io.berth.scenario.internal.KnownCluster;
 import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
+import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
 import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.berth.framework.disruption;
 
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +53,7 @@ public interface RoomListener {
   /**
    * Called when reclaims and plans stop evicting a workload's pods.
    *
-   * @param workload as {@link ControllerRef#keyOrPod} names it
+   * @param workload as {@code ControllerRef.keyOrPod} names it
    */
   default void brakeApplied(String workload, Instant until) {}
 

@@ -1,6 +1,6 @@
 package io.berth.cluster;
 
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.function.Function;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package io.berth.cluster;
 
 import io.berth.framework.cluster.EventSink;
-import io.berth.framework.internal.BorrowedWatch;
+import io.berth.objects.internal.watches.BorrowedWatch;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;

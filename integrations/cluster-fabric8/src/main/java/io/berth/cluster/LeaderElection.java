@@ -4,7 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.berth.cluster.LeaseLock.Lease;
 import io.berth.framework.cluster.Cluster;
-import io.berth.framework.internal.ApiServerSession.LeaseName;
+import io.berth.objects.internal.watches.ApiServerSession.LeaseName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

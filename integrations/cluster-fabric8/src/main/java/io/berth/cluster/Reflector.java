@@ -6,7 +6,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchFailure.Reason;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.RemoteWatch;
+import io.berth.objects.internal.watches.RemoteWatch;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -4,7 +4,7 @@ import io.berth.cluster.KindResources.Selection;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.CompleteStatus;
+import io.berth.objects.internal.CompleteStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package io.berth.manifests;
 
-import io.berth.framework.internal.KindCatalogue;
 import io.berth.manifests.internal.GeneratedNames;
+import io.berth.objects.internal.KindCatalogue;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.scheduling.v1.PriorityClass;

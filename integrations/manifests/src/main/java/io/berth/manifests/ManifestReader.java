@@ -1,7 +1,6 @@
 package io.berth.manifests;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.IoErrors;
 import io.berth.manifests.internal.DocumentReader;
 import io.berth.manifests.internal.DocumentSplitter;
 import io.berth.manifests.internal.Kinds;
@@ -10,6 +9,7 @@ import io.berth.manifests.internal.Syntax;
 import io.berth.manifests.internal.Token;
 import io.berth.manifests.internal.Tokens;
 import io.berth.manifests.internal.Unpacker;
+import io.berth.objects.internal.IoErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

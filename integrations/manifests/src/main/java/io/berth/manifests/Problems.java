@@ -1,6 +1,6 @@
 package io.berth.manifests;
 
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.berth.manifests;
 
-import io.berth.framework.internal.IoErrors;
 import io.berth.manifests.internal.FolderFiles;
 import io.berth.manifests.internal.Templates;
+import io.berth.objects.internal.IoErrors;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

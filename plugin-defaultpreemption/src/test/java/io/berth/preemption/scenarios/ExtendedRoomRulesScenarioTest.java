@@ -5,11 +5,11 @@ import static io.berth.testkit.Fixtures.node;
 import static io.berth.testkit.Fixtures.pod;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.ExtendedRoomRules;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.scenario.Scenario;
+import io.berth.services.internal.room.ExtendedRoomRules;
+import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;

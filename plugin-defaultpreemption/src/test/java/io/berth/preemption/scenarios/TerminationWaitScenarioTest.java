@@ -7,8 +7,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.FeatureGates;
-import io.berth.framework.disruption.internal.ShortcutCheck;
 import io.berth.scenario.Scenario;
+import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;

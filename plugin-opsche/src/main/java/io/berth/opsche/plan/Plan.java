@@ -1,7 +1,7 @@
 package io.berth.opsche.plan;
 
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.snapshot.Pods;
 import java.util.Comparator;
 import java.util.HashSet;

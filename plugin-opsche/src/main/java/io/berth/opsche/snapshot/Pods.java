@@ -1,13 +1,13 @@
 package io.berth.opsche.snapshot;
 
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.internal.ExtraResources;
-import io.berth.framework.internal.LongRunning;
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.ReplicaNames;
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.objects.internal.workloads.LongRunning;
+import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.objects.internal.workloads.ReplicaNames;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Volume;

@@ -1,9 +1,9 @@
 package io.berth.opsche.snapshot;
 
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.nodes.NodeStates;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

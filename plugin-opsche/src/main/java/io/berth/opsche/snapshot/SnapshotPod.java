@@ -1,10 +1,10 @@
 package io.berth.opsche.snapshot;
 
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.snapshot.internal.OrderedSets;
 import java.util.List;
 import java.util.Objects;

@@ -28,40 +28,40 @@ import io.berth.framework.VictimEligibility;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.internal.MinRuntimeRule;
-import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.internal.ProtectionEnds;
-import io.berth.framework.internal.RejectionKind;
-import io.berth.framework.internal.RejectionSource;
-import io.berth.framework.internal.refusals.Refusal;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.queues.internal.accounting.RunningJobs;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.backfill.BackfillQueueView;
+import io.berth.queues.internal.fairshare.QuotaStanding;
+import io.berth.queues.internal.reasons.BlockMessages;
+import io.berth.queues.internal.reasons.PreemptionRefusals;
+import io.berth.queues.internal.reclaim.FairShareArgs;
+import io.berth.queues.internal.reclaim.SharedFairShare;
 import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
-import io.berth.resize.fairshare.internal.QuotaStanding;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.internal.accounting.RunningJobs;
-import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.backfill.BackfillQueueView;
-import io.berth.resize.plugins.internal.reasons.HoldMessages;
-import io.berth.resize.plugins.internal.reasons.PreemptionRefusals;
-import io.berth.resize.plugins.internal.reclaim.FairShareArgs;
-import io.berth.resize.plugins.internal.reclaim.SharedFairShare;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.base.FailureSigner;
+import io.berth.services.internal.base.RejectionKind;
+import io.berth.services.internal.base.RejectionSource;
+import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.room.MinRuntimeRule;
+import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.waiting.Refusal;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -273,7 +273,7 @@ public final class FairShare
   private PostFilterResult ask(List<PodInfo> pods) {
     if (!handle.planning().isInTrial()) {
       pods.stream().filter(this::mayAsk).forEach(shared.backlog::add);
-      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(HoldMessages.SURGE_ADVICE + ".")
+      return isRefusedSurge(pods.get(0)) ? PostFilterResult.unschedulable(BlockMessages.SURGE_ADVICE + ".")
           : PostFilterResult.unschedulable();
     }
     Refusal refusal = shared.args.reclaim() ? shared.serveAtOnce(pods) : Refusal.NOT_NEEDED;
@@ -283,7 +283,7 @@ public final class FairShare
   /** The message of a pod that its queue holds has the advice already. */
   private boolean isRefusedSurge(PodInfo pod) {
     return pending(pod) != null && PodControllers.of(handle).isSurge(pod) && !shared.backlog.hasYetToRefuse(pod)
-        && !shared.backlog.awaitsRoom(pod) && !shared.limits.held().contains(pod) && HoldMessages.suitsSurgeAdvice(shared.queues.job(pod))
+        && !shared.backlog.awaitsRoom(pod) && !shared.limits.held().contains(pod) && BlockMessages.suitsSurgeAdvice(shared.queues.job(pod))
         && PodControllers.of(handle).predecessorAmong(shared.queues.planned().leaving(), pod).isEmpty();
   }
 

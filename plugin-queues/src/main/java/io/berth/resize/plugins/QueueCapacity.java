@@ -26,50 +26,50 @@ import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.disruption.VictimRank;
-import io.berth.framework.disruption.internal.ExtendedRoomRules;
-import io.berth.framework.disruption.internal.PodControllers;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.event.QueueingHint;
-import io.berth.framework.internal.ActivatingGate;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.FeatureFactory;
-import io.berth.framework.internal.FitCheckLink;
-import io.berth.framework.internal.NodeConfinement;
-import io.berth.framework.internal.RejectionKind;
-import io.berth.framework.internal.RejectionSource;
-import io.berth.framework.internal.SizeByNode;
-import io.berth.framework.internal.gpus.GpuNames;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.internal.PodGroupIndex;
 import io.berth.framework.resource.RequestRule;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.queues.internal.accounting.NodeNeeds;
+import io.berth.queues.internal.accounting.PendingJob;
+import io.berth.queues.internal.accounting.RelevantChange;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.backfill.BackfillQueueView;
+import io.berth.queues.internal.backfill.TurnsSetup;
+import io.berth.queues.internal.emptycluster.EmptyCluster;
+import io.berth.queues.internal.formats.MinResources;
+import io.berth.queues.internal.limits.BlockedByLimits;
+import io.berth.queues.internal.limits.Limits;
+import io.berth.queues.internal.reasons.BlockMessages;
+import io.berth.queues.internal.reasons.PlacementSurvey;
+import io.berth.queues.internal.reasons.TurnNotice;
+import io.berth.queues.internal.reclaim.FairShareArgs;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.internal.accounting.NodeNeeds;
-import io.berth.resize.plugins.internal.accounting.PendingJob;
-import io.berth.resize.plugins.internal.accounting.RelevantChange;
-import io.berth.resize.plugins.internal.accounting.SchedulerQueues;
-import io.berth.resize.plugins.internal.backfill.BackfillQueueView;
-import io.berth.resize.plugins.internal.backfill.TurnsSetup;
-import io.berth.resize.plugins.internal.emptycluster.EmptyCluster;
-import io.berth.resize.plugins.internal.formats.MinResources;
-import io.berth.resize.plugins.internal.limits.HeldPods;
-import io.berth.resize.plugins.internal.limits.Limits;
-import io.berth.resize.plugins.internal.reasons.HoldMessages;
-import io.berth.resize.plugins.internal.reasons.PlacementSurvey;
-import io.berth.resize.plugins.internal.reasons.TurnNotice;
-import io.berth.resize.plugins.internal.reclaim.FairShareArgs;
+import io.berth.resize.queues.Block;
 import io.berth.resize.queues.CapacityCheck;
-import io.berth.resize.queues.Hold;
 import io.berth.resize.queues.JobRules;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
+import io.berth.services.internal.base.ActivatingGate;
+import io.berth.services.internal.base.FailureSigner;
+import io.berth.services.internal.base.FitCheckLink;
+import io.berth.services.internal.base.RejectionKind;
+import io.berth.services.internal.base.RejectionSource;
+import io.berth.services.internal.gangs.PodGroupIndex;
+import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.SizeByNode;
+import io.berth.services.internal.room.ExtendedRoomRules;
+import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -134,7 +134,7 @@ public final class QueueCapacity
   private final Limits limits;
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
-  private final HeldPods held;
+  private final BlockedByLimits held;
   private final QueueVictimRules victimRules;
   private final SharedGpus sharedGpus;
   private final PodControllers controllers;
@@ -313,7 +313,7 @@ public final class QueueCapacity
     QueuePod pending = pending(pod);
     // A missing or invalid pod group is the more useful reason, and its own gate gives it.
     boolean lacksGroup = handle.podGroups().of(pod) == null && PodGroupIndex.of(handle).whyHeld(pod) != null;
-    Hold hold = pending == null || lacksGroup ? null : limits.gangs().hold(pod, pending);
+    Block hold = pending == null || lacksGroup ? null : limits.gangs().hold(pod, pending);
     if (handle.planning().isInTrial()) {
       prepareFitCheck(pod);
       return status(pod, hold);
@@ -374,8 +374,8 @@ public final class QueueCapacity
     if (pending == null || queues.ignoresBounds()) {
       return otherwise;
     }
-    Hold own = capacity.hold(pending);
-    Hold hold = own == null && !isNominated(pod) ? limits.gangs().holdAtStart(pod, pending) : own;
+    Block own = capacity.hold(pending);
+    Block hold = own == null && !isNominated(pod) ? limits.gangs().holdAtStart(pod, pending) : own;
     if ((hold != null || held.contains(pod)) && isInItsCycle(pod)) {
       held.set(pod, hold);
       if (hold != null && preEnqueueEnabled && !isNominated(pod)) {
@@ -427,7 +427,7 @@ public final class QueueCapacity
     if (pending != null && state.find(SizeByNode.KEY) != null) {
       pending = QueuePod.of(SizeByNode.inFilter(state, pod, node));
     }
-    Hold hold = pending == null || queues.ignoresBounds() ? null : capacity.hold(pending, node.name());
+    Block hold = pending == null || queues.ignoresBounds() ? null : capacity.hold(pending, node.name());
     if (hold == null && pending != null && !queues.ignoresBounds() && queues.planned().wouldBorrowBeyondReclaim(pending, node.name())) {
       return BEYOND_RECLAIM;
     }
@@ -457,7 +457,7 @@ public final class QueueCapacity
     return queues.uncounted(pod);
   }
 
-  private Status status(PodInfo pod, @Nullable Hold hold) {
+  private Status status(PodInfo pod, @Nullable Block hold) {
     if (hold == null) {
       return Status.SUCCESS;
     }
@@ -471,10 +471,10 @@ public final class QueueCapacity
     }
     Optional<PodInfo> awaited = controllers.predecessorAmong(queues.planned().leaving(), pod);
     awaited.ifPresent(old -> held.retryWhenGone(old, pod));
-    return awaited.isPresent() || !HoldMessages.suitsSurgeAdvice(queues.job(pod)) ? "" : "; " + HoldMessages.SURGE_ADVICE;
+    return awaited.isPresent() || !BlockMessages.suitsSurgeAdvice(queues.job(pod)) ? "" : "; " + BlockMessages.SURGE_ADVICE;
   }
 
-  private String noteOfHeldRoom(PodInfo pod, Hold hold) {
+  private String noteOfHeldRoom(PodInfo pod, Block hold) {
     return queues.jobRoom().holdFor(pod).map(own -> "; " + TurnNotice.of(own.view()))
         .or(() -> queues.jobRoom().against(pod, hold.queue()).findFirst().map(other -> "; room in the queue is " + other.purpose()))
         .orElse("");

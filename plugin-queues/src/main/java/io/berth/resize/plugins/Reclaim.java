@@ -1,7 +1,7 @@
 package io.berth.resize.plugins;
 
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.internal.reclaim.ReclaimChoice;
+import io.berth.queues.internal.reclaim.ReclaimChoice;
 import java.util.List;
 
 /** The decision to give a pending pod the room of pods in other queues. Immutable. */

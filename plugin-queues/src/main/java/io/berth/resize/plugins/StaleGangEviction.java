@@ -6,7 +6,7 @@ import io.berth.framework.Plugin;
 import io.berth.framework.PluginFactory;
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.podgroup.internal.BrokenGangs;
+import io.berth.services.internal.gangs.BrokenGangs;
 import java.time.Duration;
 import java.util.Map;
 

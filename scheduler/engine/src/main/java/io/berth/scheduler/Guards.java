@@ -1,8 +1,8 @@
 package io.berth.scheduler;
 
 import io.berth.framework.Timers;
-import io.berth.framework.internal.guard.HandleGuard;
-import io.berth.framework.internal.guard.ThreadConfinement;
+import io.berth.services.internal.guard.HandleGuard;
+import io.berth.services.internal.guard.ThreadConfinement;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.berth.scheduler;
 
 import io.berth.framework.PodWait;
 import io.berth.framework.PodWait.Stage;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.scheduler.internal.cycle.BindingCycles;
 import io.berth.scheduler.internal.queue.QueueContents;
 import io.berth.scheduler.internal.queue.QueueEntry;
+import io.berth.services.internal.waiting.WaitReason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,12 +2,12 @@ package io.berth.scheduler;
 
 import io.berth.framework.Snapshot;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.internal.TrialView;
-import io.berth.framework.internal.EnginePlanning;
-import io.berth.framework.internal.guard.HandleGuard;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.scheduler.internal.planning.PlanningService;
+import io.berth.services.internal.guard.HandleGuard;
+import io.berth.services.internal.room.EnginePlanning;
+import io.berth.services.internal.room.TrialView;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,12 +1,12 @@
 package io.berth.scheduler;
 
 import io.berth.framework.PodWait;
-import io.berth.framework.internal.guard.HandleGuard;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.scheduler.internal.queue.QueueContents;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;
+import io.berth.services.internal.guard.HandleGuard;
+import io.berth.services.internal.waiting.WaitReason;
 import java.util.List;
 import java.util.Optional;
 

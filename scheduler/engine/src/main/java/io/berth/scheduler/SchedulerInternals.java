@@ -1,8 +1,8 @@
 package io.berth.scheduler;
 
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.berth.scheduler.internal.SchedulerAccess;
+import io.berth.services.internal.waiting.WaitReason;
 import java.util.Optional;
 
 /** The way into this package for the internal ones. */

@@ -1,7 +1,7 @@
 package io.berth.scheduler;
 
-import io.berth.framework.internal.ResizeEvaluation;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.queue.QueueEntry;
 import io.berth.scheduler.internal.queue.QueuePlace;

@@ -5,9 +5,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.state.StateStorage;
-import io.berth.framework.internal.state.StoredState;
 import io.berth.scheduler.fake.FakeCluster;
+import io.berth.services.internal.state.StateStorage;
+import io.berth.services.internal.state.StoredState;
 import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.List;

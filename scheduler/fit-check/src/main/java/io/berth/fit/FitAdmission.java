@@ -1,17 +1,17 @@
 package io.berth.fit;
 
-import io.berth.defaults.internal.AdmissionLookups;
-import io.berth.defaults.internal.ClaimTemplates;
-import io.berth.defaults.internal.PodAdmission;
-import io.berth.defaults.internal.RejectedException;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.volumes.ClassInfo;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeInfo;
-import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.defaults.AdmissionLookups;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.defaults.PodAdmission;
+import io.berth.objects.internal.defaults.RejectedException;
+import io.berth.objects.internal.volumes.ClassInfo;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeInfo;
+import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;

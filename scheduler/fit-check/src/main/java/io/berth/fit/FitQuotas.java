@@ -1,12 +1,12 @@
 package io.berth.fit;
 
-import io.berth.defaults.internal.QuotaLedger;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.KindCatalogue;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.KindCatalogue;
+import io.berth.objects.internal.defaults.QuotaLedger;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;

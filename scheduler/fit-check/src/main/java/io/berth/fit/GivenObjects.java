@@ -2,17 +2,17 @@ package io.berth.fit;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.defaults.internal.DeviceDefaults;
-import io.berth.defaults.internal.NodeDefaults;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.ModelJson;
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.ModelJson;
+import io.berth.objects.internal.ObjectBounds;
+import io.berth.objects.internal.defaults.DeviceDefaults;
+import io.berth.objects.internal.defaults.NodeDefaults;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.Node;

@@ -2,15 +2,15 @@ package io.berth.fit;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.defaults.internal.AdmissionLookups;
-import io.berth.defaults.internal.ClaimTemplates;
-import io.berth.defaults.internal.PodAdmission;
-import io.berth.defaults.internal.RejectedException;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.defaults.AdmissionLookups;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.defaults.PodAdmission;
+import io.berth.objects.internal.defaults.RejectedException;
+import io.berth.objects.internal.volumes.VolumeKinds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.Node;

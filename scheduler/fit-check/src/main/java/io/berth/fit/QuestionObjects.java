@@ -3,7 +3,7 @@ package io.berth.fit;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.fit.FitQuestion.Subject;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;

@@ -1,7 +1,7 @@
 package io.berth.fit;
 
-import io.berth.defaults.internal.ExtendedResourceToleration;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.defaults.ExtendedResourceToleration;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;

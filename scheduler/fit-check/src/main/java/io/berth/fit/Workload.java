@@ -2,8 +2,8 @@ package io.berth.fit;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.volumes.PodVolumes;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.volumes.PodVolumes;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;

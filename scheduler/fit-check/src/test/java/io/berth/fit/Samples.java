@@ -1,7 +1,7 @@
 package io.berth.fit;
 
 import io.berth.framework.Profile;
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;

@@ -3,7 +3,7 @@ package io.berth.scenario;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ForwardingCluster;
+import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.scenario.internal.Component;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 

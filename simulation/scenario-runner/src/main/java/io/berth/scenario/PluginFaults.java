@@ -1,9 +1,9 @@
 package io.berth.scenario;
 
-import io.berth.framework.disruption.internal.SignatureCheck;
 import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.room.SignatureCheck;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Namespaced;
 import java.util.HashSet;

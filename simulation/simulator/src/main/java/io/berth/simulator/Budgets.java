@@ -2,7 +2,7 @@ package io.berth.simulator;
 
 import io.berth.framework.disruption.Budget;
 import io.berth.framework.disruption.DisruptionBudgets;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;

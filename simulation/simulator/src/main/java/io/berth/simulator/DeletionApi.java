@@ -2,8 +2,8 @@ package io.berth.simulator;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.ObjectBounds;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,7 +1,7 @@
 package io.berth.simulator;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.DeviceDriverOptions.BindingReply;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodClaims;

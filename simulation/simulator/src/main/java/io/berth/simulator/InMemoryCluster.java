@@ -1,8 +1,5 @@
 package io.berth.simulator;
 
-import io.berth.defaults.internal.DeviceDefaults;
-import io.berth.defaults.internal.LimitRangeAdmission;
-import io.berth.defaults.internal.RejectedException;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.EventNote;
@@ -12,8 +9,11 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.defaults.DeviceDefaults;
+import io.berth.objects.internal.defaults.LimitRangeAdmission;
+import io.berth.objects.internal.defaults.RejectedException;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteRequest;
 import io.berth.simulator.internal.Admission;

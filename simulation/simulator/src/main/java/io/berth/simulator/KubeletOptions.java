@@ -1,8 +1,8 @@
 package io.berth.simulator;
 
 import io.berth.framework.internal.ExtraResources;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.Optional;

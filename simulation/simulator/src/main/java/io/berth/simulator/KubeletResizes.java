@@ -1,12 +1,12 @@
 package io.berth.simulator;
 
 import io.berth.framework.Timers;
-import io.berth.framework.internal.ResizeEvaluation;
 import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.QuantityFormatException;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.RequiredNodeAffinity;
+import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.simulator.internal.ClaimedResources;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;

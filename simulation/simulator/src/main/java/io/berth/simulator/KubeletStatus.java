@@ -1,10 +1,10 @@
 package io.berth.simulator;
 
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.ResizeEvaluation;
 import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.internal.resource.PodResourcesOptions;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;

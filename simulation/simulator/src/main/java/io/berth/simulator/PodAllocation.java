@@ -1,8 +1,8 @@
 package io.berth.simulator;
 
-import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.Beans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,11 +1,11 @@
 package io.berth.simulator;
 
-import io.berth.defaults.internal.PodAdmission;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
 import io.berth.framework.internal.ExtraResources;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.defaults.PodAdmission;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Node;

@@ -1,7 +1,7 @@
 package io.berth.simulator;
 
-import io.berth.defaults.internal.QuotaLedger;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.defaults.QuotaLedger;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.ResourceQuota;

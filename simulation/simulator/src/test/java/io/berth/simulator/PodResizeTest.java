@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.ForwardingCluster;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
+import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.simulator.internal.PodRules;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.ContainerStatus;

@@ -7,7 +7,7 @@ import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupSource.Resolution;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.podgroup.internal.PodGroupIndex;
+import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.testkit.FakeHandle;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.HashMap;

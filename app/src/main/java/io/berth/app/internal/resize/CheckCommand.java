@@ -2,12 +2,12 @@ package io.berth.app.internal.resize;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.config.internal.FeatureGatesOption;
 import io.berth.app.internal.Console;
 import io.berth.app.internal.ExitCodes;
 import io.berth.app.internal.FilenameOption;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.webhook.ResizePolicyOptions;
+import io.berth.config.internal.FeatureGatesOption;
 import io.berth.manifests.Problems;
 import io.berth.manifests.Sources;
 import io.berth.resize.admission.ResizePolicy;

@@ -1,8 +1,8 @@
 package io.berth.app.internal.run;
 
-import io.berth.app.config.internal.ProcessSettings;
 import io.berth.cluster.ClusterAccess;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.framework.internal.ControlCharacters;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.berth.app.internal.run;
 
-import io.berth.app.config.internal.LeaderElectionSettings;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.LeaderElectionSettings;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

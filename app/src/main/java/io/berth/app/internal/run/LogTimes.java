@@ -5,7 +5,7 @@ public final class LogTimes {
   private static final String FORMAT = "org.slf4j.simpleLogger.dateTimeFormat";
 
   /** Off by default, because simulations have these warnings in their reports. */
-  private static final String REPORTED = "io.berth.framework.podgroup.internal.GroupWarnings";
+  private static final String REPORTED = "io.berth.services.internal.base.GroupWarnings";
 
   private LogTimes() {}
 

@@ -1,7 +1,6 @@
 package io.berth.app.internal.run;
 
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.config.internal.ProcessSettings;
 import io.berth.app.internal.run.LeaderOptions.StateName;
 import io.berth.app.internal.run.RunCommand.Endpoint;
 import io.berth.app.internal.server.ProcessMetrics;
@@ -10,6 +9,7 @@ import io.berth.app.metrics.MicrometerSchedulerMetrics;
 import io.berth.cluster.Fabric8Cluster;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.framework.cluster.Cluster;
 import io.berth.scheduler.Scheduler;
 import io.fabric8.kubernetes.client.KubernetesClient;

@@ -24,7 +24,7 @@ public final class LogOptions {
   private static final Pattern LEVEL = Pattern.compile("(?:([\\w.$]+)=)?((?i)trace|debug|info|warn|error|off)");
 
   /** Off in simulations, which have these warnings in their reports. */
-  private static final String REPORTED = "io.berth.framework.podgroup.internal.GroupWarnings";
+  private static final String REPORTED = "io.berth.services.internal.base.GroupWarnings";
 
   /** A name, because the class cannot be loaded in a program that has replaced slf4j-simple. */
   private static final String JSON_PROVIDER = "io.berth.app.internal.server.JsonLogProvider";

@@ -7,7 +7,7 @@ import io.berth.app.internal.Console;
 import io.berth.app.internal.ExitCodes;
 import io.berth.app.internal.OptionChecks;
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.IoErrors;
+import io.berth.objects.internal.IoErrors;
 import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.internal.WebhookManifests;
 import io.berth.webhook.internal.http.ServingCertificate;

@@ -4,14 +4,14 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.config.internal.ConfigurationAccess;
-import io.berth.app.config.internal.FeatureGatesOption;
-import io.berth.app.config.internal.LeaderElectionSettings;
-import io.berth.app.config.internal.ProcessSettings;
 import io.berth.app.internal.Console;
 import io.berth.app.internal.OptionChecks;
 import io.berth.app.internal.Output;
 import io.berth.app.internal.webhook.WebhookSettings.StateName;
+import io.berth.config.internal.ConfigurationAccess;
+import io.berth.config.internal.FeatureGatesOption;
+import io.berth.config.internal.LeaderElectionSettings;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.framework.Profile;
 import io.berth.framework.internal.ControlCharacters;
 import io.berth.framework.resource.RequestRule;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.berth.app.config.PluginRegistry;
-import io.berth.app.config.internal.ConfigurationAccess;
-import io.berth.app.config.internal.ProcessSettings;
 import io.berth.cluster.ClusterAccess;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.ConfigurationAccess;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.manifests.Problems;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.app.AlertRecording;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.config.internal.ProcessSettings;
 import io.berth.app.internal.run.RunCommand.Endpoint;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.webhook.internal.http.ServingCertificate;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -9,11 +9,11 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.berth.app.config.PluginRegistry;
 import io.berth.app.config.SchedulerConfiguration;
-import io.berth.app.config.internal.ProcessSettings;
 import io.berth.app.internal.run.RunCommand.Endpoint;
 import io.berth.cluster.ClusterAccess;
 import io.berth.cluster.LeaseOptions;
 import io.berth.cluster.UnusableException;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.manifests.Problems;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;

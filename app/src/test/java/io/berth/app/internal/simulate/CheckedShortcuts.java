@@ -1,6 +1,6 @@
 package io.berth.app.internal.simulate;
 
-import io.berth.framework.disruption.internal.ShortcutCheck;
+import io.berth.services.internal.room.ShortcutCheck;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Code;
 import io.berth.framework.Status;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.scheduler.Explanation;
+import io.berth.services.internal.waiting.WaitReason;
 import io.berth.whatif.internal.report.ControllerReport;
 import io.berth.whatif.internal.report.Devices;
 import io.berth.whatif.internal.report.Explained;

@@ -7,7 +7,7 @@ import com.sun.source.tree.MemberSelectTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreeScanner;
-import io.berth.framework.internal.refusals.WaitMessage;
+import io.berth.services.internal.waiting.WaitMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

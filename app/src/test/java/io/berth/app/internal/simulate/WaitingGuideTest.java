@@ -2,8 +2,8 @@ package io.berth.app.internal.simulate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.refusals.RefusalKind;
-import io.berth.framework.internal.refusals.WaitMessage;
+import io.berth.services.internal.waiting.RefusalKind;
+import io.berth.services.internal.waiting.WaitMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import io.berth.resize.queues.JobRules;
 import io.berth.webhook.FailurePolicy;
 import io.berth.webhook.ResizeReviewHandler;

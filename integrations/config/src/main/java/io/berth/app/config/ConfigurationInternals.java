@@ -1,7 +1,7 @@
 package io.berth.app.config;
 
-import io.berth.app.config.internal.ConfigurationAccess;
-import io.berth.app.config.internal.ProcessSettings;
+import io.berth.config.internal.ConfigurationAccess;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.manifests.Problems;
 import java.nio.file.Path;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.berth.app.config;
 
 import io.berth.app.config.LoadedProfiles.ForProcess;
-import io.berth.app.config.internal.ConfigurationAccess;
-import io.berth.app.config.internal.ProcessSettings;
+import io.berth.config.internal.ConfigurationAccess;
+import io.berth.config.internal.ProcessSettings;
 import io.berth.fit.FitCheck;
 import io.berth.framework.FeatureGates;
 import io.berth.framework.Profile;

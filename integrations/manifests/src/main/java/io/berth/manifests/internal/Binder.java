@@ -1,8 +1,8 @@
 package io.berth.manifests.internal;
 
 import io.berth.framework.internal.ExtraResources;
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.manifests.Manifest;
+import io.berth.objects.internal.ObjectBounds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,7 +1,7 @@
 package io.berth.manifests.internal;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;

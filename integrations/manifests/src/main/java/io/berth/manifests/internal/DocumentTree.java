@@ -1,10 +1,10 @@
 package io.berth.manifests.internal;
 
-import io.berth.framework.internal.IoErrors;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.Source;
+import io.berth.objects.internal.IoErrors;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.util.ArrayList;

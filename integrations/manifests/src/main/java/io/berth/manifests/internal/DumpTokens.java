@@ -1,6 +1,6 @@
 package io.berth.manifests.internal;
 
-import io.berth.framework.internal.IoErrors;
+import io.berth.objects.internal.IoErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

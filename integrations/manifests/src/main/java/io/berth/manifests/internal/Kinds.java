@@ -1,7 +1,7 @@
 package io.berth.manifests.internal;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.KindCatalogue;
+import io.berth.objects.internal.KindCatalogue;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.fabric8.kubernetes.api.model.HasMetadata;

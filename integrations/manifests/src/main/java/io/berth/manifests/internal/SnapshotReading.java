@@ -1,9 +1,9 @@
 package io.berth.manifests.internal;
 
-import io.berth.framework.internal.KindCatalogue;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.internal.ObjectReading.ItemKind;
+import io.berth.objects.internal.KindCatalogue;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import java.util.Locale;

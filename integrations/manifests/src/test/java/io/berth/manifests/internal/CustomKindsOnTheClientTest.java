@@ -2,10 +2,10 @@ package io.berth.manifests.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiConfig;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import org.junit.jupiter.params.ParameterizedTest;

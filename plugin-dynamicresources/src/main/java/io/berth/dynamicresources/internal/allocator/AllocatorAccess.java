@@ -13,8 +13,8 @@ import io.berth.dynamicresources.internal.slices.PoolModel;
 import io.berth.dynamicresources.slices.Features;
 import io.berth.framework.Cancellation;
 import io.berth.framework.internal.Bridge;
-import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.NodeInfo;
+import io.berth.services.internal.ports.AllowedAlternatives;
 import java.util.List;
 import java.util.function.Supplier;
 

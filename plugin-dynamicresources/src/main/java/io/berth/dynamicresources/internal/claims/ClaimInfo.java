@@ -2,7 +2,7 @@ package io.berth.dynamicresources.internal.claims;
 
 import io.berth.dynamicresources.allocator.Allocator;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
-import io.berth.framework.internal.AssumeCache;
+import io.berth.services.internal.base.AssumeCache;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;

@@ -2,7 +2,7 @@ package io.berth.dynamicresources.internal.claims;
 
 import io.berth.dynamicresources.internal.PersistentMap;
 import io.berth.framework.cluster.ResourceEventHandler;
-import io.berth.framework.internal.AssumeCache;
+import io.berth.services.internal.base.AssumeCache;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.claims.ClaimListener;
 import io.berth.framework.NodeChanges;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.ArrayList;
 import java.util.HashMap;

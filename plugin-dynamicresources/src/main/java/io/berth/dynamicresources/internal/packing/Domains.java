@@ -1,8 +1,8 @@
 package io.berth.dynamicresources.internal.packing;
 
 import io.berth.framework.Handle;
-import io.berth.framework.internal.ClusterTopology;
 import io.berth.framework.model.NodeInfo;
+import io.berth.services.internal.ports.ClusterTopology;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,8 +2,6 @@ package io.berth.opsche.enforce.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.cluster.EventNote;
-import io.berth.framework.internal.DecisionLog;
-import io.berth.framework.internal.LivePods;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.Histogram;
@@ -14,6 +12,8 @@ import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
+import io.berth.services.internal.base.DecisionLog;
+import io.berth.services.internal.base.LivePods;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

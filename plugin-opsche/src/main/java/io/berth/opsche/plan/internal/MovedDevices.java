@@ -2,13 +2,13 @@ package io.berth.opsche.plan.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.internal.gpus.ChosenDevices;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
+import io.berth.objects.internal.gpus.ChosenDevices;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.ClaimsOfPods;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.services.internal.room.HeldRoom;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;

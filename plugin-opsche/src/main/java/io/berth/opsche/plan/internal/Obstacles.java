@@ -2,8 +2,6 @@ package io.berth.opsche.plan.internal;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.internal.ComingRoom;
-import io.berth.framework.internal.SizeByNode;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupState;
@@ -16,6 +14,8 @@ import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.services.internal.ports.SizeByNode;
+import io.berth.services.internal.room.ComingRoom;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package io.berth.opsche.plan.internal;
 
 import io.berth.framework.Handle;
-import io.berth.framework.internal.gpus.AllowedAlternatives;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
+import io.berth.services.internal.ports.AllowedAlternatives;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;

@@ -1,18 +1,18 @@
 package io.berth.opsche.plan.internal;
 
 import io.berth.framework.Handle;
-import io.berth.framework.disruption.internal.ComingRoom;
-import io.berth.framework.disruption.internal.TrialView;
-import io.berth.framework.disruption.internal.TrialView.Assumption;
-import io.berth.framework.internal.ProtectionEnds;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.framework.podgroup.internal.GangLookup;
 import io.berth.opsche.internal.PlanChecks;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
+import io.berth.services.internal.base.GangLookup;
+import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.room.ComingRoom;
+import io.berth.services.internal.room.TrialView;
+import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

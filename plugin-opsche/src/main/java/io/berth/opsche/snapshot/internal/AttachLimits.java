@@ -1,12 +1,12 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.internal.volumes.Disk;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.Storage;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.volumes.Disk;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.Volume;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
-import io.berth.framework.disruption.internal.CustomLimits;
-import io.berth.framework.internal.ControllerRef;
-import io.berth.framework.internal.RejectionKinds;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.snapshot.Pin;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.room.CustomLimits;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.internal.NodeConfinement;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.services.internal.ports.NodeConfinement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

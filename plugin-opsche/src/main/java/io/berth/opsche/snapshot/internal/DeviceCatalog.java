@@ -1,7 +1,7 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.internal.devices.DeviceSelectors;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.devices.DeviceSelectors;
 import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.PodDevices.Demand;
 import io.berth.opsche.snapshot.SnapshotNode;

@@ -1,12 +1,12 @@
 package io.berth.opsche.snapshot.internal;
 
 import io.berth.framework.disruption.RoomRequest;
-import io.berth.framework.disruption.internal.HeldRoom;
-import io.berth.framework.disruption.internal.JobRoom;
-import io.berth.framework.disruption.internal.RoomPrecedence;
 import io.berth.framework.resource.Resources;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.RoomPrecedence;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.disruption.internal.LeavingPods;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.snapshot.Pods;
+import io.berth.services.internal.room.LeavingPods;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;

@@ -2,11 +2,11 @@ package io.berth.opsche.snapshot.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.ControllerRef;
-import io.berth.framework.internal.ObjectTimes;
 import io.berth.framework.internal.PodConditions;
-import io.berth.framework.internal.ReplicaNames;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.objects.internal.workloads.ReplicaNames;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
 import java.time.Instant;

@@ -1,8 +1,8 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.nodes.NodeRemoval;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.nodes.NodeRemoval;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.Pods;
 import io.fabric8.kubernetes.api.model.OwnerReference;

@@ -1,10 +1,10 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.internal.VerticalAutoscaling;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.workloads.VerticalAutoscaling;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.Pods;
 import io.fabric8.kubernetes.api.model.Affinity;

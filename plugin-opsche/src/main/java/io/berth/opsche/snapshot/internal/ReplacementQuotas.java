@@ -1,15 +1,15 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.defaults.internal.QuotaLedger;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.Storage;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.defaults.QuotaLedger;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.berth.opsche.snapshot.Pin;
+import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodStatus;

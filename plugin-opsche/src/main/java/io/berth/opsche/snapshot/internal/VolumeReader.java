@@ -1,14 +1,14 @@
 package io.berth.opsche.snapshot.internal;
 
-import io.berth.framework.internal.volumes.LocalVolumes;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.Storage;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeInfo;
-import io.berth.framework.internal.volumes.VolumeReach;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.volumes.LocalVolumes;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeInfo;
+import io.berth.objects.internal.volumes.VolumeReach;
 import io.berth.opsche.snapshot.Pin;
+import io.berth.services.internal.volumes.Storage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

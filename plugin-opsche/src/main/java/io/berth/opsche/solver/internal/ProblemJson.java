@@ -1,8 +1,8 @@
 package io.berth.opsche.solver.internal;
 
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.Pin;

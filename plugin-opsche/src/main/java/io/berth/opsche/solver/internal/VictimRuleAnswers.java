@@ -1,7 +1,7 @@
 package io.berth.opsche.solver.internal;
 
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Refusal;
 import io.berth.opsche.plan.internal.Validator;

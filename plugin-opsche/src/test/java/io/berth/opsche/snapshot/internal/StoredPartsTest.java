@@ -6,9 +6,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.state.StateStorage;
-import io.berth.framework.internal.state.StoredState;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.state.StateStorage;
+import io.berth.services.internal.state.StoredState;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
 import java.io.ByteArrayOutputStream;

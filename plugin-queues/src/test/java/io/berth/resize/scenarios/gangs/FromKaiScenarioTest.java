@@ -9,13 +9,13 @@ import static io.berth.testkit.Fixtures.pod;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.podgroup.internal.GroupWarnings;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.Stage;
+import io.berth.services.internal.base.GroupWarnings;
 import io.berth.simulator.RecordedEvent;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Quantity;

@@ -2,11 +2,11 @@ package io.berth.resize.scenarios.gangs;
 
 import static io.berth.testkit.Fixtures.pod;
 
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.NodeFixture;
 import io.berth.testkit.PodFixture;

@@ -6,11 +6,11 @@ import static io.berth.scenario.internal.gangs.Gangs.bound;
 import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.testkit.Fixtures.pod;
 
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.berth.scenario.Scenario;
 import io.berth.testkit.PodFixture;
 import java.util.Map;

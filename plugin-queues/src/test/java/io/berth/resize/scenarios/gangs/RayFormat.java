@@ -7,12 +7,12 @@ import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.testkit.Fixtures.pod;
 
 import io.berth.framework.FeatureGates;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.Backfill;
 import io.berth.resize.plugins.SchedulerPluginsPodGroups;
 import io.berth.resize.plugins.StaleGangEviction;
 import io.berth.resize.plugins.VolcanoPodGroups;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.berth.scenario.Scenario;
 import io.berth.scenario.internal.gangs.Gangs;
 import io.berth.testkit.PodFixture;

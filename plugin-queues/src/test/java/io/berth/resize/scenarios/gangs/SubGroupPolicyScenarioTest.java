@@ -9,10 +9,10 @@ import static io.berth.scenario.internal.gangs.Gangs.nodes;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.podgroup.internal.GroupWarnings;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.plugins.VolcanoPodGroups;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.berth.scenario.Scenario;
+import io.berth.services.internal.base.GroupWarnings;
 import io.berth.testkit.PodFixture;
 import java.util.HashMap;
 import java.util.List;

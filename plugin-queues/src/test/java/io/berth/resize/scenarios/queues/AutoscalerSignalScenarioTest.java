@@ -14,7 +14,7 @@ import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.resize.plugins.KaiPodGroups;

@@ -14,7 +14,7 @@ import io.berth.framework.cluster.ClusterEvents.Watch;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
-import io.berth.framework.internal.ForwardingCluster;
+import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;

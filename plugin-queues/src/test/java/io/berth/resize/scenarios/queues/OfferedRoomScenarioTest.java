@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
-import io.berth.framework.internal.Followers;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.QueueCapacity;
@@ -13,6 +12,7 @@ import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
+import io.berth.services.internal.ports.Followers;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

@@ -10,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.PreemptionExtensions;
-import io.berth.framework.internal.Followers;
 import io.berth.framework.model.PodInfo;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
+import io.berth.services.internal.ports.Followers;
 import io.berth.testkit.NodeFixture;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

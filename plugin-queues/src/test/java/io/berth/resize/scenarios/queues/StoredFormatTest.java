@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.state.ConfigMapStorage;
 import io.berth.plugins.queuesort.PrioritySort;
 import io.berth.profile.DefaultProfile;
 import io.berth.resize.kai.KaiPodGroup;
@@ -19,6 +18,7 @@ import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.Scheduler;
+import io.berth.scheduler.internal.state.ConfigMapStorage;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.testkit.RecordingMetrics;

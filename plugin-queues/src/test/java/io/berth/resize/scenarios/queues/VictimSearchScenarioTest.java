@@ -10,8 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.disruption.Reservation;
 import io.berth.preemption.PreemptionRules;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.internal.formats.SpecObject;
 import io.berth.testkit.AffinityKind;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

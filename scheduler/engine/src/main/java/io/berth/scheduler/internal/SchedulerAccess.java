@@ -1,9 +1,9 @@
 package io.berth.scheduler.internal;
 
 import io.berth.framework.internal.Bridge;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.QueueView;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.waiting.WaitReason;
 import java.util.Optional;
 
 /** The package-private methods of the scheduler that Berth's other packages need. */

@@ -6,9 +6,9 @@ import io.berth.framework.PreScorePlugin;
 import io.berth.framework.StateKey;
 import io.berth.framework.Status;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.DefaultScore;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.DefaultScore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -12,9 +12,9 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.FailureSigner;
 import java.util.List;
 import java.util.Set;
 

@@ -2,10 +2,10 @@ package io.berth.plugins.noderesources;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.ScorePlugin;
-import io.berth.framework.internal.devices.DeviceClassResolver;
-import io.berth.framework.internal.devices.DeviceTotals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.devices.DeviceClassResolver;
+import io.berth.objects.internal.devices.DeviceTotals;
 import io.berth.plugins.internal.shape.BrokenLine;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.berth.plugins.noderesources;
 
 import io.berth.framework.event.QueueingHint;
-import io.berth.framework.internal.devices.DeviceClassResolver;
 import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.internal.resource.PodResourcesOptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.devices.DeviceClassResolver;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.berth.plugins.noderesources;
 
-import io.berth.framework.internal.devices.DeviceClassResolver;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.devices.DeviceClassResolver;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.berth.plugins.noderesources;
 
 import io.berth.framework.StateData;
-import io.berth.framework.internal.devices.DeviceClassResolver;
-import io.berth.framework.internal.devices.DeviceTotals;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.devices.DeviceClassResolver;
+import io.berth.objects.internal.devices.DeviceTotals;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.math.BigInteger;
 import java.nio.LongBuffer;

@@ -22,14 +22,14 @@ import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEventWithHint;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.DefaultScore;
-import io.berth.framework.internal.RejectionKind;
-import io.berth.framework.internal.RejectionSource;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.plugins.internal.index.NodeTable;
 import io.berth.plugins.internal.index.TopologyKey;
 import io.berth.plugins.internal.index.ValueChanges;
+import io.berth.services.internal.base.DefaultScore;
+import io.berth.services.internal.base.RejectionKind;
+import io.berth.services.internal.base.RejectionSource;
 import java.util.List;
 import java.util.Set;
 

@@ -6,9 +6,9 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.QueuedPodInfo;
 import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.internal.BuiltInPlugin;
-import io.berth.framework.internal.FailureSigner;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.FailureSigner;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package io.berth.plugins.volumes;
 
 import io.berth.framework.Snapshot;
-import io.berth.framework.internal.volumes.Capacity;
-import io.berth.framework.internal.volumes.ClassInfo;
-import io.berth.framework.internal.volumes.Storage;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.model.NodeInfo;
+import io.berth.objects.internal.volumes.Capacity;
+import io.berth.objects.internal.volumes.ClassInfo;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeInfo;
 import io.berth.plugins.internal.shape.BrokenLine;
+import io.berth.services.internal.volumes.Storage;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package io.berth.simulator.controllers;
 
-import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodClaims;

@@ -1,9 +1,9 @@
 package io.berth.simulator.controllers;
 
-import io.berth.framework.internal.Beans;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.framework.selector.RequiredNodeAffinity;
 import io.berth.framework.selector.TolerationSet;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.Affinity;

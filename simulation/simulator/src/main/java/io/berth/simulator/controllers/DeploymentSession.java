@@ -1,8 +1,8 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;

@@ -1,7 +1,7 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.Timers;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;

@@ -2,7 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.internal.ClusterKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.NodeConditions;

@@ -1,7 +1,7 @@
 package io.berth.simulator.controllers;
 
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.ObjectTimes;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.ObjectTimes;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;

@@ -2,8 +2,8 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;

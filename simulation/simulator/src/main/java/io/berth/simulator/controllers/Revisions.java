@@ -1,6 +1,6 @@
 package io.berth.simulator.controllers;
 
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;

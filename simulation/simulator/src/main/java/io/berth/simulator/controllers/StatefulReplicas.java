@@ -1,8 +1,8 @@
 package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;
 import io.fabric8.kubernetes.api.model.IntOrString;

@@ -2,7 +2,7 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.internal.PodRules;
 import io.berth.simulator.internal.Session;
 import io.berth.simulator.internal.WorkQueue.Next;

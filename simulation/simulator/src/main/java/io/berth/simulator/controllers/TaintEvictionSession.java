@@ -4,7 +4,7 @@ import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.PodStatusPatch;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.ObjectBounds;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;

@@ -1,13 +1,13 @@
 package io.berth.simulator.controllers;
 
-import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
-import io.berth.framework.internal.volumes.ClassInfo;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeIndex;
-import io.berth.framework.internal.volumes.VolumeInfo;
-import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.volumes.ClassInfo;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeIndex;
+import io.berth.objects.internal.volumes.VolumeInfo;
+import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;

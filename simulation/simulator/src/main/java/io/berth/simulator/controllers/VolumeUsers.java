@@ -1,15 +1,15 @@
 package io.berth.simulator.controllers;
 
-import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.EventNote;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WriteOutcome;
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.PodRules;

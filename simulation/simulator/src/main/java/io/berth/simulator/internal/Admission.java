@@ -1,9 +1,9 @@
 package io.berth.simulator.internal;
 
-import io.berth.defaults.internal.AdmissionLookups;
-import io.berth.defaults.internal.NodeDefaults;
-import io.berth.defaults.internal.PodAdmission;
-import io.berth.defaults.internal.RejectedException;
+import io.berth.objects.internal.defaults.AdmissionLookups;
+import io.berth.objects.internal.defaults.NodeDefaults;
+import io.berth.objects.internal.defaults.PodAdmission;
+import io.berth.objects.internal.defaults.RejectedException;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;

@@ -1,6 +1,6 @@
 package io.berth.simulator.internal;
 
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeStatus;

@@ -1,7 +1,7 @@
 package io.berth.simulator.internal;
 
-import io.berth.defaults.internal.ClaimTemplates;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;

@@ -1,7 +1,7 @@
 package io.berth.simulator.internal;
 
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.ObjectBounds;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.ObjectBounds;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;

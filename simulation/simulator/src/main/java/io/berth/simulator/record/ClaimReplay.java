@@ -1,6 +1,6 @@
 package io.berth.simulator.record;
 
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimStatus;

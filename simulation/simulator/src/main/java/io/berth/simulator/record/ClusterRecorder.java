@@ -6,7 +6,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.AnnotationKeys;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;

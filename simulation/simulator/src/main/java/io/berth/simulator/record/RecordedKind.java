@@ -1,8 +1,8 @@
 package io.berth.simulator.record;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.ModelJson;
 import io.berth.simulator.internal.PrivateValues;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.LinkedHashMap;

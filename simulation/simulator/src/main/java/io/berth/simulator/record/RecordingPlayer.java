@@ -4,7 +4,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.internal.PodClaims;

@@ -1,7 +1,7 @@
 package io.berth.simulator.record;
 
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.framework.resource.QuantityFormatException;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.record.Recording.Change;
 import io.berth.simulator.record.Recording.Type;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;

@@ -11,7 +11,7 @@ import static io.berth.simulator.record.RecordedFields.SELECTOR;
 import static io.berth.simulator.record.RecordedFields.metadata;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
+import io.berth.objects.internal.AnnotationKeys;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -8,9 +8,9 @@ import static io.berth.simulator.controllers.Claims.template;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.defaults.internal.ClaimTemplates;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.defaults.ClaimTemplates;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RecordedEvent;
 import io.berth.simulator.VirtualTime;

@@ -2,7 +2,7 @@ package io.berth.simulator.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;

@@ -2,7 +2,7 @@ package io.berth.simulator.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.KindCatalogue;
+import io.berth.objects.internal.KindCatalogue;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package io.berth.cluster.internal.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.internal.IoErrors;
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.IoErrors;
+import io.berth.objects.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.Config;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.IOException;

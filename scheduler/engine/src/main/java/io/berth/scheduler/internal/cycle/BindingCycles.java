@@ -32,7 +32,7 @@ public final class BindingCycles {
     this.context = context;
     this.failures = failures;
     this.statuses = statuses;
-    context.holds().reportTo(new HoldReporter(context, statuses, failures.waits));
+    context.holds().reportTo(new BlockReporter(context, statuses, failures.waits));
   }
 
   /** Returns the message of a pod that has found no node, if its profile composes one from refusals. */

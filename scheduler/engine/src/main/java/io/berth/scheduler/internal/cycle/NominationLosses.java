@@ -1,13 +1,13 @@
 package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominationLoss;
-import io.berth.framework.disruption.internal.RoomTracker;
 import io.berth.framework.model.PodInfo;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.berth.scheduler.internal.events.PodReactions;
 import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.queue.NominationLossListener;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
+import io.berth.services.internal.room.RoomTracker;
 import java.util.Map;
 
 /**

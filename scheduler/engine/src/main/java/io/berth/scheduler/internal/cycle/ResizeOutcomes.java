@@ -2,8 +2,8 @@ package io.berth.scheduler.internal.cycle;
 
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.cluster.EventNote;
-import io.berth.framework.internal.ResizeEvaluation;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.ResizeEvaluation;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,8 +1,8 @@
 package io.berth.scheduler.internal.events;
 
 import io.berth.framework.NominationLoss;
-import io.berth.framework.internal.ResizeEvaluation;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.scheduler.internal.queue.QueueEvents;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
 import java.util.Set;

@@ -6,7 +6,7 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.ObjectBounds;
+import io.berth.objects.internal.ObjectBounds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.HashMap;
 import java.util.Map;

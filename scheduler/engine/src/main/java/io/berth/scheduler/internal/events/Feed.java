@@ -2,7 +2,7 @@ package io.berth.scheduler.internal.events;
 
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.WatchFailure;
-import io.berth.framework.internal.ObjectBounds;
+import io.berth.objects.internal.ObjectBounds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.berth.scheduler.internal.events;
 
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.framework.model.NodeInfo;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;

@@ -1,9 +1,9 @@
 package io.berth.scheduler.internal.events;
 
-import io.berth.framework.disruption.internal.UnreleasedPods;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
 import io.berth.scheduler.internal.queue.SchedulingQueue;
+import io.berth.services.internal.room.UnreleasedPods;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.function.Supplier;

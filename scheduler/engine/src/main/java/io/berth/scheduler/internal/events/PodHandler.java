@@ -1,9 +1,9 @@
 package io.berth.scheduler.internal.events;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.RequestInputs;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
+import io.berth.objects.internal.RequestInputs;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Objects;

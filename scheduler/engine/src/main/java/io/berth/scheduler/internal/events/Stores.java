@@ -3,7 +3,7 @@ package io.berth.scheduler.internal.events;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.SharedWatches;
+import io.berth.services.internal.ports.SharedWatches;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Collection;
 import java.util.Collections;

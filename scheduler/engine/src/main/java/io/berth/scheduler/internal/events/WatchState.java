@@ -4,7 +4,7 @@ import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.BorrowedWatch;
+import io.berth.objects.internal.watches.BorrowedWatch;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

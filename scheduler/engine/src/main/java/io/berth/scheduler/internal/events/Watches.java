@@ -6,7 +6,7 @@ import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchFailure;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.BorrowedWatch;
+import io.berth.objects.internal.watches.BorrowedWatch;
 import io.berth.scheduler.internal.cache.SchedulerCache;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.berth.framework.QueueSortPlugin;
 import io.berth.framework.Timers;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.scheduler.SchedulingObserver;
-import io.berth.scheduler.internal.holds.BlockedPods;
+import io.berth.scheduler.internal.blocked.BlockedPods;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.EventResource;
-import io.berth.framework.internal.NeedlessCycles;
-import io.berth.framework.internal.PodVersions;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.PodVersions;
+import io.berth.services.internal.ports.NeedlessCycles;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;

@@ -2,7 +2,7 @@ package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.Plugin;
 import io.berth.framework.Timers;
-import io.berth.framework.disruption.internal.RunningSearch;
+import io.berth.services.internal.ports.RunningSearch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.Timers;
-import io.berth.framework.disruption.internal.BoundedMaps;
 import io.berth.framework.internal.PluginExceptions.Failure;
 import io.berth.scheduler.SchedulingObserver;
+import io.berth.services.internal.base.BoundedMaps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

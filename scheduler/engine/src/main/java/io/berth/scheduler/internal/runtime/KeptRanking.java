@@ -1,6 +1,6 @@
 package io.berth.scheduler.internal.runtime;
 
-import io.berth.framework.internal.SparseScore;
+import io.berth.services.internal.base.SparseScore;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.Timers;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.internal.guard.ThreadConfinement;
+import io.berth.services.internal.guard.ThreadConfinement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.ScorePlugin;
-import io.berth.framework.internal.DefaultScore;
-import io.berth.framework.internal.PackingScore;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.DefaultScore;
+import io.berth.services.internal.base.PackingScore;
 import java.util.Arrays;
 import java.util.List;
 

@@ -5,7 +5,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Plugin;
-import io.berth.framework.disruption.internal.RunningSearch;
+import io.berth.services.internal.ports.RunningSearch;
 import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.berth.simulator.internal.joblog;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvRecord;
-import io.berth.framework.internal.IoErrors;
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.IoErrors;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.trace.TraceProblem;
 import java.io.IOException;
 import java.io.InputStream;

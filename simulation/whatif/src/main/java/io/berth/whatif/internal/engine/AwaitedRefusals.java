@@ -4,13 +4,13 @@ import static java.time.temporal.ChronoUnit.SECONDS;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.Profile;
-import io.berth.framework.internal.PendingPluginTimers;
-import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.Refusals;
 import io.berth.framework.model.PodInfo;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.services.internal.ports.PendingPluginTimers;
+import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Status;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.CustomPluginsView;
 import io.berth.framework.model.PodInfo;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.Beans;
 import io.berth.scheduler.Explanation;
+import io.berth.services.internal.victims.CustomPluginsView;
 import io.berth.whatif.internal.workload.Owner;
 import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.gpus.ChosenDevices;
+import io.berth.objects.internal.gpus.ChosenDevices;
 import io.berth.whatif.internal.workload.ControlPlane;
 import io.berth.whatif.internal.workload.PodHistory.Replica;
 import io.berth.whatif.internal.workload.PodStates;

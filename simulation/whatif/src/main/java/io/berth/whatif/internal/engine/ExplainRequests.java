@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.scheduler.Explanation;
+import io.berth.services.internal.waiting.WaitReason;
 import io.berth.whatif.internal.input.ExplainTargets;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.WorkloadNames;

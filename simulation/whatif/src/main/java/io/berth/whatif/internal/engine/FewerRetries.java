@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Profile;
-import io.berth.framework.internal.Followers;
 import io.berth.resize.plugins.Backfill;
+import io.berth.services.internal.ports.Followers;
 import java.time.Duration;
 import java.util.List;
 

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.Profile;
-import io.berth.framework.internal.AnnotationKeys;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.plugins.VolcanoPodGroups;

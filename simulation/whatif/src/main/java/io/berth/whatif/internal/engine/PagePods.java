@@ -2,8 +2,8 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Plurals;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.Plurals;
 import io.berth.scheduler.Explanation;
 import io.berth.simulator.internal.ClaimedResources;
 import io.berth.whatif.internal.input.Progress;

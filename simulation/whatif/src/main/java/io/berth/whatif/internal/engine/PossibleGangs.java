@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.engine;
 
-import io.berth.framework.podgroup.internal.JobSetPods;
 import io.berth.manifests.Manifest;
+import io.berth.objects.internal.workloads.JobSetPods;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -2,8 +2,8 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.Pod;

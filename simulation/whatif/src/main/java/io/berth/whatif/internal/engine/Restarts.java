@@ -1,9 +1,9 @@
 package io.berth.whatif.internal.engine;
 
-import io.berth.framework.disruption.internal.RoomTracker;
-import io.berth.framework.internal.state.MemoryStorage;
-import io.berth.framework.internal.state.StoredState;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.state.MemoryStorage;
+import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 
 /**

@@ -6,7 +6,7 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomListener;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import io.berth.scheduler.Scheduler;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.RoomTrees;

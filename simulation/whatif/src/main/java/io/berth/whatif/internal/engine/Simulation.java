@@ -1,13 +1,13 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.volumes.PodVolumes;
 import io.berth.framework.resource.Resources;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.internal.HelmHooks;
-import io.berth.resize.plugins.internal.formats.SpecObject;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.queues.internal.formats.SpecObject;
 import io.berth.whatif.internal.input.InputGaps;
 import io.berth.whatif.internal.input.Progress;
 import io.berth.whatif.internal.input.SimulationInput;

@@ -1,11 +1,11 @@
 package io.berth.whatif.internal.engine;
 
-import io.berth.defaults.internal.ExtendedResourceToleration;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.framework.selector.TolerationSet;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.defaults.ExtendedResourceToleration;
 import io.berth.plugins.tainttoleration.TaintToleration;
 import io.berth.scheduler.Explanation;
 import io.berth.whatif.internal.input.SimulationInput;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.engine;
 
-import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.whatif.internal.input.UnderWay;
 import io.berth.whatif.internal.input.WorkloadsUnderWay.LateJob;
 import io.berth.whatif.internal.workload.ControlPlane;

@@ -1,14 +1,14 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.volumes.Disk;
-import io.berth.framework.internal.volumes.LocalVolumes;
-import io.berth.framework.internal.volumes.NodeDrivers;
-import io.berth.framework.internal.volumes.VolumeInfo;
-import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.volumes.Disk;
+import io.berth.objects.internal.volumes.LocalVolumes;
+import io.berth.objects.internal.volumes.NodeDrivers;
+import io.berth.objects.internal.volumes.VolumeInfo;
+import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.report.TableReport;

@@ -1,15 +1,15 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.volumes.LocalVolumes;
-import io.berth.framework.internal.volumes.NodeDrivers;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeInfo;
-import io.berth.framework.internal.volumes.VolumeKinds;
-import io.berth.framework.internal.volumes.VolumeReach;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.volumes.LocalVolumes;
+import io.berth.objects.internal.volumes.NodeDrivers;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeInfo;
+import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.volumes.VolumeReach;
 import io.berth.plugins.volumes.VolumePlugins;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.report.ReportTree;

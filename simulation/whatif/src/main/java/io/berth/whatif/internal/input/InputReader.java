@@ -1,10 +1,7 @@
 package io.berth.whatif.internal.input;
 
-import io.berth.defaults.internal.ExtendedResourceToleration;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.framework.internal.ObjectBounds;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.ManifestReader;
@@ -13,6 +10,9 @@ import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.Source;
 import io.berth.manifests.internal.HelmHooks;
+import io.berth.objects.internal.ObjectBounds;
+import io.berth.objects.internal.defaults.ExtendedResourceToleration;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.whatif.internal.rules.CustomWorkloads;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.internal.script.Script;

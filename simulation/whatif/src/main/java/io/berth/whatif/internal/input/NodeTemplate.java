@@ -1,17 +1,17 @@
 package io.berth.whatif.internal.input;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Beans;
-import io.berth.framework.internal.nodes.NodeRemoval;
-import io.berth.framework.internal.nodes.NodeStates;
-import io.berth.framework.internal.volumes.Capacity;
-import io.berth.framework.internal.volumes.LocalVolumes;
-import io.berth.framework.internal.volumes.VolumeInfo;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.selector.Selector;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.nodes.NodeRemoval;
+import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.objects.internal.volumes.Capacity;
+import io.berth.objects.internal.volumes.LocalVolumes;
+import io.berth.objects.internal.volumes.VolumeInfo;
 import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;

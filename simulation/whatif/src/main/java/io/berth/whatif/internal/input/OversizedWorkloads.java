@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.input;
 
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.whatif.internal.workload.Fields;
 import io.berth.whatif.internal.workload.PodLimit;
 import io.berth.whatif.internal.workload.PodStates;

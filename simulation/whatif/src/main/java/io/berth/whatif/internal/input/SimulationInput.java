@@ -1,12 +1,12 @@
 package io.berth.whatif.internal.input;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.KindCatalogue;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.KindCatalogue;
 import io.berth.whatif.internal.rules.WorkloadRules;
 import io.berth.whatif.internal.workload.PodStates;
 import io.berth.whatif.internal.workload.Shortfall;

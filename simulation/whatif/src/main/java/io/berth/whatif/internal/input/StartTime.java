@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.input;
 
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.manifests.Manifest;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.workload.Workloads;
 import io.fabric8.kubernetes.api.model.ContainerStatus;

@@ -1,14 +1,14 @@
 package io.berth.whatif.internal.input;
 
-import io.berth.framework.internal.ObjectTimes;
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.gpus.GpuNames;
-import io.berth.framework.internal.nodes.NodeRemoval;
-import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.ObjectTimes;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.nodes.NodeRemoval;
+import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.internal.PodRules;
 import io.berth.whatif.internal.workload.Kubelets;
 import io.berth.whatif.internal.workload.Owner;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.page;
 
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.whatif.internal.report.ExplanationText;
 import io.berth.whatif.internal.timeline.AmountText;
 import io.berth.whatif.internal.timeline.DeviceFacts;

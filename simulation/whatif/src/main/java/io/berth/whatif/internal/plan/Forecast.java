@@ -1,12 +1,12 @@
 package io.berth.whatif.internal.plan;
 
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.opsche.plan.Plan;
 import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;

@@ -2,11 +2,11 @@ package io.berth.whatif.internal.plan;
 
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.record.RecordingPlayer;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.plan;
 
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotPod;

@@ -3,7 +3,7 @@ package io.berth.whatif.internal.plan;
 import io.berth.framework.cluster.EvictionOutcome;
 import io.berth.framework.cluster.ObjectRef;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pin;

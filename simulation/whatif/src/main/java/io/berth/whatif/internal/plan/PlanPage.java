@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.plan;
 
-import io.berth.framework.internal.Plurals;
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
+import io.berth.objects.internal.Plurals;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PodDevices;

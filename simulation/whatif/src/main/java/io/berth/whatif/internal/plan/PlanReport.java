@@ -1,11 +1,11 @@
 package io.berth.whatif.internal.plan;
 
-import static io.berth.framework.internal.Plurals.count;
+import static io.berth.objects.internal.Plurals.count;
 
-import io.berth.framework.internal.ControllerRef;
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.plan.Goal;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;

@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.plan;
 
-import io.berth.framework.internal.ControllerRef;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.SnapshotNode;

@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.plan;
 
-import io.berth.framework.internal.gpus.GpuNames;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.whatif.internal.report.TableReport;

@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.plan;
 
-import io.berth.framework.internal.ControllerRef;
 import io.berth.framework.planning.Planning;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.NodeTaint;
+import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;

@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.questions;
 
-import io.berth.framework.internal.ModelJson;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.ModelJson;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.WorkloadNames;
 import io.berth.whatif.internal.rules.CustomWorkloads;

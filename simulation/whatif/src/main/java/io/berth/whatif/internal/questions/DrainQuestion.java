@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.questions;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Plurals;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.objects.internal.Plurals;
 import io.berth.whatif.internal.engine.SimulatedGangs;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.engine.VolumeTies;

@@ -2,13 +2,13 @@ package io.berth.whatif.internal.questions;
 
 import io.berth.framework.Profile;
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.ModelJson;
-import io.berth.framework.internal.Plurals;
-import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.ModelJson;
+import io.berth.objects.internal.Plurals;
+import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.berth.whatif.internal.engine.Simulation;

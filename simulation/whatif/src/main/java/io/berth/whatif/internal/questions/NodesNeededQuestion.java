@@ -1,12 +1,12 @@
 package io.berth.whatif.internal.questions;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Plurals;
-import io.berth.framework.internal.volumes.VolumeKinds;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
+import io.berth.objects.internal.Plurals;
+import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.scheduler.Explanation;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.engine.PlacedReplicas;

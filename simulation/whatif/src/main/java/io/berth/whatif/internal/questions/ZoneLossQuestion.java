@@ -2,9 +2,9 @@ package io.berth.whatif.internal.questions;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.Plurals;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.engine.PlacedReplicas;
 import io.berth.whatif.internal.engine.Simulation;

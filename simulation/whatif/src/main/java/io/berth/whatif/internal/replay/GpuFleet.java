@@ -1,17 +1,17 @@
 package io.berth.whatif.internal.replay;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.devices.DeviceClassResolver;
-import io.berth.framework.internal.gpus.GpuPart;
-import io.berth.framework.internal.gpus.GpuPool;
-import io.berth.framework.internal.nodes.NodeRemoval;
-import io.berth.framework.internal.nodes.NodeStates;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.manifests.Manifest;
+import io.berth.objects.internal.devices.DeviceClassResolver;
+import io.berth.objects.internal.gpus.GpuPart;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.nodes.NodeRemoval;
+import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
@@ -21,7 +21,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
-import io.berth.resize.queues.internal.GpuAccess;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.whatif.internal.engine.World;
 import io.berth.whatif.internal.resize.CelSelectors;
 import io.berth.whatif.internal.script.Script;
@@ -92,7 +92,7 @@ final class GpuFleet {
   GpuFleet(World world, Script script) {
     requests = world.requests();
     accounting.setRules(QueueCapacity.jobRules(world.configuration().profiles()));
-    GpuAccess.get().selectDevicesWith(accounting, selectors);
+    AccountingAccess.get().selectDevicesWith(accounting, selectors);
     Stream<HasMetadata> added = script.brings().stream().map(Manifest::object)
         .filter(object -> object.getMetadata().getName() != null && world.cluster().get(object) == null);
     read(Stream.concat(world.objects().stream(), added).filter(object -> !(object instanceof Pod)).toList());

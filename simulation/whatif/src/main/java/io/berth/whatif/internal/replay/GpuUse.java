@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.replay;
 
 import io.berth.framework.Timers;
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.timeline.TimeText;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.replay;
 
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import java.util.Optional;
 import java.util.function.IntFunction;
 

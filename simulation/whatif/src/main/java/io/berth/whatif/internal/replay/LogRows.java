@@ -1,9 +1,9 @@
 package io.berth.whatif.internal.replay;
 
-import io.berth.framework.internal.Plurals;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.simulator.internal.LoggedJobs.Allocation;
 import io.berth.simulator.internal.joblog.JobLog;

@@ -1,9 +1,9 @@
 package io.berth.whatif.internal.replay;
 
 import io.berth.framework.PodWait;
-import io.berth.framework.internal.IoErrors;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.IoErrors;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
 import io.berth.scheduler.NodeRanking;

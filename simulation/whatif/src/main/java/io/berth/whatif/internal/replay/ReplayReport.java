@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.replay;
 
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.record.RecordingPlayer.Mode;
 import io.berth.whatif.internal.report.TextTable;
 import java.math.BigDecimal;

@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.replay;
 
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.internal.LoggedJobs;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.timeline.TimeText;

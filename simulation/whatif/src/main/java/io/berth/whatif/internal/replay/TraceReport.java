@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.replay;
 
-import io.berth.framework.internal.Plurals;
 import io.berth.framework.resource.ResourceName;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.trace.WorkloadTrace.Workload;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.TextTable;

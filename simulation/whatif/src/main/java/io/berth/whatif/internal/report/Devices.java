@@ -1,11 +1,11 @@
 package io.berth.whatif.internal.report;
 
 import io.berth.dynamicresources.DeviceHolds;
-import io.berth.framework.internal.gpus.GpuNames;
-import io.berth.framework.internal.gpus.GpuPart;
-import io.berth.framework.internal.gpus.GpuPool;
-import io.berth.framework.internal.gpus.Ratio;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.gpus.GpuPart;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.Ratio;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.report;
 
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.Explanation;
+import io.berth.services.internal.waiting.WaitReason;
 import io.berth.whatif.result.PodExplanation;
 import java.util.List;
 import java.util.Map;

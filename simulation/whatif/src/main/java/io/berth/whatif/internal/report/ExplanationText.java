@@ -1,12 +1,12 @@
 package io.berth.whatif.internal.report;
 
 import io.berth.framework.internal.ControlCharacters;
-import io.berth.framework.internal.refusals.Refusal;
-import io.berth.framework.internal.refusals.WaitReason;
 import io.berth.scheduler.Explanation;
 import io.berth.scheduler.Explanation.NodeExplanation;
 import io.berth.scheduler.Explanation.Score;
 import io.berth.scheduler.Explanation.Verdict;
+import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.WaitReason;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.report;
 
-import io.berth.framework.internal.refusals.WaitReason;
+import io.berth.services.internal.waiting.WaitReason;
 import io.berth.whatif.result.PendingPod;
 import io.berth.whatif.result.Placement;
 import io.berth.whatif.result.Preemption;

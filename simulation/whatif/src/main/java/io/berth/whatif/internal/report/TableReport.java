@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.report;
 
-import static io.berth.framework.internal.Plurals.count;
+import static io.berth.objects.internal.Plurals.count;
 
 import io.berth.framework.internal.ControlCharacters;
 import io.berth.framework.resource.ResourceName;

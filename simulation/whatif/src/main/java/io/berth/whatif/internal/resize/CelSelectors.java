@@ -6,7 +6,7 @@ import io.berth.dynamicresources.internal.cel.CelAccess;
 import io.berth.dynamicresources.internal.cel.CelDevice;
 import io.berth.dynamicresources.internal.cel.CelEvaluationException;
 import io.berth.dynamicresources.internal.cel.CompiledSelector;
-import io.berth.framework.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.DeviceSelectors;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import org.jspecify.annotations.Nullable;
 

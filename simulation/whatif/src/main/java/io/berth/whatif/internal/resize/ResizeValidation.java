@@ -3,7 +3,6 @@ package io.berth.whatif.internal.resize;
 import static io.berth.whatif.internal.resize.ResizeRequest.RESIZABLE;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
 import io.berth.framework.internal.resource.PodRequests;
 import io.berth.framework.internal.resource.PodResourcesOptions;
 import io.berth.framework.model.NodeInfo;
@@ -11,6 +10,7 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.AmountText;
 import io.berth.whatif.internal.workload.PodStates;

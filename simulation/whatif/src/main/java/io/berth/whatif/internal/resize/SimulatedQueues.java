@@ -6,7 +6,7 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
-import io.berth.resize.queues.internal.GpuAccess;
+import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.timeline.Card;
@@ -37,7 +37,7 @@ final class SimulatedQueues implements QueueListener {
   SimulatedQueues(VirtualTime time, EffectiveRequests rule) {
     this.time = time;
     this.rule = rule;
-    GpuAccess.get().selectDevicesWith(accounting, new CelSelectors());
+    AccountingAccess.get().selectDevicesWith(accounting, new CelSelectors());
   }
 
   void record(Consumer<Note> sink) {

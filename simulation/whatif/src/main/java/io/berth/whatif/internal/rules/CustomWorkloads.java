@@ -1,13 +1,13 @@
 package io.berth.whatif.internal.rules;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.ModelJson;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.ModelJson;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import io.berth.whatif.internal.script.Script;
 import io.berth.whatif.internal.workload.CustomSteps;

@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.rules;
 
-import io.berth.framework.internal.AnnotationKeys;
 import io.berth.manifests.Inventory;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problems;
 import io.berth.manifests.internal.PatchReader;
+import io.berth.objects.internal.AnnotationKeys;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import io.berth.whatif.internal.workload.OperatorPods;
 import io.berth.whatif.internal.workload.TemplateDrift;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.rules;
 
 import io.berth.framework.config.ArgsReader;
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.ModelJson;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.ModelJson;
 import io.berth.whatif.internal.rules.PodRule.Group;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.timeline;
 
-import io.berth.framework.internal.gpus.GpuNames;
-import io.berth.framework.internal.gpus.GpuPart;
-import io.berth.framework.internal.gpus.GpuPool;
-import io.berth.framework.internal.gpus.Ratio;
 import io.berth.framework.resource.ExactQuantity;
+import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.objects.internal.gpus.GpuPart;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.Ratio;
 import io.berth.whatif.internal.timeline.PoolUse.Count;
 import io.fabric8.kubernetes.api.model.resource.v1.Counter;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;

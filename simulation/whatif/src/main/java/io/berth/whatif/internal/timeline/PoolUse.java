@@ -1,6 +1,6 @@
 package io.berth.whatif.internal.timeline;
 
-import io.berth.framework.internal.gpus.Ratio;
+import io.berth.objects.internal.gpus.Ratio;
 import java.math.BigDecimal;
 import java.util.Map;
 

@@ -1,13 +1,13 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.manifests.internal.AdminAccess;
 import io.berth.manifests.internal.GeneratedNames;
 import io.berth.manifests.internal.HelmHooks;
+import io.berth.objects.internal.ObjectBounds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.workload;
 
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import io.berth.framework.internal.ModelJson;
 import io.berth.manifests.internal.NewerFields;
+import io.berth.objects.internal.ModelJson;
 import io.fabric8.kubernetes.api.model.AnyType;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;

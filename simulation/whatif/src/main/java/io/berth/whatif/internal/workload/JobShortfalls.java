@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Plurals;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;

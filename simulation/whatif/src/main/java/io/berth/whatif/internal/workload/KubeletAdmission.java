@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.internal.ExtraResources;
-import io.berth.framework.internal.KindCatalogue;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.KindCatalogue;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.internal.Admission;
 import io.fabric8.kubernetes.api.model.HasMetadata;

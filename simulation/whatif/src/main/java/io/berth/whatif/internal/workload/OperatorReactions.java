@@ -1,11 +1,11 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.AnnotationKeys;
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.podgroup.internal.JobSetPods;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.HasMetadata;

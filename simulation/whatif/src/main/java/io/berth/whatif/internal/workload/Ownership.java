@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.workload;
 
-import io.berth.framework.internal.OwnerReferences;
-import io.berth.framework.internal.ReplicaNames;
+import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.objects.internal.workloads.ReplicaNames;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectMeta;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.manifests.internal.GeneratedNames;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.fabric8.kubernetes.api.model.HasMetadata;

@@ -1,8 +1,8 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.selector.RequiredNodeAffinity;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.OwnerReference;

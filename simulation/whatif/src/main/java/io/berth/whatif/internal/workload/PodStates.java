@@ -2,12 +2,12 @@ package io.berth.whatif.internal.workload;
 
 import io.berth.dynamicresources.internal.claims.ClaimReference;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.OwnerReferences;
 import io.berth.framework.internal.PodConditions;
-import io.berth.framework.internal.volumes.ClassInfo;
-import io.berth.framework.internal.volumes.PodVolumes;
-import io.berth.framework.internal.volumes.VolumeClaimInfo;
-import io.berth.framework.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.volumes.ClassInfo;
+import io.berth.objects.internal.volumes.PodVolumes;
+import io.berth.objects.internal.volumes.VolumeClaimInfo;
+import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;

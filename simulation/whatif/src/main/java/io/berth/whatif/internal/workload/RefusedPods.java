@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.workload;
 
-import io.berth.defaults.internal.PodAdmission;
-import io.berth.framework.internal.Beans;
+import io.berth.objects.internal.Beans;
+import io.berth.objects.internal.defaults.PodAdmission;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -4,7 +4,7 @@ import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ClusterEvents;
 import io.berth.framework.cluster.EventSink;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.ForwardingCluster;
+import io.berth.objects.internal.watches.ForwardingCluster;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.timeline.Changes;
 import io.fabric8.kubernetes.api.model.HasMetadata;

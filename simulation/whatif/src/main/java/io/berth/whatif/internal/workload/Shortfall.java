@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.framework.internal.Plurals;
+import io.berth.objects.internal.Plurals;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,9 +1,9 @@
 package io.berth.whatif.internal.workload;
 
-import io.berth.framework.internal.VerticalAutoscaling;
 import io.berth.framework.resource.Resources;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
+import io.berth.objects.internal.workloads.VerticalAutoscaling;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;

@@ -1,7 +1,7 @@
 package io.berth.whatif.internal.workload;
 
 import io.berth.framework.Timers;
-import io.berth.framework.internal.OwnerReferences;
+import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.internal.kubelet.KubeletEnvironment.End;
 import io.fabric8.kubernetes.api.model.OwnerReference;

@@ -2,9 +2,9 @@ package io.berth.whatif.internal.input;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.ObjectBounds;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Origin;
+import io.berth.objects.internal.ObjectBounds;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.Pod;

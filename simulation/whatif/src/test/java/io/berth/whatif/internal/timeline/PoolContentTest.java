@@ -2,7 +2,7 @@ package io.berth.whatif.internal.timeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.berth.framework.internal.gpus.Ratio;
+import io.berth.objects.internal.gpus.Ratio;
 import io.berth.whatif.internal.timeline.PoolUse.Count;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.Counter;

@@ -1,0 +1,37 @@
+package io.berth.resize.queues;
+
+import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.gpus.ClaimCeilings;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.GpuUse;
+import io.berth.objects.internal.state.StoredParts;
+import io.berth.resize.queues.internal.AccountingAccess;
+import java.util.List;
+
+/** The way into this package for the internal ones. */
+final class AccountingInternals implements AccountingAccess {
+  @Override
+  public void selectDevicesWith(QueueAccounting accounting, DeviceSelectors.Evaluator evaluator) {
+    accounting.selectDevicesWith(evaluator);
+  }
+
+  @Override
+  public List<GpuUse> gpuUses(QueueAccounting accounting, QueuePod pod) {
+    return accounting.gpuUses(pod);
+  }
+
+  @Override
+  public List<GpuPool> gpuPoolsOn(QueueAccounting accounting, String node) {
+    return accounting.gpuPoolsOn(node);
+  }
+
+  @Override
+  public ClaimCeilings ceilings(QueueAccounting accounting) {
+    return accounting.ceilings();
+  }
+
+  @Override
+  public void storeJobs(QueueAccounting accounting, StoredParts state) {
+    new StoredJobs(accounting).addTo(state);
+  }
+}

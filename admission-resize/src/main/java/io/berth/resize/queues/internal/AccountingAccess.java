@@ -1,0 +1,31 @@
+package io.berth.resize.queues.internal;
+
+import io.berth.framework.internal.Bridge;
+import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.gpus.ClaimCeilings;
+import io.berth.objects.internal.gpus.GpuPool;
+import io.berth.objects.internal.gpus.GpuUse;
+import io.berth.objects.internal.state.StoredParts;
+import io.berth.resize.queues.QueueAccounting;
+import io.berth.resize.queues.QueuePod;
+import java.util.List;
+
+/** The package-private methods of the accounting that Berth's other packages need. */
+public interface AccountingAccess {
+  Bridge<AccountingAccess> BRIDGE = new Bridge<>();
+
+  static AccountingAccess get() {
+    return BRIDGE.get(QueueAccounting.class);
+  }
+
+  void selectDevicesWith(QueueAccounting accounting, DeviceSelectors.Evaluator evaluator);
+
+  List<GpuUse> gpuUses(QueueAccounting accounting, QueuePod pod);
+
+  List<GpuPool> gpuPoolsOn(QueueAccounting accounting, String node);
+
+  ClaimCeilings ceilings(QueueAccounting accounting);
+
+  /** Has a scheduler store the jobs whose owners its successor may be unable to read. */
+  void storeJobs(QueueAccounting accounting, StoredParts state);
+}

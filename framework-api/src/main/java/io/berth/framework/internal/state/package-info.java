@@ -1,5 +1,0 @@
-/** The state that a scheduler stores for its successor. Not API. */
-@NullMarked
-package io.berth.framework.internal.state;
-
-import org.jspecify.annotations.NullMarked;

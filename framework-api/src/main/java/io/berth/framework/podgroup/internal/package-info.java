@@ -1,5 +1,0 @@
-/** The members of pod groups. The engine and the testkit run the same code. Not API. */
-@NullMarked
-package io.berth.framework.podgroup.internal;
-
-import org.jspecify.annotations.NullMarked;

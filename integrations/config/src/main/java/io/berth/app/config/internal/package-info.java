@@ -1,5 +1,0 @@
-/** The settings of a configuration file and of the command line that concern a process. */
-@NullMarked
-package io.berth.app.config.internal;
-
-import org.jspecify.annotations.NullMarked;

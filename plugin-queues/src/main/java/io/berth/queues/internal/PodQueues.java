@@ -1,0 +1,26 @@
+package io.berth.queues.internal;
+
+import io.berth.framework.Handle;
+import io.berth.framework.model.PodInfo;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.resize.plugins.QueueCapacity;
+import java.util.Optional;
+
+/** A view of the queues that {@link QueueCapacity} charges pods to, for {@code berth run}. For the scheduler's thread. */
+public final class PodQueues {
+  private final SchedulerQueues queues;
+
+  private PodQueues(SchedulerQueues queues) {
+    this.queues = queues;
+  }
+
+  /** Returns the view of the handle's scheduler. Call it from a plugin's factory, in a profile that enables {@link QueueCapacity}. */
+  public static PodQueues of(Handle handle) {
+    return new PodQueues(SchedulerQueues.of(handle));
+  }
+
+  /** Returns the name of the queue that the pod, its PodGroup or its owner names, whether that queue exists or not. */
+  public Optional<String> queueOf(PodInfo pod) {
+    return Optional.of(queues.job(pod).membership().queue()).filter(name -> !name.isEmpty());
+  }
+}

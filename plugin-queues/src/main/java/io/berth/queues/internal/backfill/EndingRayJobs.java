@@ -1,0 +1,114 @@
+package io.berth.queues.internal.backfill;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventSink;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.cluster.WatchFailure;
+import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.AnnotationKeys;
+import io.berth.resize.queues.OwnerRef;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The RayJobs that delete their Ray cluster, or its workers, when they succeed. Only a RayJob's spec shows that, so RayJobs are watched from the first
+ * question about a pod of one. Without the right to do so, none is known.
+ */
+final class EndingRayJobs implements EventSink<GenericKubernetesResource> {
+  private static final ResourceKind<GenericKubernetesResource> KIND =
+      new ResourceKind<>("ray.io", "v1", "rayjobs", "RayJob", true, GenericKubernetesResource.class);
+  private static final String HEAD = "head";
+  private static final String WORKERS = "workers";
+  private static final Map<String, Set<String>> DELETED_ROLES =
+      Map.of("DeleteCluster", Set.of(HEAD, WORKERS), "DeleteSelf", Set.of(HEAD, WORKERS), "DeleteWorkers", Set.of(WORKERS));
+
+  private final Handle handle;
+  private final BackfillQueueView queues;
+  private final Runnable onChange;
+  private final Map<ObjectKey, Set<String>> endingRoles = new HashMap<>();
+  private boolean watching;
+
+  private record ObjectKey(String namespace, String name) {}
+
+  EndingRayJobs(Handle handle, BackfillQueueView queues, Runnable onChange) {
+    this.handle = handle;
+    this.queues = queues;
+    this.onChange = onChange;
+  }
+
+  /** Returns whether the pod ends with its RayJob. */
+  boolean owns(PodInfo pod) {
+    Map<String, String> annotations = pod.pod().getMetadata().getAnnotations();
+    if (annotations != null && annotations.containsKey(AnnotationKeys.CUSTOM_ENDS_WITH_JOB)) {
+      return true; // a simulation has no RayJob above its pods
+    }
+    OwnerRef owner = pod.labels().containsKey("ray.io/cluster") ? queues.topOwner(pod) : null;
+    if (owner == null || !owner.kind().equals(KIND.kind())) {
+      return false;
+    }
+    if (!watching) {
+      watching = true;
+      handle.watch(KIND.all(), this);
+    }
+    return endingRoles.getOrDefault(new ObjectKey(pod.namespace(), owner.name()), Set.of())
+        .contains("worker".equals(pod.labels().get("ray.io/node-type")) ? WORKERS : HEAD);
+  }
+
+  private void set(GenericKubernetesResource job, Set<String> roles) {
+    var key = new ObjectKey(job.getMetadata().getNamespace(), job.getMetadata().getName());
+    if (!roles.equals(requireNonNullElse(roles.isEmpty() ? endingRoles.remove(key) : endingRoles.put(key, roles), Set.of()))) {
+      onChange.run();
+    }
+  }
+
+  @Override
+  public void added(GenericKubernetesResource job) {
+    set(job, policiesOnSuccess(fieldsOf(job.getAdditionalProperties().get("spec")))
+        .flatMap(policy -> DELETED_ROLES.getOrDefault(String.valueOf(policy), Set.of()).stream()).collect(Collectors.toSet()));
+  }
+
+  /** A {@code deletionStrategy} has either {@code deletionRules}, or {@code onSuccess} and {@code onFailure}. Source: KubeRay 1.8. */
+  private static Stream<@Nullable Object> policiesOnSuccess(Map<?, ?> spec) {
+    if (!(spec.get("deletionStrategy") instanceof Map<?, ?> strategy)) {
+      return Objects.equals(spec.get("shutdownAfterJobFinishes"), true) ? Stream.of("DeleteCluster") : Stream.empty();
+    }
+    Stream<Map<?, ?>> rules = strategy.get("deletionRules") instanceof List<?> list
+        ? list.stream().<Map<?, ?>>map(EndingRayJobs::fieldsOf)
+            .filter(rule -> "SUCCEEDED".equals(fieldsOf(rule.get("condition")).get("jobStatus")))
+        : Stream.of(fieldsOf(strategy.get("onSuccess")));
+    return rules.map(rule -> rule.get("policy"));
+  }
+
+  private static Map<?, ?> fieldsOf(@Nullable Object tree) {
+    return tree instanceof Map<?, ?> fields ? fields : Map.of();
+  }
+
+  @Override
+  public void updated(GenericKubernetesResource before, GenericKubernetesResource after) {
+    added(after);
+  }
+
+  @Override
+  public void deleted(GenericKubernetesResource job, boolean finalStateUnknown) {
+    set(job, Set.of());
+  }
+
+  @Override
+  public void synced() {}
+
+  /** The watch of the pods' owners needs the same right, and warns of its lack. */
+  @Override
+  public void interrupted(WatchFailure failure) {}
+
+  @Override
+  public void stopped(@Nullable Throwable cause) {}
+}

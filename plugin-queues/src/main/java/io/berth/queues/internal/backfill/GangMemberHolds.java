@@ -1,0 +1,396 @@
+package io.berth.queues.internal.backfill;
+
+import static java.util.Objects.requireNonNull;
+
+import io.berth.framework.Handle;
+import io.berth.framework.disruption.JobHold;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.objects.internal.workloads.JobSetPods;
+import io.berth.objects.internal.workloads.JobState;
+import io.berth.objects.internal.workloads.LongRunning;
+import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.queues.internal.accounting.Predecessor;
+import io.berth.queues.internal.accounting.Vacancy;
+import io.berth.resize.plugins.Backfill;
+import io.berth.services.internal.base.Alarm;
+import io.berth.services.internal.base.DecisionLog;
+import io.berth.services.internal.base.FitCheckLink;
+import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.gangs.IdleAllowance;
+import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.gangs.PodGroupIndex;
+import io.berth.services.internal.room.Evictor;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.state.StoredState;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Keeps the room of the members that gangs have lost, until their controllers have replaced them. The hold begins with the first loss of a
+ * running gang, before any other pod has a cycle, and grows if the peers crash too. It ends when the gang is whole again, has been evicted,
+ * or gets no replacements. Its period counts from the end of the last pod and of its Job's backoff, within an {@link IdleAllowance}.
+ *
+ * <p>A JobSet that restarts is whole only when as many pods run as before, whatever its minimum. For example, with {@code InOrder} its
+ * leader alone is the minimum. A worker crashes, all pods are deleted, and the new leader starts. The room of the workers is still held.
+ *
+ * <p>A standby follows the losses too. A new leader adds those of the {@link StoredState}, and the members that are still terminating.
+ */
+final class GangMemberHolds {
+  private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+  /** No event shows that the PodGroup of a gang without pods is deleted. */
+  private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
+  static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
+  private static final String VOLCANO_JOB_LABEL = "volcano.sh/job-name";
+
+  private final Handle handle;
+  private final BackfillQueueView queues;
+  private final Duration period;
+  private final Predicate<PodInfo> isServed;
+  private final WatchedJobs jobs;
+  private final Alarm alarm;
+  private final IdleAllowance allowance = new IdleAllowance();
+  /** By the ID of the gang. */
+  private final Map<String, Loss> losses = new LinkedHashMap<>();
+  /** The IDs of the gangs whose holds had the rules of replicas at the last review. */
+  private final Set<String> withReplicas = new HashSet<>();
+  private boolean leading;
+
+  /**
+   * The lost members of one gang, and when the first and the last of them are gone.
+   *
+   * @param restarting the number of pods that ran when their JobSet began to restart, or 0 for any other loss
+   */
+  private record Loss(IndexedGroup gang, List<PodInfo> lost, JobRoom entry, Instant firstGone, Instant lastGone,
+      Predicate<PodInfo> olderEquals, long restarting) {}
+
+  /** Follows the gangs of the pods that a test accepts, unless the period is zero. */
+  GangMemberHolds(Handle handle, BackfillQueueView queues, Duration period, Predicate<PodInfo> isServed) {
+    this.handle = handle;
+    this.queues = queues;
+    this.period = period;
+    this.isServed = isServed;
+    jobs = WatchedJobs.of(handle);
+    alarm = new Alarm(handle, this::review);
+    if (!period.isZero()) {
+      jobs.addListener((uid, before, after) -> reviewLater());
+      PodGroupIndex.of(handle).onMemberLost((gang, pod) -> {
+        if (isAccident(gang, pod) && handle.planning().isSynced() && !FitCheckLink.of(handle).isStarted()) {
+          lost(gang, pod);
+        }
+      });
+      StoredState.of(handle).add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+    }
+  }
+
+  boolean serves(PodInfo pod) {
+    return isServed.test(pod);
+  }
+
+  private boolean isAccident(IndexedGroup gang, PodInfo pod) {
+    return isAccident(pod) && !gang.wasEvicted();
+  }
+
+  /** Returns whether a pod leaves for another reason than an eviction. Only the leader can tell its own use of that API from a drain. */
+  boolean isAccident(PodInfo pod) {
+    boolean mayBeVictim = leading ? Evictor.isMarked(pod) : Evictor.isDisrupted(pod);
+    return isServed.test(pod) && !handle.room().isVictim(pod) && !mayBeVictim;
+  }
+
+  private void lost(IndexedGroup gang, PodInfo pod) {
+    Loss earlier = losses.get(gang.id());
+    boolean isHeld = earlier != null && earlier.entry.isVacating(pod);
+    boolean restarts = (earlier != null && earlier.restarting > 0) || restartsJobSet(gang, pod);
+    if (isHeld || (!restarts && gang.stranded().isEmpty() && (earlier == null || !gang.isIncomplete()))) {
+      return;
+    }
+    List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(queues.withQueueLabels(pod)))
+        .toList();
+    long restarting = earlier != null && earlier.restarting > 0 ? earlier.restarting : restartingIn(gang, lost);
+    HeldRoom holds = HeldRoom.of(handle);
+    Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
+    holds.devicesOf(List.of(pod))
+        .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
+    JobRoom entry = roomOf(gang, lost, devices);
+    Instant now = handle.timers().now();
+    Instant gone = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
+    hold(earlier == null
+        ? new Loss(gang, lost, entry, gone, gone, olderEqualsOf(gang, lost), restarting)
+        : new Loss(gang, lost, entry, earlier.firstGone, Collections.max(List.of(gone, earlier.lastGone)), earlier.olderEquals,
+            restarting));
+  }
+
+  private static boolean restartsJobSet(IndexedGroup gang, PodInfo lost) {
+    return gang.restartsWithout(lost) && restartsItsGroup(lost);
+  }
+
+  /** Returns {@link Loss#restarting}. */
+  private static long restartingIn(IndexedGroup gang, List<PodInfo> lost) {
+    return lost.stream().filter(pod -> restartsJobSet(gang, pod)).findFirst().map(JobSetPods::attemptOf)
+        .map(attempt -> lost.size() + gang.placed().stream().filter(pod -> JobSetPods.attemptOf(pod) == attempt).count()).orElse(0L);
+  }
+
+  private Predicate<PodInfo> olderEqualsOf(IndexedGroup gang, List<PodInfo> lost) {
+    return queues.olderEqualsOf(gang.stranded().isEmpty() ? lost : gang.stranded());
+  }
+
+  private JobRoom roomOf(IndexedGroup gang, List<PodInfo> lost, Map<String, List<AllocationResult>> devices) {
+    int priority = lost.stream().mapToInt(queues::priorityOfDeparted).max().orElseThrow();
+    return roomOf("a lost member of gang " + gang.root().name(), lost, devices, other -> accessOf(other, gang.id(), lost, priority))
+        .forReplicasWhile(() -> !queues.heldReplicasAmong(lost).isEmpty());
+  }
+
+  /** Returns a hold in which lost pods stand in for their replacements. */
+  static JobRoom roomOf(String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
+      Function<PodInfo, JobRoom.Access> access) {
+    var hold = new JobHold(job, lost.stream().map(pod -> new RoomRequest.Placement(pod, pod.nodeName(), true)).toList(), lost, null);
+    return new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY), access);
+  }
+
+  /** Returns the hold that keeps the room of a lost pod for its gang. */
+  Optional<JobRoom> holdOf(PodInfo lost) {
+    return losses.values().stream().map(Loss::entry).filter(hold -> hold.isVacating(lost)).findFirst();
+  }
+
+  private void hold(Loss loss) {
+    Loss earlier = losses.put(loss.gang.id(), loss);
+    HeldRoom.of(handle).put(earlier == null ? null : earlier.entry, loss.entry);
+    if (earlier == null) {
+      DecisionLog.at(Level.INFO, LOG, handle.timers())
+          .log("gang {} has lost pod {}, whose room is held", loss.gang.root().name(), loss.lost.get(0).key());
+    }
+    StoredState.of(handle).changed();
+    reviewLater();
+  }
+
+  private List<StoredLoss> save() {
+    return losses.values().stream()
+        .map(loss -> StoredLoss.of(loss.gang.id(), loss.lost, loss.entry.devices(), loss.firstGone, loss.lastGone)).toList();
+  }
+
+  /** A standby may have seen the loss of further members. */
+  private void restore(StoredLoss stored) {
+    List<PodInfo> lost = stored.pods().stream().map(pod -> PodInfo.of(pod, handle.effectiveRequests())).toList();
+    IndexedGroup gang = gangWithId(stored.gang(), lost.get(0));
+    if (gang == null || !isServed.test(lost.get(0))) {
+      return;
+    }
+    Loss seen = losses.get(gang.id());
+    Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
+    Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
+    Stream<PodInfo> leftSince = gang.leaving().stream()
+        .filter(pod -> !pod.nodeName().isEmpty() && lost.stream().noneMatch(known -> known.uid().equals(pod.uid())))
+        .filter(pod -> JobSetPods.isMember(pod) && JobSetPods.attemptOf(pod) == JobSetPods.attemptOf(lost.get(0)));
+    long restarting = restartingIn(gang, Stream.concat(lost.stream(), leftSince).toList());
+    hold(new Loss(gang, lost, roomOf(gang, lost, stored.devices()), firstGone, lastGone, olderEqualsOf(gang, lost), restarting));
+    Stream.ofNullable(seen).flatMap(loss -> loss.lost.stream()).forEach(pod -> lost(gang, pod));
+  }
+
+  /** A gang without pods is found by its lost member. That member may lead nowhere once its Job is deleted, as in a JobSet's restart. */
+  private @Nullable IndexedGroup gangWithId(String id, PodInfo lost) {
+    return Optional.ofNullable(index().withId(id))
+        .or(() -> index().declaredFor(lost).stream().filter(declared -> declared.id().equals(id)).findFirst()).orElse(null);
+  }
+
+  /** Holds the room of the members that have begun to terminate before this scheduler could see it. Call it before the first cycle. */
+  void takeOver() {
+    queues.findLostMembersWith(pod -> Optional.ofNullable(losses.isEmpty() ? null : losses.get(gangOf(pod))).map(Loss::entry),
+        this::predecessorOf);
+    if (!period.isZero()) {
+      PodGroupIndex index = PodGroupIndex.of(handle);
+      Stream<IndexedGroup> restarting = losses.values().stream().filter(loss -> loss.restarting > 0).map(loss -> index.current(loss.gang));
+      for (IndexedGroup gang : Stream.concat(index.brokenGroups().stream(), restarting).distinct().toList()) {
+        List<PodInfo> leaving = gang.leaving().stream().filter(pod -> !pod.nodeName().isEmpty() && handle.room().isLeaving(pod)).toList();
+        if (leaving.stream().allMatch(pod -> isAccident(gang, pod))) {
+          leaving.forEach(pod -> lost(gang, pod));
+        }
+      }
+      review();
+    }
+    leading = true;
+  }
+
+  /** An owner could reclaim a borrower's room if the gang ran, so idle room yields to it as well. */
+  private JobRoom.Access accessOf(PodInfo pod, String gang, List<PodInfo> lost, int priority) {
+    if (gang.equals(gangOf(pod))) {
+      return JobRoom.Access.OPEN;
+    }
+    List<Vacancy> replicas = queues.heldReplicasAmong(lost);
+    if (!replicas.isEmpty()) { // this hold stands in for the stricter one of their service
+      return queues.accessToReplicas(pod, replicas);
+    }
+    if (queues.priority(pod) > priority) {
+      return JobRoom.Access.OPEN;
+    }
+    Loss loss = losses.get(gang);
+    if (loss != null && queues.priority(pod) == priority && yieldsTo(loss, pod)) {
+      return JobRoom.Access.OPEN;
+    }
+    return loss != null && queues.isOwnerAgainst(pod, () -> queues.standingOf(loss.entry))
+        ? JobRoom.Access.LAST_RESORT
+        : JobRoom.Access.CLOSED;
+  }
+
+  /** A gang without survivors has no work left to lose. It comes after a gang that has some, and after an older, equal job. */
+  private boolean yieldsTo(Loss loss, PodInfo pod) {
+    return !loss.gang.isBroken()
+        && (loss.olderEquals.test(pod) || (handle.podGroups().of(pod) instanceof IndexedGroup other && other.isBroken()));
+  }
+
+  private String gangOf(PodInfo pod) {
+    return handle.podGroups().of(pod) instanceof IndexedGroup gang ? gang.id() : "";
+  }
+
+  /** Pairs the pending and the lost members that have the same claims, in the order of their names. */
+  private @Nullable Predecessor predecessorOf(PodInfo pod) {
+    Loss loss = losses.isEmpty() ? null : losses.get(gangOf(pod));
+    if (loss == null) {
+      return null;
+    }
+    long earlier = index().current(loss.gang).pending().stream()
+        .filter(other -> Predecessor.haveSameClaims(pod, other) && other.name().compareTo(pod.name()) < 0).count();
+    return loss.lost.stream().filter(each -> Predecessor.haveSameClaims(pod, each)).sorted(Comparator.comparing(PodInfo::name))
+        .skip(earlier).findFirst()
+        .map(lost -> new Predecessor(devicesOf(lost, loss), runsOrHasItsNode(lost), loss.lost.size() > 1)).orElse(null);
+  }
+
+  /** A node's devices are in the order of the losses. If members share a claim, it is unknown which are whose. */
+  private static List<AllocationResult> devicesOf(PodInfo lost, Loss loss) {
+    List<PodInfo> onNode = loss.lost.stream().filter(each -> each.nodeName().equals(lost.nodeName())).toList();
+    List<AllocationResult> all = loss.entry.devices().getOrDefault(lost.nodeName(), List.of());
+    ToIntFunction<PodInfo> claims = each -> each.pod().getSpec().getResourceClaims().size();
+    int first = onNode.stream().takeWhile(each -> !each.uid().equals(lost.uid())).mapToInt(claims).sum();
+    return all.size() == onNode.stream().mapToInt(claims).sum() ? all.subList(first, first + claims.applyAsInt(lost)) : List.of();
+  }
+
+  private boolean runsOrHasItsNode(PodInfo lost) {
+    Node node = Optional.ofNullable(handle.snapshot().node(lost.nodeName())).map(NodeInfo::node).orElse(null);
+    return node != null && (!NodeStates.isClosed(node) || (LivePods.latest(handle, lost) != null && !NodeStates.isUnreachable(node)));
+  }
+
+  /** Returns whether the pod's gang or service keeps the room of a lost pod. Such a pod comes before the job whose turn it is. */
+  boolean isReplacement(PodInfo pod) {
+    return (!losses.isEmpty() && losses.containsKey(gangOf(pod))) || queues.hasRoomOfReplica(pod);
+  }
+
+  /** Must be called when a pod is placed or leaves. */
+  void reviewLater() {
+    if (!losses.isEmpty()) {
+      alarm.ringBy(handle.timers().now());
+    }
+  }
+
+  private void review() {
+    Instant now = handle.timers().now();
+    for (String id : List.copyOf(losses.keySet())) {
+      IndexedGroup gang = index().current(requireNonNull(losses.get(id)).gang);
+      Loss loss = requireNonNull(losses.get(id)); // reading the gang may have shown a further loss
+      Instant due = jobs.afterBackoff(loss.lost.stream().map(WatchedJobs::jobOf).toList(), loss.lastGone).plus(period);
+      Instant limit = allowance.spentAt(id, loss.firstGone).plus(period);
+      String reason = whyNeedless(gang, loss);
+      if (reason != null) {
+        end(loss, reason);
+      } else if (!now.isBefore(due)) {
+        end(loss, "no replacement has taken the room in time");
+      } else if (!now.isBefore(limit)) {
+        end(loss, "the gang has kept room idle for too long");
+      } else {
+        retryIfReplicasAreGivenUp(loss);
+        alarm.ringBy(Collections.min(List.of(due, limit, now.plus(REVIEW_INTERVAL))));
+      }
+    }
+  }
+
+  /** The hold then admits more pods, which no event shows. */
+  private void retryIfReplicasAreGivenUp(Loss loss) {
+    if (!queues.heldReplicasAmong(loss.lost).isEmpty()) {
+      withReplicas.add(loss.gang.id());
+    } else if (withReplicas.remove(loss.gang.id())) {
+      HeldRoom.of(handle).amend(loss.entry, loss.entry.inQueues());
+      queues.tellHeldPods(loss.entry);
+    }
+  }
+
+  private PodGroupIndex index() {
+    return (PodGroupIndex) handle.podGroups();
+  }
+
+  private @Nullable String whyNeedless(IndexedGroup gang, Loss loss) {
+    if (gang.wasEvicted() || loss.gang.wasEvicted()) {
+      return "the gang was evicted";
+    }
+    if (loss.restarting > 0 && JobSetPods.countInLatestAttempt(gang.placed()) < loss.restarting) {
+      return null;
+    }
+    boolean hasSurvivors = !gang.stranded().isEmpty();
+    if (!gang.isIncomplete() || (!hasSurvivors && gang.hasMinimum())) {
+      return "the gang no longer lacks a member";
+    }
+    boolean comesBack = loss.lost.stream().anyMatch(pod -> restartsItsGroup(pod) || mayBeReplaced(pod, hasSurvivors));
+    return comesBack ? null : "the gang's owner does not replace its members";
+  }
+
+  /**
+   * Returns whether the pod has failed under an owner that recovers by deleting all pods and creating them again. A JobSet lets the pod's
+   * Job fail for that, a Volcano Job may have a policy for it, and a LeaderWorkerSet reacts to the restart of a container. Job and
+   * PodGroup may be gone in between.
+   */
+  private static boolean restartsItsGroup(PodInfo pod) {
+    boolean failed = !pod.terminating() || Evictor.isDisrupted(pod);
+    if (pod.labels().containsKey(PodControllers.LEADER_WORKER_SET_LABEL)) {
+      return failed || Stream.ofNullable(pod.pod().getStatus()).flatMap(status -> status.getContainerStatuses().stream())
+          .anyMatch(container -> container.getRestartCount() != null && container.getRestartCount() > 0);
+    }
+    return failed && (JobSetPods.isMember(pod) || pod.labels().containsKey(VOLCANO_JOB_LABEL));
+  }
+
+  /**
+   * Only a Job tells whether it goes on. Any other controller that ends its job deletes the pods that still run, and the PodGroup. Without
+   * survivors, it is therefore awaited only for a pod that has crashed or was disrupted.
+   */
+  boolean mayBeReplaced(PodInfo pod, boolean hasSurvivors) {
+    String uid = WatchedJobs.jobOf(pod);
+    JobState job = jobs.state(uid);
+    if (job != null) {
+      return job.goesOn() && !job.hasGivenUpOn(pod);
+    }
+    boolean crashed = !pod.terminating() && !LongRunning.restartsAlways(pod);
+    return hasSurvivors || (uid.isEmpty() && OwnerReferences.controllerOf(pod.pod()) != null
+        && (crashed || Evictor.isDisrupted(pod)) && index().isDeclared(pod));
+  }
+
+  private void end(Loss loss, String reason) {
+    losses.remove(loss.gang.id());
+    withReplicas.remove(loss.gang.id());
+    StoredState.of(handle).changed();
+    allowance.spend(loss.gang.id(), loss.firstGone, handle.timers().now());
+    HeldRoom.of(handle).end(loss.entry, reason);
+    DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", loss.entry.view().job(), reason);
+  }
+}

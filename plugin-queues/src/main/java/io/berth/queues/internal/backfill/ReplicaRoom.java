@@ -1,0 +1,238 @@
+package io.berth.queues.internal.backfill;
+
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.planning.Trial;
+import io.berth.queues.internal.accounting.Batch;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.queues.internal.accounting.Vacancies;
+import io.berth.queues.internal.accounting.Vacancy;
+import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.RoomRetries;
+import io.berth.services.internal.room.TrialView;
+import io.berth.services.internal.room.TrialView.Assumption;
+import io.berth.services.internal.room.UndecidedNodes;
+import io.berth.services.internal.state.StoredState;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The holds for {@linkplain Vacancy vacancies}. A service has one in the {@link HeldRoom}, and one for quota without a node. Each change
+ * replaces a hold, so the nodes of a large service are divided into parts with holds of their own.
+ */
+final class ReplicaRoom {
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+  private static final int NODES_IN_A_PART = 16;
+
+  private final Handle handle;
+  private final SchedulerQueues queues;
+  private final Vacancies vacancies;
+  private final GangMemberHolds memberHolds;
+  private final Map<String, Parts> partsByService = new HashMap<>();
+  private final Map<String, JobRoom> byPart = new HashMap<>();
+  private final Map<String, JobRoom> quotaByPart = new HashMap<>();
+  private final Batch changedParts;
+
+  /** The parts of one service. A node stays in its part as long as the service has a vacancy there. */
+  private record Parts(Map<String, Part> byNode, List<Part> all) {}
+
+  private static final class Part {
+    final String service;
+    final String name;
+    final List<String> nodes = new ArrayList<>();
+
+    Part(String service, int number) {
+      this.service = service;
+      this.name = number == 1 ? service : service + " (part " + number + ")";
+    }
+  }
+
+  ReplicaRoom(Handle handle, SchedulerQueues queues, GangMemberHolds memberHolds) {
+    this.handle = handle;
+    this.queues = queues;
+    this.vacancies = queues.vacancies();
+    this.memberHolds = memberHolds;
+    changedParts = new Batch(handle, RETRY_DELAY, this::retryKeptOut);
+  }
+
+  /** Brings the holds up to date after these places have changed, or were removed. */
+  void update(Collection<Vacancy> places) {
+    List<Part> parts = places.stream().map(this::partOf).distinct().toList();
+    parts.forEach(this::updatePart);
+    parts.forEach(this::dropUnusedNodes);
+    recountHoldsOfGangs(places);
+  }
+
+  /** The quota that a gang's hold keeps follows its places. What an heir has got stays with it when the place is removed. */
+  private void recountHoldsOfGangs(Collection<Vacancy> places) {
+    places.stream().filter(each -> each.heir() == null || vacancies.contains(each)).flatMap(each -> memberHolds.holdOf(each.pod()).stream())
+        .distinct().forEach(ofGang -> queues.holdInQueues(ofGang, true));
+  }
+
+  private void dropUnusedNodes(Part part) {
+    List<String> unused = part.nodes.stream().filter(node -> placesOn(node, part).findAny().isEmpty()).toList();
+    part.nodes.removeAll(unused);
+    partsByService.computeIfPresent(part.service, (service, parts) -> {
+      unused.forEach(parts.byNode::remove);
+      return parts.byNode.isEmpty() ? null : parts;
+    });
+  }
+
+  private Stream<Vacancy> placesOn(String node, Part part) {
+    return vacancies.on(node).stream().filter(each -> each.replica.service().equals(part.service));
+  }
+
+  private Part partOf(Vacancy place) {
+    String service = place.replica.service();
+    Parts parts = partsByService.computeIfAbsent(service, unused -> new Parts(new HashMap<>(), new ArrayList<>()));
+    return parts.byNode.computeIfAbsent(place.pod().nodeName(), node -> {
+      if (parts.byNode.size() == NODES_IN_A_PART * parts.all.size()) {
+        parts.all.add(new Part(service, parts.all.size() + 1));
+      }
+      Part part = parts.all.stream().filter(each -> each.nodes.size() < NODES_IN_A_PART).findFirst().orElseThrow();
+      part.nodes.add(node);
+      return part;
+    });
+  }
+
+  /** Leaves out the room that a gang holds already, or queues would count it twice. */
+  private void updatePart(Part part) {
+    List<Vacancy> all = part.nodes.stream().flatMap(node -> placesOn(node, part)).sorted(Vacancy.OLDEST_FIRST).toList();
+    List<Vacancy> held = all.stream().filter(Vacancy::isHeld).toList();
+    holdQuota(part.name, held.stream().filter(Vacancy::holdsOnlyQuota).toList());
+    holdNodes(part.name, all, held.stream().filter(each -> each.holdsNode() && memberHolds.holdOf(each.pod()).isEmpty()).toList());
+  }
+
+  /** A gang's hold admits more pods once a replica has given up its node. So this hold takes the replica's quota over from it. */
+  private void holdQuota(String part, List<Vacancy> held) {
+    List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
+    JobRoom earlier = quotaByPart.get(part);
+    List<PodInfo> before = earlier == null ? List.of() : earlier.view().awaited();
+    if (pods.equals(before)) {
+      return;
+    }
+    if (earlier != null) {
+      quotaByPart.remove(part);
+      queues.holdInQueues(earlier, false);
+    }
+    if (!held.isEmpty()) {
+      JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, Map.of(), pod -> vacancies.accessOf(pod, held))
+          .ofVacancies(vacancies.audienceOf(held));
+      quotaByPart.put(part, room);
+      queues.holdInQueues(room, true);
+    }
+    StoredState.of(handle).changed();
+  }
+
+  private void holdNodes(String part, List<Vacancy> all, List<Vacancy> held) {
+    List<PodInfo> pods = held.stream().map(Vacancy::standIn).toList();
+    JobRoom earlier = byPart.get(part);
+    if (earlier != null && held.isEmpty()) {
+      byPart.remove(part);
+      HeldRoom.of(handle).end(earlier, whyEnded(earlier));
+      StoredState.of(handle).changed();
+    } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
+      JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
+          .forReplicasWhile(() -> true).ofVacancies(vacancies.audienceOf(held));
+      byPart.put(part, room);
+      if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
+        HeldRoom.of(handle).putWithoutRetry(earlier, room);
+        changedParts.add(part);
+      } else {
+        HeldRoom.of(handle).put(earlier, room);
+      }
+      StoredState.of(handle).changed();
+    }
+  }
+
+  private String whyEnded(JobRoom hold) {
+    return hold.view().awaited().stream().map(this::fateOf).distinct().collect(Collectors.joining("; "));
+  }
+
+  private String fateOf(PodInfo old) {
+    Vacancy place = vacancies.leftBy(old);
+    if (place == null) {
+      return "no replacement has taken it in time";
+    }
+    if (place.heir() != null) {
+      return place.heir().nodeName().equals(old.nodeName()) ? "its replacement has taken it" : "its replacement has found another node";
+    }
+    if (place.isHeld()) {
+      return place.isNodeGivenUp() ? "its replacement cannot use the node" : "it is now part of another reservation";
+    }
+    return place.state() == Vacancy.State.GIVEN_UP ? "the queue's quota does not cover its replacement" : "the workload no longer needs it";
+  }
+
+  /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
+  private void retryKeptOut(Set<String> parts) {
+    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(RoomRetries.of(handle)::retryKeptOut);
+  }
+
+  /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
+  private boolean staysTaken(PodInfo old) {
+    Vacancy place = vacancies.leftBy(old);
+    if (place == null || !place.pod().nodeName().equals(old.nodeName())) {
+      return false;
+    }
+    PodInfo heir = place.heir();
+    if (heir == null) {
+      return place.holdsNode();
+    }
+    return heir.nodeName().equals(old.nodeName()) && queues.accounting().demand(QueuePod.of(heir), heir.nodeName()).equals(place.charge);
+  }
+
+  /** An heir may have taken the devices of any place on its node. So those of its own stay held as long as another place there does. */
+  private Map<String, List<AllocationResult>> devicesOf(List<Vacancy> all, List<Vacancy> held) {
+    Set<String> nodes = held.stream().map(each -> each.pod().nodeName()).collect(Collectors.toSet());
+    Map<String, List<AllocationResult>> devices = new TreeMap<>();
+    for (Vacancy each : all) {
+      String node = each.pod().nodeName();
+      boolean hasHeirThere = each.heir() != null && each.heir().nodeName().equals(node);
+      if (!each.devices().isEmpty() && nodes.contains(node) && (each.holdsNode() || hasHeirThere)) {
+        devices.merge(node, each.devices(), (some, more) -> Stream.concat(some.stream(), more.stream()).distinct().toList());
+      }
+    }
+    return devices;
+  }
+
+  /** Returns the places that none of their pending pods could use, even once the leaving pods have gone. */
+  Set<Vacancy> uselessAmong(List<Vacancy> places, Function<Vacancy, List<PodInfo>> replacements) {
+    TrialView view = TrialView.PREEMPTING.assuming(Assumption.NO_PAUSES, Assumption.ONLY_A_CHECK).without(queues.planned().leaving())
+        .without(queues.ended().all());
+    Collection<List<Vacancy>> byPosition =
+        places.stream().collect(Collectors.groupingBy(each -> each.replica, LinkedHashMap::new, Collectors.toList())).values();
+    return view.trial(handle,
+        trial -> byPosition.stream().flatMap(same -> uselessTo(replacements.apply(same.get(0)), same, trial)).collect(Collectors.toSet()));
+  }
+
+  private Stream<Vacancy> uselessTo(List<PodInfo> replacements, List<Vacancy> places, Trial trial) {
+    List<String> nodes = places.stream().map(each -> each.pod().nodeName()).distinct().toList();
+    Set<String> usable = replacements.stream().filter(vacancies::isReplacement).flatMap(pod -> trial.fits(pod, nodes).entrySet().stream())
+        .filter(node -> trial.snapshot().node(node.getKey()) != null && mayFit(node.getValue())).map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+    return places.stream().filter(each -> !usable.contains(each.pod().nodeName()));
+  }
+
+  /** A spread constraint or an affinity may admit the pod once its siblings run. */
+  private boolean mayFit(Status status) {
+    return !status.isRejected() || UndecidedNodes.isUndecided(status) || switch (RejectionKinds.of(handle).kindOf(status)) {
+      case SPREAD, POD_AFFINITY, PLAN -> true;
+      default -> false;
+    };
+  }
+}

@@ -1,0 +1,576 @@
+package io.berth.queues.internal.backfill;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Code;
+import io.berth.framework.Handle;
+import io.berth.framework.PodWait;
+import io.berth.framework.Status;
+import io.berth.framework.disruption.JobHold;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.resource.Resources;
+import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.queues.internal.accounting.NodeNeeds;
+import io.berth.queues.internal.fairshare.QuotaStanding;
+import io.berth.queues.internal.reasons.TurnNotice;
+import io.berth.queues.internal.reasons.TurnRefusals;
+import io.berth.queues.internal.search.WaitingJob;
+import io.berth.resize.plugins.Backfill;
+import io.berth.resize.plugins.QueueCapacity;
+import io.berth.services.internal.base.DecisionLog;
+import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.gangs.IndexedGroup;
+import io.berth.services.internal.room.AwayNodes;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.JobRoom;
+import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.WaitAllowance;
+import io.berth.services.internal.waiting.Refusal;
+import io.berth.services.internal.waiting.Refusals;
+import io.berth.services.internal.waiting.Remedy;
+import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * The hold of the job whose turn it is. Each review chooses its room anew. It makes progress when a pod ends that it has awaited from the
+ * beginning, or when it awaits fewer pods than ever. While its known start is no later than the first one, the end of any awaited pod counts.
+ * Pods that fill in or pass the hold cannot prolong it for ever in any of these ways.
+ *
+ * <p>A hold covers nodes, devices and queues, but not what a plugin counts across nodes. For example, a gang waits for the licence of a pod
+ * that will end. If a later pod on another node takes that licence, the job is <em>overtaken</em>, and its turn ends. Otherwise its nodes
+ * would stand idle for as long as such pods keep coming.
+ */
+final class Turn {
+  private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+  /** How long devices and volumes may stay in use after their pod has ended, and how long any other obstacle is sat out. */
+  private static final Duration RELEASE_TIME = Duration.ofSeconds(30);
+  /** How long a job may take to start in room that is free. */
+  private static final Duration START_TIME = Duration.ofMinutes(5);
+  /** How long a turn lasts before all pods that the job's queues hold are told of it. Each of them costs a write. */
+  private static final Duration ANNOUNCED_AFTER = Duration.ofMinutes(1);
+
+  private final Parts parts;
+  private final Handle handle;
+  private final PodEnds ends;
+  private final BackfillQueueView queues;
+  private final Set<String> firstAwaited;
+  /** The pods that are awaited and still there, by UID. */
+  private final Map<String, PodInfo> awaited = new LinkedHashMap<>();
+  /** The lanes whose jobs were found to compete with this one. */
+  final Set<WaitingOrder.Lane> rivals = new HashSet<>();
+  /** The pods that were placed during the turn and are still there, by UID. */
+  private final Map<String, PodInfo> placedSince = new LinkedHashMap<>();
+  private Set<String> members = Set.of();
+  private Predicate<PodInfo> olderEquals = pod -> false;
+  /** The pods whose refusals show this turn. */
+  private List<PodInfo> notified = List.of();
+  private Choice choice;
+  private QuotaStanding reviewedStanding = QuotaStanding.WITHOUT_QUEUE;
+  private QuotaStanding standing = QuotaStanding.WITHOUT_QUEUE;
+  private @Nullable JobRoom entry;
+  private int fewestAwaited = Integer.MAX_VALUE;
+  /** The result of the last search, from which the next one starts. */
+  private int neededEnds;
+
+  private Instant progressAt;
+  /** The first start that the job was told. */
+  private @Nullable Instant firstStart;
+  private Instant lastEndAt;
+  /** The awaited pods that have ended within the time for a release. */
+  private final List<PodInfo> departed = new ArrayList<>();
+  private State state = State.DRAINING;
+  private Instant obstructedAt;
+  private final Instant began;
+  private final Instant announceAt;
+  private boolean announced;
+
+  /** When the held nodes that are away are given up. */
+  private @Nullable Instant nodeLostAt;
+
+  private enum State {
+    /** Awaited pods have yet to end. */
+    DRAINING,
+    /** All awaited pods have ended, and the job's cycle is due. */
+    FREE,
+    /** The last review has found no room in which the job would start. The held room stays for a while. */
+    OBSTRUCTED
+  }
+
+  /** The services that all turns of a scheduler share. */
+  record Parts(Handle handle, BackfillArgs args, PodEnds ends, BackfillQueueView queues, TurnObstacles obstacles,
+      GangMemberHolds memberHolds,
+      LaterPods laterPods) {
+    /** Returns how long an obstacle is sat out. An awaited gang that ends member by member keeps their room for a while. */
+    Duration patience() {
+      return RELEASE_TIME.plus(args.lostMemberHold());
+    }
+  }
+
+  /** The reason in words why a turn is given up, and the pause that follows. */
+  record End(String reason, NoTurn pause) {
+    End(String reason) {
+      this(reason, NoTurn.forAWhile());
+    }
+  }
+
+  /**
+   * The room on nodes, the pods that must end for it or for the bounds of queues, and those that are gone by then anyway.
+   *
+   * @param later the room of the job's pods that do not exist yet, by node
+   */
+  private record Choice(SoonestRoom.Room nodes, List<PodInfo> awaited, List<PodInfo> gone, Map<String, Resources> later) {}
+
+  private Turn(Parts parts, Choice choice) {
+    this.parts = parts;
+    this.handle = parts.handle;
+    this.ends = parts.ends;
+    this.queues = parts.queues;
+    this.choice = choice;
+    firstAwaited = uids(choice.awaited());
+    progressAt = handle.timers().now();
+    lastEndAt = progressAt;
+    obstructedAt = progressAt;
+    began = progressAt;
+    announceAt = progressAt.plus(ANNOUNCED_AFTER);
+  }
+
+  /** Returns a turn that has not begun, or {@code null} if no room can come free for the job. */
+  static @Nullable Turn of(WaitingJob job, Parts parts, List<String> heldBefore) {
+    var search = new SoonestRoom(parts.handle, parts.ends, parts.queues, job, List.of(), heldBefore);
+    Choice choice = judge(search, search.find(0));
+    return choice == null ? null : new Turn(parts, choice);
+  }
+
+  private static @Nullable Choice judge(SoonestRoom search, SoonestRoom.@Nullable Room nodes) {
+    List<PodInfo> awaited = nodes == null ? null : search.awaitedFor(nodes);
+    return nodes == null || awaited == null ? null
+        : new Choice(nodes, awaited, search.goneWith(nodes.vacating()), search.roomForLaterPods(nodes));
+  }
+
+  void begin(WaitingJob job) {
+    put(job, choice);
+    DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: {}", job.name(), TurnNotice.of(hold()));
+  }
+
+  /** Holds the room without a line in the log, and returns the task that releases it. */
+  Runnable suppose(WaitingJob job) {
+    put(job, choice);
+    return () -> {
+      HeldRoom.of(handle).end(requireNonNull(entry), "the question is answered");
+      withdrawNotice();
+    };
+  }
+
+  JobHold hold() {
+    return requireNonNull(entry).view();
+  }
+
+  Instant began() {
+    return began;
+  }
+
+  /** Returns the job's pods with their nodes. */
+  List<PodInfo> placed() {
+    return choice.nodes.placed();
+  }
+
+  List<PodInfo> awaited() {
+    return entry == null ? choice.awaited : List.copyOf(awaited.values());
+  }
+
+  boolean isFor(PodInfo pod) {
+    return members.contains(pod.uid());
+  }
+
+  /** Returns whether two turns have a node or a bound in common, as may happen after a change of nodes or queues. */
+  boolean sharesRoomWith(Turn other) {
+    return sharesBoundWith(other.choice.nodes.placed().get(0)) || !Collections.disjoint(nodes(), other.nodes());
+  }
+
+  boolean sharesBoundWith(PodInfo pod) {
+    return queues.competeForBound(choice.nodes.placed().get(0), pod);
+  }
+
+  private List<String> nodes() {
+    return Stream.concat(choice.nodes.placed().stream().map(PodInfo::nodeName), choice.later.keySet().stream()).distinct().toList();
+  }
+
+  /** Returns whether another job competes with this one for a bound, or could run on one of the nodes that this one has chosen. */
+  boolean isWantedBy(WaitingJob other) {
+    if (sharesBoundWith(other.head())) {
+      return true;
+    }
+    List<String> nodes = nodes();
+    Set<NodeNeeds> seen = new HashSet<>();
+    return queues.nodeView().trial(handle, trial -> {
+      // Devices that are in use make a node look unsuitable.
+      nodes.stream().flatMap(name -> Stream.ofNullable(trial.snapshot().node(name))).flatMap(node -> node.pods().stream()).toList()
+          .forEach(trial::remove);
+      return other.core().stream().filter(pod -> seen.add(NodeNeeds.of(pod))).flatMap(pod -> trial.fits(pod, nodes).values().stream())
+          .anyMatch(status -> status.code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE);
+    });
+  }
+
+  /** Returns whether a placed pod is on a held node, may have overtaken the job, or has taken one of its queues above its quota. */
+  boolean isAffectedBy(PodInfo pod) {
+    return !requireNonNull(entry).arrivingOn(pod.nodeName()).isEmpty() || hasAwaitedPodEnded()
+        || !standing().equals(reviewedStanding);
+  }
+
+  /** Returns whether the job has come to need the fair shares of other queues, which no review has seen yet. */
+  boolean isAffectedByShares() {
+    return state != State.OBSTRUCTED && !queues.leavesOthersTheirShares(choice.nodes.placed().get(0).withNodeName(""));
+  }
+
+  /** A hold names its devices. If a pod that may pass it takes those, the node's other devices are open to all until the next review. */
+  boolean mayLoseDevicesTo(PodInfo placed) {
+    boolean mayUseDevices = NodeNeeds.hasClaims(placed)
+        || placed.resources().incoming().names().stream().anyMatch(name -> name.isExtended() || name.isDraExtended());
+    return mayUseDevices && !isFor(placed) && !choice.nodes.devices().getOrDefault(placed.nodeName(), List.of()).isEmpty();
+  }
+
+  /** The searches of other jobs do not change whether this one borrows. */
+  private QuotaStanding standing() {
+    if (!handle.planning().isInTrial()) { // in a trial, the usage of queues is only assumed
+      standing = queues.standingOf(choice.nodes.placed().get(0));
+    }
+    return standing;
+  }
+
+  /** Must be called when a pod has got a node. */
+  void placed(PodInfo pod) {
+    placedSince.put(pod.uid(), pod);
+  }
+
+  /** Must be called when a pod has left its node. */
+  void left(PodInfo pod) {
+    placedSince.remove(pod.uid());
+    boolean wasAwaited = awaited.remove(pod.uid()) != null;
+    if (wasAwaited) {
+      lastEndAt = handle.timers().now();
+      departed.add(pod);
+      state = state == State.DRAINING && awaited.isEmpty() ? State.FREE : state;
+    }
+    if (firstAwaited.remove(pod.uid()) || (wasAwaited && isOnSchedule())) {
+      progressAt = handle.timers().now();
+    }
+  }
+
+  private boolean isOnSchedule() {
+    Instant start = hold().start();
+    return start != null && firstStart != null && !start.isAfter(firstStart);
+  }
+
+  /** Returns the job as it is now, or {@code null} if it no longer waits for room. */
+  @Nullable WaitingJob job() {
+    List<PodInfo> held = hold().placements().stream().map(RoomRequest.Placement::pod).flatMap(this::latest).toList();
+    return jobAmong(held).or(() -> jobAmong(sparesBeside(held))).orElse(null);
+  }
+
+  private Optional<WaitingJob> jobAmong(List<PodInfo> pods) {
+    return pods.stream().flatMap(pod -> Stream.ofNullable(WaitingJob.of(pod, handle))).filter(job -> job.name().equals(hold().job()))
+        .findFirst();
+  }
+
+  /** A gang's last missing member is a job by itself. If a spare member has got the turn for it, only that one leads to the gang. */
+  private List<PodInfo> sparesBeside(List<PodInfo> held) {
+    PodGroupState gang = held.size() == 1 ? handle.podGroups().of(held.get(0)) : null;
+    return gang == null || gang.hasMinimum() ? List.of() : gang.pending();
+  }
+
+  /**
+   * Chooses the room anew. Returns why the turn must be given up, or {@code null} if it goes on.
+   *
+   * @param checksOwners whether to look for jobs of other queues that would reclaim the room
+   */
+  @Nullable End renew(WaitingJob job, boolean checksOwners) {
+    Instant now = handle.timers().now();
+    if (!now.isBefore(expiry())) {
+      ends.giveUpOn(awaited.values());
+      return new End(state == State.FREE ? "it has not started although its capacity was free" : "no awaited pod has ended in time");
+    }
+    if (state != State.OBSTRUCTED) {
+      obstructedAt = departed.isEmpty() ? now : lastEndAt;
+    }
+    if (!now.isBefore(lastEndAt.plus(RELEASE_TIME))) {
+      departed.clear();
+    }
+    var search = new SoonestRoom(handle, ends, queues, job, departed);
+    SoonestRoom.Room held = confirmHeldNodes(job, search, List.of());
+    if (awaitsNode(held == null, now)) {
+      moveOnlyToFreeRoom(job, search);
+      return null;
+    }
+    if (held == null && isOvertaken(job, search)) {
+      return new End("a later pod on another node has taken what it waited for");
+    }
+    NoTurn withoutSearch = parts.obstacles.beforeSearch(job);
+    Choice best = withoutSearch == null ? best(search, held) : null;
+    if (best != null) {
+      put(job, best);
+    } else if (now.isBefore(endOfPatience()) && (held == null || mayPass(search.verdict(held, List.of())))) {
+      sitOutObstacle();
+    } else {
+      return new End("its room cannot come free any more", withoutSearch != null ? withoutSearch : parts.obstacles.noRoom(job));
+    }
+    NoTurn owner = best != null && checksOwners ? newOwner() : null;
+    if (owner != null) {
+      return new End("another queue would reclaim its room at once", owner);
+    }
+    if (!announced && !now.isBefore(announceAt)) {
+      announced = true;
+      queues.tellHeldPods(requireNonNull(entry));
+    }
+    return null;
+  }
+
+  /** Room on other nodes that has yet to come free may be worse than the held room, once its node is back. */
+  private void moveOnlyToFreeRoom(WaitingJob job, SoonestRoom search) {
+    Choice other = parts.obstacles.beforeSearch(job) == null ? judge(search, search.findFree()) : null;
+    if (other != null && other.awaited().isEmpty()) {
+      put(job, other);
+    } else {
+      sitOutObstacle();
+    }
+  }
+
+  /** Keeps the held nodes. The obstacle may be that the job has moved to another queue, and then the old one must keep no room for it. */
+  private void sitOutObstacle() {
+    state = State.OBSTRUCTED;
+    JobRoom held = requireNonNull(entry);
+    HeldRoom.of(handle).amend(held, held.inQueues());
+  }
+
+  /** Returns whether the hold waits, because one of its nodes is {@linkplain AwayNodes away} and may return. */
+  private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
+    boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
+    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(WaitAllowance.of(handle).forOneNode()));
+    return nodeLostAt != null && now.isBefore(nodeLostAt);
+  }
+
+  /** A member may have started during the turn, on any node. */
+  private boolean isNodeAway(PodInfo member) {
+    NodeInfo node = handle.planning().currentSnapshot().node(member.nodeName());
+    return !RoomTracker.of(handle).isPlaced(member) && node != null && NodeStates.mayReturn(node.node())
+        && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
+  }
+
+  /** A job within its quota ends no turn, since it may take the held room. */
+  private @Nullable NoTurn newOwner() {
+    return parts.obstacles.waitingOwner(this, pod -> !queues.isOwnerAgainst(pod, this::standing));
+  }
+
+  private Instant endOfPatience() {
+    return obstructedAt.plus(parts.patience());
+  }
+
+  /** If the nodes have room, only shares and bounds are worth a wait. No wait makes the nodes suit a gang's topology, for example. */
+  private static boolean mayPass(Status verdict) {
+    return verdict.isSuccess() || QueueCapacity.NAME.equals(verdict.plugin());
+  }
+
+  private boolean hasAwaitedPodEnded() {
+    return lastEndAt.isAfter(began);
+  }
+
+  /** Returns whether only later pods on other nodes keep the job from its held nodes, and are not certain to end before its start. */
+  private boolean isOvertaken(WaitingJob job, SoonestRoom search) {
+    Set<String> nodes = Set.copyOf(nodes());
+    List<PodInfo> later = placedSince.values().stream().filter(pod -> !nodes.contains(pod.nodeName())).toList();
+    Instant start = requireNonNullElse(hold().start(), Instant.MIN);
+    List<PodInfo> goneInTime = later.stream().filter(pod -> requireNonNullElse(ends.of(pod), PodEnds.UNKNOWN).isBefore(start)).toList();
+    return hasAwaitedPodEnded() && goneInTime.size() < later.size()
+        && confirmHeldNodes(job, search, later) != null && confirmHeldNodes(job, search, goneInTime) == null;
+  }
+
+  private SoonestRoom.@Nullable Room confirmHeldNodes(WaitingJob job, SoonestRoom search, List<PodInfo> alsoGone) {
+    SoonestRoom.Room held = choice.nodes;
+    List<PodInfo> remaining = held.vacating().stream().filter(pod -> awaited.containsKey(pod.uid())).flatMap(this::latest)
+        .toList();
+    boolean outdated = !uids(job.pods()).containsAll(uids(held.placed())) || job.core().size() > held.placed().size()
+        || remaining.stream().anyMatch(pod -> ends.of(pod) == null || !search.hasItsNode(pod));
+    List<PodInfo> gone = Stream.concat(remaining.stream(), alsoGone.stream()).toList();
+    return outdated ? null : search.confirm(held.placed().stream().flatMap(this::latest).toList(), gone);
+  }
+
+  /** The held nodes stay while they will do, unless others are better. Otherwise room that has been kept for hours could be lost. */
+  private @Nullable Choice best(SoonestRoom search, SoonestRoom.@Nullable Room held) {
+    SoonestRoom.Room found = search.find(held == null ? 0 : neededEnds);
+    neededEnds = search.neededEnds();
+    boolean moves = held == null || (found != null && search.isSooner(found, held));
+    Choice first = judge(search, moves ? found : held);
+    return first != null ? first : judge(search, moves ? held : found);
+  }
+
+  private Stream<PodInfo> latest(PodInfo pod) {
+    return Stream.ofNullable(LivePods.latest(handle, pod)).map(known -> known.withNodeName(pod.nodeName()));
+  }
+
+  private static Set<String> uids(Collection<PodInfo> pods) {
+    return pods.stream().map(PodInfo::uid).collect(Collectors.toSet());
+  }
+
+  /** Puts a choice in force, unless it holds just what is held. */
+  private void put(WaitingJob job, Choice next) {
+    List<PodInfo> pods = next.awaited();
+    state = pods.isEmpty() ? State.FREE : State.DRAINING;
+    Instant start = ends.ofAll(pods, handle.timers().now());
+    List<RoomRequest.Placement> placements = Stream.concat(
+        next.nodes.placed().stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)),
+        next.later.entrySet().stream().map(room -> parts.laterPods.standIn(job.head(), room.getKey(), room.getValue()))).toList();
+    var hold = new JobHold(job.name(), placements, pods, start.equals(PodEnds.UNKNOWN) || pods.isEmpty() ? null : start);
+    firstStart = firstStart == null ? hold.start() : firstStart;
+    if (pods.size() < fewestAwaited || (pods.isEmpty() && !awaited.isEmpty())) {
+      fewestAwaited = pods.size();
+      progressAt = handle.timers().now();
+    }
+    JobRoom earlier = entry;
+    var inQueues = new JobRoom.InQueues(next.gone, next.later.values().stream().reduce(queues.toCome(job), Resources::minus));
+    boolean sameNotice = earlier != null && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
+    if (earlier != null && sameNotice && standing().equals(reviewedStanding) && uids(job.pods()).equals(members) && isHeld(next)) {
+      HeldRoom.of(handle).amend(earlier, inQueues); // the job may have moved to other queues
+      return;
+    }
+    choice = next;
+    nodeLostAt = null;
+    reviewedStanding = standing();
+    members = uids(job.pods());
+    olderEquals = queues.olderEqualsOf(job.core());
+    queues.admissionChanged(job.pods());
+    awaited.clear();
+    pods.forEach(pod -> awaited.put(pod.uid(), pod));
+    var later = new JobRoom(Backfill.NAME, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
+        accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
+    entry = later;
+    HeldRoom.of(handle).put(earlier, later);
+    withdrawNotice();
+    notified = job.pods();
+    Refusal ownTurn = TurnRefusals.ownTurn(hold);
+    notified.forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, ownTurn));
+    if (earlier == null || pods.isEmpty()) {
+      handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
+    } else if (!sameNotice) {
+      handle.activator().activate(job.pods().stream().filter(this::isBlocked).toList()); // PreEnqueue repeats the notice
+    }
+  }
+
+  private boolean isBlocked(PodInfo pod) {
+    PodWait wait = handle.podWait(pod.uid());
+    return wait != null && wait.isHeld();
+  }
+
+  private void withdrawNotice() {
+    notified.forEach(pod -> Refusals.of(handle).withdraw(pod, Remedy.BACKFILL));
+  }
+
+  private boolean isHeld(Choice other) {
+    return uids(other.awaited()).equals(awaited.keySet()) && seatsOf(other.nodes.placed()).equals(seatsOf(placed()))
+        && other.later.equals(choice.later) && devicesOf(other.nodes.devices()).equals(devicesOf(choice.nodes.devices()));
+  }
+
+  /** Leaves out the ID of each share, which every trial draws anew. */
+  static List<List<Object>> devicesOf(Map<String, List<AllocationResult>> byNode) {
+    return byNode.values().stream().flatMap(List::stream).flatMap(result -> result.getDevices().getResults().stream())
+        .map(device -> Arrays.<Object>asList(device.getDriver(), device.getPool(), device.getDevice(), device.getConsumedCapacity()))
+        .toList();
+  }
+
+  static Map<String, List<Object>> seatsOf(List<PodInfo> placed) {
+    return placed.stream()
+        .collect(Collectors.toMap(PodInfo::uid, pod -> List.of(pod.nodeName(), pod.resources().onNode(), pod.labels())));
+  }
+
+  /**
+   * Decides which pods may use what is held for a job. A gang has the lowest priority of the members that room is held for.
+   *
+   * @param start the job's latest start, if that is known
+   */
+  static Function<PodInfo, JobRoom.Access> accessTo(Parts parts, WaitingJob job, List<PodInfo> held, @Nullable Instant start,
+      Predicate<PodInfo> olderEquals, Supplier<QuotaStanding> standing) {
+    BackfillQueueView queues = parts.queues;
+    Set<String> own = uids(job.pods());
+    PodInfo lowest = Collections.min(held, Comparator.comparingInt(queues::priority));
+    return pod -> {
+      if (own.contains(pod.uid()) || queues.priority(pod) > queues.priority(lowest) || parts.memberHolds.isReplacement(pod)
+          || parts.laterPods.isFor(pod) || (queues.priority(pod) == queues.priority(lowest) && goesFirst(pod, parts, olderEquals))
+          || (start != null && requireNonNullElse(parts.ends.of(pod), PodEnds.UNKNOWN).isBefore(start))) {
+        return JobRoom.Access.OPEN;
+      }
+      return queues.isOwnerAgainst(pod, standing) ? JobRoom.Access.LAST_RESORT : JobRoom.Access.CLOSED;
+    };
+  }
+
+  /**
+   * Returns whether the pod's job would start before this one without any hold, at equal priority. That is so for a broken gang whose
+   * survivors run, and for an earlier job of the same queue and shape, which has been evicted or has lost its turn.
+   */
+  boolean yieldsTo(PodInfo pod) {
+    return goesFirst(pod, parts, olderEquals);
+  }
+
+  private static boolean goesFirst(PodInfo pod, Parts parts, Predicate<PodInfo> olderEquals) {
+    return (parts.handle.podGroups().of(pod) instanceof IndexedGroup gang && gang.isBroken()) || olderEquals.test(pod);
+  }
+
+  private static List<PodInfo> existingPods(JobHold hold) {
+    return hold.placements().stream().filter(place -> !place.standIn()).map(RoomRequest.Placement::pod).toList();
+  }
+
+  /** A hold without progress is still worth keeping if the start is certain within one more period. */
+  private Instant expiry() {
+    if (awaited.isEmpty()) {
+      return Collections.max(List.of(progressAt, lastEndAt)).plus(START_TIME);
+    }
+    Instant expiry = progressAt.plus(parts.args.progressDeadline());
+    Instant start = hold().start();
+    return start != null && start.isBefore(expiry.plus(parts.args.progressDeadline())) ? expiry.plus(parts.args.progressDeadline())
+        : expiry;
+  }
+
+  /** Returns the next time at which a review is due without any event. That may have come while the last review was running. */
+  Instant nextCheck(Instant reviewedAt) {
+    Stream<Instant> overdue = awaited.values().stream().flatMap(pod -> Stream.ofNullable(ends.of(pod, reviewedAt)))
+        .filter(end -> !end.equals(PodEnds.UNKNOWN)).map(end -> end.plus(PodEnds.OVERDUE));
+    Instant expiry = expiry();
+    Stream<Instant> due = Stream.of(lastEndAt.plus(RELEASE_TIME), announceAt, state == State.OBSTRUCTED ? endOfPatience() : expiry);
+    return Stream.of(overdue, due, Stream.ofNullable(nodeLostAt)).flatMap(times -> times).filter(reviewedAt::isBefore)
+        .filter(expiry::isAfter).min(Comparator.naturalOrder()).orElse(expiry);
+  }
+
+  void end(String reason) {
+    JobRoom last = requireNonNull(entry);
+    parts.laterPods.takeOver(last.view());
+    HeldRoom.of(handle).end(last, reason);
+    withdrawNotice();
+    if (announced) {
+      queues.tellHeldPods(last);
+    }
+    handle.activator().activate(existingPods(last.view()));
+    DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", last.view().job(), reason);
+  }
+}

@@ -1,0 +1,22 @@
+package io.berth.queues.internal.limits;
+
+import io.berth.framework.Handle;
+import io.berth.queues.internal.accounting.SchedulerQueues;
+import java.util.List;
+
+/** The parts that keep pods within the bounds of their queues, shared by all profiles. Each follows the accounting by itself. */
+public record Limits(Gangs gangs, BlockedByLimits held, NodeDemand nodeDemand, PreemptionDelays delays, LimitPreemption preemption,
+    Remedies remedies) {
+  public static Limits of(Handle handle) {
+    SchedulerQueues queues = SchedulerQueues.of(handle);
+    return handle.shared(Limits.class, () -> {
+      var remedies = new Remedies(handle, queues);
+      var preemption = new LimitPreemption(handle, queues, remedies);
+      var gangs = new Gangs(handle, queues, preemption);
+      var limits = new Limits(gangs, new BlockedByLimits(handle, queues, gangs), new NodeDemand(handle, queues),
+          new PreemptionDelays(handle, queues, remedies), preemption, remedies);
+      List.of(limits.held, preemption, limits.nodeDemand, remedies).forEach(queues::subscribe);
+      return limits;
+    });
+  }
+}

@@ -1,5 +1,0 @@
-/** The one answer to whether a job would fit the empty cluster, which shares, turns, searches and messages use. */
-@NullMarked
-package io.berth.resize.plugins.internal.emptycluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The pod groups of KAI, Volcano and scheduler-plugins. */
-@NullMarked
-package io.berth.resize.plugins.internal.formats;
-
-import org.jspecify.annotations.NullMarked;

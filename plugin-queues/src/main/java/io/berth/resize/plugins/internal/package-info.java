@@ -1,5 +1,0 @@
-/** The queues of pods, for the endpoints of the scheduler. */
-@NullMarked
-package io.berth.resize.plugins.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The shares of queues, and the rounds in which they take borrowed room back. */
-@NullMarked
-package io.berth.resize.plugins.internal.reclaim;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The defaults that an API server gives to new objects, and the claims that its controllers create for a pod. Pure functions. */
-@NullMarked
-package io.berth.defaults.internal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,54 @@
+package io.berth.objects.internal;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.internal.PodConditions;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the times in an object's fields, which are by the API server's clock. */
+public final class ObjectTimes {
+  /** How long a pod is awaited after its grace period. A kubelet needs further seconds for hooks and for the sandbox. */
+  public static final Duration GRACE_OVERRUN = Duration.ofSeconds(30);
+
+  private ObjectTimes() {}
+
+  /** Returns the object's creation timestamp, if it has a valid one. */
+  public static Optional<Instant> creationOf(HasMetadata object) {
+    return parseTime(object.getMetadata().getCreationTimestamp());
+  }
+
+  /** Returns when the pod was bound. */
+  public static Optional<Instant> boundAt(Pod pod) {
+    return PodConditions.ifTrue(pod, "PodScheduled").flatMap(condition -> parseTime(condition.getLastTransitionTime()));
+  }
+
+  /**
+   * Returns when the pod began to terminate, if it has. Its deletion timestamp is later, at the end of the grace period. If that period was
+   * bounded, only the condition of an eviction has the time.
+   */
+  public static Optional<Instant> startOfTermination(Pod pod) {
+    ObjectMeta meta = pod.getMetadata();
+    long grace = requireNonNullElse(meta.getDeletionGracePeriodSeconds(), 0L);
+    if (ObjectBounds.isEndless(grace)) {
+      return Optional.ofNullable(PodConditions.find(pod, "DisruptionTarget")).filter(eviction -> "True".equals(eviction.getStatus()))
+          .flatMap(eviction -> parseTime(eviction.getLastTransitionTime()));
+    }
+    return parseTime(meta.getDeletionTimestamp()).map(end -> end.minusSeconds(grace));
+  }
+
+  /** Returns the time in a field of an object, unless it is absent or invalid. */
+  public static Optional<Instant> parseTime(@Nullable String text) {
+    try {
+      return Optional.ofNullable(text).map(Instant::parse);
+    } catch (DateTimeParseException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.berth.objects.internal.workloads;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.AnnotationKeys;
+import java.util.List;
+import java.util.Map;
+
+/** The labels and annotations that a JobSet gives its pods. Source: pkg/controllers/jobset_controller.go, JobSet v0.13.0. */
+public final class JobSetPods {
+  static final String EXCLUSIVE_NOTE = "; with " + AnnotationKeys.EXCLUSIVE_TOPOLOGY + ", a Job gets its other pods only when the first "
+      + "is bound: give the Job template " + AnnotationKeys.TOPOLOGY + " and " + AnnotationKeys.REQUIRED_PLACEMENT + " instead";
+  static final String ORDER_NOTE = "; with dependsOn or InOrder, a JobSet creates its later Jobs only when the first has started: "
+      + "make that one the minimum, as with " + AnnotationKeys.MIN_MEMBER + ": \"1\"";
+
+  private static final String PREFIX = "jobset.sigs.k8s.io/";
+
+  /** The label that names a pod's JobSet. */
+  public static final String NAME_LABEL = PREFIX + "jobset-name";
+
+  private JobSetPods() {}
+
+  /** Returns whether the pod belongs to a JobSet. */
+  public static boolean isMember(PodInfo pod) {
+    return pod.labels().containsKey(NAME_LABEL);
+  }
+
+  /** Returns whether JobSet's webhook refuses the other pods of this pod's Job until the first has a node. */
+  static boolean hasExclusiveTopology(PodInfo pod) {
+    return isAnnotated(pod, AnnotationKeys.EXCLUSIVE_TOPOLOGY) && !isAnnotated(pod, AnnotationKeys.EXCLUSIVE_BY_NODE_SELECTOR);
+  }
+
+  /** A simulated JobSet has no Jobs whose policies could be read. */
+  static boolean isReplacedAloneInSimulation(PodInfo pod, boolean isEviction) {
+    return isAnnotated(pod, AnnotationKeys.CUSTOM_REPLACED_ALONE)
+        && (isEviction || "always".equals(pod.pod().getMetadata().getAnnotations().get(AnnotationKeys.CUSTOM_REPLACED_ALONE)));
+  }
+
+  private static boolean isAnnotated(PodInfo pod, String key) {
+    Map<String, String> annotations = pod.pod().getMetadata().getAnnotations();
+    return annotations != null && annotations.containsKey(key);
+  }
+
+  /** Returns the number of Jobs that the pod's JobSet has in the end, or 0 if that is unknown. */
+  static long jobsOf(PodInfo pod) {
+    return numberIn(pod, "global-replicas");
+  }
+
+  /** Returns how often the JobSet had restarted when it created the pod. */
+  public static long attemptOf(PodInfo pod) {
+    return numberIn(pod, "restart-attempt");
+  }
+
+  /** Returns how many of these pods are of the latest attempt among them. The others are about to be deleted. */
+  public static long countInLatestAttempt(List<PodInfo> pods) {
+    long latest = pods.stream().mapToLong(JobSetPods::attemptOf).max().orElse(0);
+    return pods.stream().filter(pod -> attemptOf(pod) == latest).count();
+  }
+
+  private static long numberIn(PodInfo pod, String label) {
+    String text = pod.labels().getOrDefault(PREFIX + label, "");
+    return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
+  }
+}

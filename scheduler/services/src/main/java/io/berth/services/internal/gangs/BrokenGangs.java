@@ -1,0 +1,268 @@
+package io.berth.services.internal.gangs;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.Handle;
+import io.berth.framework.cluster.EventNote;
+import io.berth.framework.cluster.ObjectRef;
+import io.berth.framework.internal.GoDurations;
+import io.berth.framework.metrics.Gauge;
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupSource;
+import io.berth.services.internal.base.GroupWarnings;
+import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.state.StoredState;
+import io.berth.services.internal.waiting.Refusals;
+import io.berth.services.internal.waiting.Remedy;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the gangs and subgroups, of any source, that have running members and lack their minimum. It counts them, warns of them, and
+ * evicts the stranded members after a grace period, without asking the victim rules. The times are kept in memory.
+ * The period counts from the end of a Job's backoff, within an {@link IdleAllowance}. It also counts from the end of a wait for
+ * evictions that ends by time alone, such as the gang's preemption delay or a victim's minimum run time. A gang that its owner has
+ * {@linkplain Scaling scaled} is not broken.
+ *
+ * <p>For example, a gang of two in one rack loses a node. The survivor ties the gang to that rack, where the replacement finds no room. Once
+ * the survivor is evicted, both replacements can start in another rack.
+ */
+public final class BrokenGangs {
+  private static final Logger LOG = LoggerFactory.getLogger(BrokenGangs.class);
+  private static final Duration RETRY = Duration.ofSeconds(10);
+  /** Longer than a controller usually needs to replace a member, or to delete all of them. A grace period is added. */
+  private static final Duration WARNING_DELAY = Duration.ofSeconds(30);
+  private static final Duration NEVER = Duration.ofSeconds(-1);
+  /** The one format that has a grace period by itself. The others need the plugin {@code StaleGangEviction}. */
+  private static final String KAI_SOURCE = "KaiPodGroups";
+
+  private final Handle handle;
+  private final GroupWarnings warnings;
+  private final Gauge count;
+  private final WatchedJobs jobs;
+  private final IdleAllowance allowance = new IdleAllowance();
+  private final Map<String, Duration> periodByProfile = new HashMap<>();
+  private final Map<IndexedGroup, Outage> broken = new HashMap<>();
+  private final Map<String, GrownGang> grown = new TreeMap<>();
+  private final Set<String> evicting = new HashSet<>();
+  private @Nullable PodGroupIndex groups;
+  private BiPredicate<IndexedGroup, Duration> awaitsNodes = (gang, overdue) -> false;
+
+  /** A gang whose minimum was raised above its running members, and their number. No object shows that it has not lost any. */
+  record GrownGang(String gang, int running) {}
+
+  /** One gang's time below its minimum. */
+  private static final class Outage {
+    final Instant start;
+    Duration gracePeriod = NEVER;
+    /** Since when each member has been stranded under this grace period, by UID. */
+    Map<String, Instant> since = Map.of();
+    /** The latest time from which the gang was told that it may evict. */
+    Instant mayEvictAt = Instant.MIN;
+
+    Outage(Instant start) {
+      this.start = start;
+    }
+  }
+
+  private BrokenGangs(Handle handle) {
+    this.handle = handle;
+    this.warnings = new GroupWarnings(handle);
+    this.jobs = WatchedJobs.of(handle);
+    this.count = handle.metrics().gauge("berth_broken_gangs", "Gangs that have running members and are below their minimum.");
+  }
+
+  /** Returns the instance that the profiles of a scheduler share. */
+  public static BrokenGangs of(Handle handle) {
+    return handle.shared(BrokenGangs.class, () -> new BrokenGangs(handle));
+  }
+
+  /** Lets the profile's gangs of every format be evicted, and sets the grace period of those that declare none. */
+  public void setGracePeriod(String profile, Duration period) {
+    periodByProfile.put(profile, period);
+  }
+
+  /** Adds a test for a gang that may still wait for nodes. It gets the time since the end of the grace period. */
+  public void spareWhile(BiPredicate<IndexedGroup, Duration> test) {
+    awaitsNodes = awaitsNodes.or(test);
+  }
+
+  /** Follows the groups of the scheduler's index. Each profile with gangs calls this with the same index. */
+  public void follow(PodGroupIndex index) {
+    if (groups == null) {
+      index.onMembersChanged(this::changed);
+      StoredState.of(handle).add("grownGangs", GrownGang.class, () -> List.copyOf(grown.values()), all -> all.forEach(this::restore));
+    }
+    groups = index;
+    count.set(broken.size());
+  }
+
+  private void restore(GrownGang stored) {
+    IndexedGroup gang = requireNonNull(groups).withId(stored.gang);
+    if (gang != null && gang.placed().size() >= stored.running) {
+      gang.scaling.restore();
+      changed(gang);
+    }
+  }
+
+  private void noteGrowth(IndexedGroup gang) {
+    GrownGang latest = gang.hasOutgrownItsMembers() ? new GrownGang(gang.id(), gang.root().count(gang::placedIn)) : null;
+    if (!Objects.equals(latest, latest == null ? grown.remove(gang.id()) : grown.put(gang.id(), latest))) {
+      StoredState.of(handle).changed();
+    }
+  }
+
+  private void changed(IndexedGroup gang) {
+    noteGrowth(gang);
+    List<PodInfo> pods = gang.stranded();
+    Outage outage = broken.get(gang);
+    Instant now = handle.timers().now();
+    if (pods.isEmpty()) {
+      if (outage != null) {
+        broken.remove(gang);
+        allowance.spend(gang.id(), outage.start, now);
+        count.set(broken.size());
+      }
+      return;
+    }
+    if (outage == null) {
+      var begun = new Outage(now);
+      broken.put(gang, begun);
+      count.set(broken.size());
+      Instant warnAt = gang.leaving().stream().map(LeavingPods::overdueAt).filter(Instant.MAX::isAfter)
+          .reduce(now.plus(WARNING_DELAY), BinaryOperator.maxBy(Comparator.naturalOrder()));
+      after(Duration.between(now, warnAt), () -> warn(gang, begun));
+      outage = begun;
+    }
+    Duration gracePeriod = gracePeriodOf(gang, pods.get(0));
+    Map<String, Instant> earlier = gracePeriod.equals(outage.gracePeriod) ? outage.since : Map.of();
+    outage.gracePeriod = gracePeriod;
+    outage.since = pods.stream().collect(Collectors.toMap(PodInfo::uid, pod -> earlier.getOrDefault(pod.uid(), now)));
+    if (!gracePeriod.isNegative() && !earlier.keySet().containsAll(outage.since.keySet())) {
+      after(gracePeriod, () -> evictOverdue(gang));
+    }
+  }
+
+  private Duration gracePeriodOf(IndexedGroup gang, PodInfo member) {
+    if (!periodByProfile.containsKey(member.schedulerName()) && !gang.sourceName().equals(KAI_SOURCE)) {
+      return NEVER;
+    }
+    String ofGroup = gang.stalenessGracePeriodOf(member);
+    String own = ofGroup.isEmpty() ? annotationOf(member.pod()) : ofGroup;
+    Duration period = own.isEmpty() ? periodByProfile.getOrDefault(member.schedulerName(), NEVER) : GoDurations.parse(own);
+    if (period == null) {
+      warnings.warn(subjectOf(member), "its staleness grace period is invalid, so it is not evicted; use a duration such as 60s");
+    }
+    return requireNonNullElse(period, NEVER);
+  }
+
+  /** Returns the grace period in the annotation of a pod or PodGroup, or the empty string. */
+  public static String annotationOf(@Nullable HasMetadata object) {
+    Map<String, String> annotations = object == null ? null : object.getMetadata().getAnnotations();
+    return annotations == null ? "" : requireNonNullElse(annotations.get(PodGroupSource.STALENESS_GRACE_PERIOD), "");
+  }
+
+  private ObjectRef<?> subjectOf(PodInfo member) {
+    return requireNonNullElse(requireNonNull(groups).objectOf(member), GroupWarnings.subjectOf(member));
+  }
+
+  private void warn(IndexedGroup gang, Outage outage) {
+    List<PodInfo> pods = requireNonNull(groups).current(gang).stranded();
+    if (pods.isEmpty() || !outage.equals(broken.get(gang))) {
+      return;
+    }
+    if (!handle.planning().isRunning()) { // a standby writes nothing
+      after(RETRY, () -> warn(gang, outage));
+      return;
+    }
+    String message = "gang " + gang.root().name() + " is below its minimum, and keeps " + podsInWords(pods) + " running"
+        + (outage.gracePeriod.isNegative() ? "" : "; it is evicted after " + outage.gracePeriod.toSeconds() + "s in this state")
+        + (afterBackoff(gang, outage).isAfter(handle.timers().now()) ? "; the backoff of its Job is waited out first" : "")
+        + gang.stuckMembers();
+    LOG.warn("{}", message);
+    record(pods.get(0), "GangBroken", message);
+  }
+
+  private Instant afterBackoff(IndexedGroup gang, Outage outage) {
+    return Collections.min(List.of(jobs.afterBackoff(gang.controllers(), outage.start), allowance.spentAt(gang.id(), outage.start)));
+  }
+
+  private void evictOverdue(IndexedGroup gang) {
+    changed(requireNonNull(groups).current(gang));
+    Outage outage = broken.get(gang);
+    if (outage == null || outage.gracePeriod.isNegative()) {
+      return;
+    }
+    Instant limit = handle.timers().now().minus(outage.gracePeriod);
+    List<PodInfo> due = gang.stranded().stream()
+        .filter(pod -> !outage.since.getOrDefault(pod.uid(), Instant.MAX).isAfter(limit) && !evicting.contains(pod.uid())).toList();
+    if (due.isEmpty()) {
+      return;
+    }
+    outage.mayEvictAt = endsOfTimedWaits(gang).reduce(outage.mayEvictAt, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    Instant waitedOut = Collections.max(List.of(afterBackoff(gang, outage), outage.mayEvictAt));
+    if (waitedOut.isAfter(limit)) {
+      after(Duration.between(limit, waitedOut), () -> evictOverdue(gang));
+      return;
+    }
+    if (!handle.planning().isRunning() || gang.scaling.isUndecided() || isAboutToBeWhole(gang, Duration.between(waitedOut, limit))) {
+      after(RETRY, () -> evictOverdue(gang));
+      return;
+    }
+    String cause = "gang " + gang.root().name() + " has been below its minimum for " + outage.gracePeriod.toSeconds() + "s";
+    record(due.get(0), "GangEvicted", cause + "; evicting " + podsInWords(due) + gang.stuckMembers());
+    due.forEach(pod -> evict(pod, "Evicted because " + cause, () -> evictOverdue(gang)));
+  }
+
+  private Stream<Instant> endsOfTimedWaits(IndexedGroup gang) {
+    Refusals refusals = Refusals.of(handle);
+    return gang.pending().stream().flatMap(pod -> refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION).stream())
+        .filter(refusal -> refusal.kind().isTimed()).flatMap(refusal -> Stream.ofNullable(refusal.until()));
+  }
+
+  private boolean isAboutToBeWhole(IndexedGroup gang, Duration overdue) {
+    return gang.pending().stream().anyMatch(pod -> handle.room().reservationOf(pod) != null) || awaitsNodes.test(gang, overdue);
+  }
+
+  /** The pod is not tried again before its pause is over, nor before the watch has had time to show an accepted deletion. */
+  private void evict(PodInfo pod, String message, Runnable retry) {
+    evicting.add(pod.uid());
+    var unused = RoomTracker.of(handle).evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
+        .thenAccept(refusal -> after(refusal.orElse(Duration.ZERO).plus(RETRY), () -> {
+          evicting.remove(pod.uid());
+          refusal.ifPresent(pause -> retry.run());
+        }));
+  }
+
+  private void record(PodInfo member, String reason, String message) {
+    handle.eventRecorder().event(subjectOf(member), EventNote.warning(reason, "Scheduling", message, member.schedulerName()));
+  }
+
+  private static String podsInWords(List<PodInfo> pods) {
+    return pods.size() + (pods.size() == 1 ? " pod" : " pods");
+  }
+
+  private void after(Duration delay, Runnable task) {
+    handle.timers().schedule(delay, () -> handle.schedulingExecutor().execute(task));
+  }
+}

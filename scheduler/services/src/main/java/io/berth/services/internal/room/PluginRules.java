@@ -1,0 +1,298 @@
+package io.berth.services.internal.room;
+
+import static io.berth.framework.internal.PluginExceptions.EVICTION_RULE;
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import io.berth.framework.PreemptionEligibility;
+import io.berth.framework.PreemptionExtensions;
+import io.berth.framework.VictimEligibility;
+import io.berth.framework.disruption.EvictionCause;
+import io.berth.framework.disruption.RoomRequest;
+import io.berth.framework.disruption.VictimGroup;
+import io.berth.framework.disruption.VictimRank;
+import io.berth.framework.disruption.VictimRules;
+import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.internal.PluginExceptions;
+import io.berth.framework.model.NodeInfo;
+import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.SearchFailures;
+import io.berth.services.internal.room.OpenReservation.Slot;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The victim rules of one decision: those of the profile's plugins, then those of the service.
+ *
+ * <p>A rule that fails is a refusal that names its plugin. That includes ranks and groups: if {@code groupOf} throws for a pod, its eviction
+ * might break a gang, so the pod stays and the search goes on with other victims.
+ */
+final class PluginRules implements VictimRules {
+  private static final PreemptionEligibility HAS_ROOM = PreemptionEligibility.notEligible("not eligible while room is held for the pod.");
+  private static final PreemptionEligibility ARRIVING = PreemptionEligibility.notEligible("pods are being bound to room held for them");
+  private static final PreemptionEligibility NEIGHBOUR_EVICTS =
+      PreemptionEligibility.notEligible("not eligible while pods are being evicted from the nominated node.");
+
+  private final RoomTracker room;
+  private final List<PreemptionExtensions> plugins;
+  private final String caller;
+  private final EvictionCause cause;
+  private final PodInfo preemptor;
+  private final List<Rule> rules = new ArrayList<>(0);
+  /** The custom plugins. Their ranks and groups are read for each victim, only to see whether that fails. */
+  private final List<PreemptionExtensions> probed;
+  private final Groups probedGroups;
+  private final Groups groups;
+  private final SignatureCheck signatures;
+  private final ShortcutCheck check;
+  private final Set<String> refusedBy = new TreeSet<>();
+  private boolean hasCallerRefused;
+
+  private record Rule(PreemptionExtensions plugin, VictimEligibility victims) {}
+
+  /** The caller is the plugin that asks, if it has rules of its own. It is not among those that {@link #refusedBy} names. */
+  PluginRules(RoomTracker room, List<PreemptionExtensions> plugins, String caller, EvictionCause cause, PodInfo preemptor,
+      Instant horizon) {
+    this.room = room;
+    this.plugins = plugins;
+    this.caller = caller;
+    this.cause = cause;
+    this.preemptor = preemptor;
+    this.probed = plugins.stream().filter(BuiltInPlugin::isCustom).toList();
+    this.probedGroups = new Groups(room.handle(), probed);
+    this.groups = new Groups(room.handle(), plugins);
+    this.signatures = SignatureCheck.of(room.handle());
+    this.check = room.held().shortcutCheck();
+    for (PreemptionExtensions plugin : plugins) {
+      VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin, horizon),
+          failure -> (pod, victim, node) -> failed(failure));
+      if (victims != VictimEligibility.ALL) {
+        rules.add(new Rule(plugin, victims));
+      }
+    }
+  }
+
+  /** Returns all reasons against moving a pod, for which there is no preemptor. */
+  static List<PreemptionEligibility.NotEligible> refusalsToMove(RoomTracker room, PodInfo pod, NodeInfo node) {
+    List<PreemptionExtensions> plugins = room.pluginsOf(pod);
+    List<PreemptionEligibility.NotEligible> refusals = new ArrayList<>();
+    for (PreemptionExtensions plugin : plugins) {
+      if (refusals.addAll(PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
+          failure -> List.of(refusal(failure))))) {
+        RejectionKinds.of(room.handle()).noteRefusal(plugin.name());
+      }
+    }
+    var groups = new Groups(room.handle(), plugins);
+    VictimGroup group = groups.of(pod);
+    Optional.ofNullable(groups.failureFor(pod)).map(PluginRules::refusal).ifPresent(refusals::add);
+    if (group != null && !group.isElastic(pod)) {
+      refusals.add(new PreemptionEligibility.NotEligible(VictimRules.NEEDED_FOR_MINIMUM));
+    }
+    if (room.brake.mayEvict(pod) instanceof PreemptionEligibility.NotEligible braked) {
+      refusals.add(braked);
+    }
+    return refusals;
+  }
+
+  /** Returns why the rules protect a victim from each of the winners. Which winner needs which victim, only the search knows. */
+  static Optional<String> protection(RoomTracker room, RoomRequest.Victim victim, RoomRequest request) {
+    NodeInfo node = room.handle().planning().currentSnapshot().node(victim.pod().nodeName());
+    if (node == null || room.isLeaving(victim.pod())) {
+      return Optional.empty();
+    }
+    String reason = "";
+    for (RoomRequest.Placement winner : request.placements()) {
+      if (!(room.victimRules(victim.cause(), winner.pod()).mayEvict(victim.pod(), node) instanceof PreemptionEligibility.NotEligible not)) {
+        return Optional.empty();
+      }
+      reason = not.reason();
+    }
+    return Optional.of("pod " + victim.pod().key() + " may not be evicted: " + reason);
+  }
+
+  private VictimEligibility victimsOf(PreemptionExtensions plugin, Instant horizon) {
+    VictimEligibility rule = requireNonNull(plugin.victimsOf(preemptor, cause), "victimsOf returned null");
+    return (rule instanceof MinRuntimeRule timed ? timed.lookingAheadTo(horizon) : rule).forCause(cause);
+  }
+
+  private PreemptionEligibility.NotEligible failed(PluginExceptions.Failure failure) {
+    SearchFailures.of(room.handle()).searchFailed(preemptor, failure.message());
+    return refusal(failure);
+  }
+
+  static PreemptionEligibility.NotEligible refusal(PluginExceptions.Failure failure) {
+    return new PreemptionEligibility.NotEligible(failure.message(), failure.plugin());
+  }
+
+  @Override
+  public PreemptionEligibility mayPreempt() {
+    if (room.lacksBudgets()) {
+      return PreemptionEligibility.notEligible(RoomTracker.UNREADABLE_BUDGETS);
+    }
+    if (!room.isManaged(preemptor) && room.winnerBrake.mayPreempt(preemptor) instanceof PreemptionEligibility.NotEligible stopped) {
+      return stopped;
+    }
+    for (PreemptionExtensions plugin : plugins) {
+      PreemptionEligibility answer = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> askForPreemptor(plugin), this::failed);
+      if (answer instanceof PreemptionEligibility.NotEligible not) {
+        return noted(plugin, not);
+      }
+    }
+    if (probeRank(preemptor) instanceof PreemptionEligibility.NotEligible not) {
+      return not;
+    }
+    if (room.isManaged(preemptor)) {
+      return HAS_ROOM;
+    }
+    OpenReservation.Slot neighbour = cause == EvictionCause.PREEMPTION ? evictingNeighbour() : null;
+    if (neighbour != null) {
+      neighbour.retryLater(preemptor);
+      return NEIGHBOUR_EVICTS;
+    }
+    return PreemptionEligibility.ELIGIBLE;
+  }
+
+  private PreemptionEligibility askForPreemptor(PreemptionExtensions plugin) {
+    PreemptionEligibility answer = plugin.mayPreempt(preemptor, cause);
+    if (check.isOn()) {
+      check.expectSame("mayPreempt of " + plugin.name() + " for pod " + preemptor.key(), answer, () -> plugin.mayPreempt(preemptor, cause));
+    }
+    return answer;
+  }
+
+  /**
+   * Returns another request on the preemptor's node whose victims there do not show as terminating yet. Its winner is counted on the node
+   * already, so the preemptor's room seems to be taken, and it would evict further pods.
+   */
+  private OpenReservation.@Nullable Slot evictingNeighbour() {
+    OpenReservation.Slot own = room.slotOf(preemptor);
+    return own == null ? null
+        : room.slotsOn(own.placement.node()).stream().filter(other -> other.reservation.number > own.reservation.number)
+            .filter(other -> other.reservation.hasRunningVictimOn(own.placement.node())).findFirst().orElse(null);
+  }
+
+  @Override
+  public PreemptionEligibility mayEvict(PodInfo victim, NodeInfo node) {
+    for (Rule rule : rules) {
+      if (ask(rule, victim, node) instanceof PreemptionEligibility.NotEligible not) {
+        return noted(rule.plugin, not);
+      }
+    }
+    if (!probed.isEmpty() && probeGroupAndRank(victim) instanceof PreemptionEligibility.NotEligible not) {
+      return not;
+    }
+    if (room.hangs(victim) && room.extendedRules.avoidsHangingPods(preemptor)) {
+      String name = victim.namespace().equals(preemptor.namespace()) ? "pod " + victim.name() : "a pod of another namespace";
+      return PreemptionEligibility.notEligible(name + " hangs in Terminating");
+    }
+    OpenReservation.Slot arriving = room.slotOf(victim);
+    if (arriving != null && arriving.reservation.isExclusive() && !arriving.isResize() && !preemptor.isSystemCritical()) {
+      arriving.retryLater(preemptor);
+      return ARRIVING;
+    }
+    return cause.isPreemption() ? PreemptionEligibility.ELIGIBLE : room.brake.mayEvict(victim);
+  }
+
+  private PreemptionEligibility ask(Rule rule, PodInfo victim, NodeInfo node) {
+    try {
+      PreemptionEligibility answer = requireNonNull(rule.victims.eligibleAsVictim(preemptor, victim, node), "it returned null");
+      if (check.isOn()) {
+        check.expectSame("eligibleAsVictim of " + rule.plugin.name() + " for pod " + victim.key(), answer,
+            () -> rule.victims.eligibleAsVictim(preemptor, victim, node));
+      }
+      if (cause == EvictionCause.PREEMPTION) {
+        signatures.answered(rule.plugin.name(), rule.victims, preemptor, victim, node, answer);
+      }
+      return answer;
+    } catch (Exception e) {
+      return failed(PluginExceptions.report(rule.plugin.name(), EVICTION_RULE, e));
+    }
+  }
+
+  private PreemptionEligibility probeGroupAndRank(PodInfo victim) {
+    probedGroups.of(victim);
+    PluginExceptions.Failure failure = probedGroups.failureFor(victim);
+    if (failure == null) {
+      return probeRank(victim);
+    }
+    refusedBy.add(failure.plugin());
+    return failed(failure);
+  }
+
+  private PreemptionEligibility probeRank(PodInfo pod) {
+    for (PreemptionExtensions plugin : probed) {
+      try {
+        plugin.rankOf(pod);
+      } catch (Exception e) {
+        return noted(plugin, failed(PluginExceptions.report(plugin.name(), EVICTION_RULE, e)));
+      }
+    }
+    return PreemptionEligibility.ELIGIBLE;
+  }
+
+  private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {
+    if (!probed.isEmpty()) {
+      RejectionKinds.of(room.handle()).noteRefusal(plugin.name());
+    }
+    if (plugin.name().equals(caller)) {
+      hasCallerRefused = true;
+    } else {
+      refusedBy.add(requireNonNullElse(refusal.plugin(), plugin.name()));
+    }
+    return refusal;
+  }
+
+  String caller() {
+    return caller;
+  }
+
+  boolean hasCallerRefused() {
+    return hasCallerRefused;
+  }
+
+  @Override
+  public @Nullable VictimGroup groupOf(PodInfo pod) {
+    return groups.of(pod);
+  }
+
+  @Override
+  public VictimRank rankOf(PodInfo pod) {
+    for (PreemptionExtensions plugin : plugins) {
+      VictimRank rank = PluginExceptions.getOrNull(plugin.name(), "rankOf", () -> plugin.rankOf(pod));
+      if (rank != null) {
+        return rank;
+      }
+    }
+    return new VictimRank(pod.priority(), false);
+  }
+
+  @Override
+  public boolean allowsAll() {
+    return rules.isEmpty() && cause.isPreemption();
+  }
+
+  @Override
+  public @Nullable Object signature() {
+    List<Object> parts = new ArrayList<>(rules.size());
+    for (Rule rule : rules) {
+      Object part = PluginExceptions.getOrNull(rule.plugin.name(), "victimSignature", () -> rule.victims.victimSignature(preemptor));
+      if (part == null || signatures.isOn()) {
+        return null;
+      }
+      parts.add(List.of(rule.plugin.name(), rule.victims.getClass(), part));
+    }
+    return cause.isPreemption() ? parts : null;
+  }
+
+  @Override
+  public Set<String> refusedBy() {
+    return Collections.unmodifiableSet(refusedBy);
+  }
+}

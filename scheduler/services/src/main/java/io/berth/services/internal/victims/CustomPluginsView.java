@@ -1,0 +1,59 @@
+package io.berth.services.internal.victims;
+
+import io.berth.framework.Code;
+import io.berth.framework.Handle;
+import io.berth.framework.Status;
+import io.berth.framework.VictimExtensions;
+import io.berth.framework.cluster.ResourceKind;
+import io.berth.framework.disruption.RoomService;
+import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.KindCatalogue;
+import io.berth.services.internal.room.CustomLimits;
+import io.berth.services.internal.room.CustomReleases;
+import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.UnreleasedPods;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The facts about a scheduler's {@linkplain BuiltInPlugin custom plugins} that a simulation needs for its guesses. */
+public final class CustomPluginsView {
+  private final RoomTracker room;
+
+  /** Takes the room service of a scheduler. */
+  public CustomPluginsView(RoomService room) {
+    this.room = (RoomTracker) room;
+  }
+
+  /** Returns the kinds that the plugins watch, except those of the {@link KindCatalogue}. */
+  public List<ResourceKind<?>> ownKinds() {
+    return CustomLimits.of(room.handle()).watchedKinds().stream()
+        .filter(kind -> KindCatalogue.entries().stream().noneMatch(entry -> entry.versions().contains(kind))).toList();
+  }
+
+  /** Returns the ended pods for which the plugins may still have resources, by node. */
+  public Map<String, List<PodInfo>> endedPods() {
+    UnreleasedPods ended = room.unreleased();
+    return ended.hasCustomPlugins() ? ended.includingOverdue().stream().collect(Collectors.groupingBy(PodInfo::nodeName)) : Map.of();
+  }
+
+  /**
+   * Returns what these ended pods of one node have yet to release, in words, if that may be the only reason for which the node rejects a pod.
+   *
+   * @param rejections those of all plugins, and not only the first
+   */
+  public Optional<String> onlyAwaited(PodInfo pod, List<PodInfo> ended, List<Status> rejections) {
+    Handle handle = room.profileOf(pod.schedulerName());
+    List<VictimExtensions> releasing =
+        handle.runner().victimExtensions().stream().filter(plugin -> !CustomReleases.unreleased(List.of(plugin), ended).isEmpty()).toList();
+    boolean hasWonNode = ended.get(0).nodeName().equals(handle.nominator().nominatedNode(pod.uid()));
+    Predicate<Status> mayEnd = rejection -> (rejection.code() == Code.UNSCHEDULABLE || hasWonNode)
+        && releasing.stream().anyMatch(plugin -> CustomReleases.mayHaveCaused(handle, plugin, rejection));
+    return !rejections.isEmpty() && rejections.stream().allMatch(mayEnd)
+        ? Optional.of(UnreleasedPods.inWords(CustomReleases.unreleased(releasing, ended)))
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,46 @@
+package io.berth.services.internal.ports;
+
+import static io.berth.testkit.Fixtures.pod;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.berth.objects.internal.ObjectBounds;
+import io.berth.objects.internal.ObjectTimes;
+import io.berth.testkit.FakeHandle;
+import io.berth.testkit.FakeTimers;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+class PodAgesTest {
+  private static final Instant CREATED = FakeTimers.START.minusSeconds(60);
+
+  private final PodAges ages = PodAges.of(new FakeHandle());
+
+  @Test
+  void aPodsAgeCountsFromItsCreationOrElseFromNow() {
+    assertThat(ages.since(pod("p").creationTimestamp(CREATED).info())).isEqualTo(CREATED);
+    assertThat(ages.since(pod("p").info())).isEqualTo(FakeTimers.START);
+  }
+
+  @Test
+  void aBoundedGracePeriodDoesNotMoveTheStartOfATermination() {
+    long century = 36_524 * 86_400L;
+    Pod deleted = ObjectBounds.apply(pod("p").obj().edit().editMetadata().withDeletionGracePeriodSeconds(century)
+        .withDeletionTimestamp(CREATED.plusSeconds(century).toString()).endMetadata().build());
+    Pod evicted = deleted.edit().editOrNewStatus().addNewCondition().withType("DisruptionTarget").withStatus("True")
+        .withLastTransitionTime(CREATED.toString()).endCondition().endStatus().build();
+
+    assertThat(ObjectTimes.startOfTermination(deleted)).isEmpty();
+    assertThat(ObjectTimes.startOfTermination(evicted)).contains(CREATED);
+  }
+
+  @Test
+  void onlyTheReplacementOfAnEvictedPodInheritsItsAge() {
+    Instant ofEvicted = CREATED.minusSeconds(3600);
+
+    ages.inheritWith(pod -> pod.name().equals("replacement") ? ofEvicted : null);
+
+    assertThat(ages.sinceIfInherited(pod("replacement").creationTimestamp(CREATED).info())).isEqualTo(ofEvicted);
+    assertThat(ages.sinceIfInherited(pod("other").creationTimestamp(CREATED).info())).isEqualTo(CREATED);
+  }
+}
