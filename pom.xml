@@ -19,6 +19,8 @@
     <module>packaging/bom-modules</module>
     <module>packaging/bom</module>
     <module>framework-api</module>
+    <module>scheduler/kubernetes-objects</module>
+    <module>scheduler/services</module>
     <module>testkit</module>
     <module>scheduler/engine</module>
     <module>scheduler/plugins-default</module>
@@ -29,7 +31,6 @@
     <module>plugin-queues</module>
     <module>plugin-defaultpreemption</module>
     <module>scheduler/default-profile</module>
-    <module>scheduler/api-defaults</module>
     <module>scheduler/fit-check</module>
     <module>simulation/simulator</module>
     <module>integrations/manifests</module>

@@ -17,6 +17,10 @@
       <groupId>io.berth</groupId>
       <artifactId>berth-framework-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
     <!-- For the annotations of the KAI types; fabric8's model depends on it already. -->
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -19,7 +19,11 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-api-defaults</artifactId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-scheduler-services</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>

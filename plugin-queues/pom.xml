@@ -20,6 +20,14 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-scheduler-services</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-resize-accounting</artifactId>
     </dependency>
     <!-- For the annotations of the custom resources; fabric8's model depends on it already. -->

@@ -18,6 +18,14 @@
       <artifactId>berth-framework-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-scheduler-services</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
     </dependency>

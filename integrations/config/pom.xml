@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-scheduler</artifactId>
     </dependency>
     <dependency>

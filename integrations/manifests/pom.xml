@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
       <artifactId>berth-resize-accounting</artifactId>
     </dependency>
     <!-- Not used here, but programs written against a release get it through this module. -->

@@ -38,7 +38,12 @@
       </dependency>
       <dependency>
         <groupId>io.berth</groupId>
-        <artifactId>berth-api-defaults</artifactId>
+        <artifactId>berth-kubernetes-objects</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.berth</groupId>
+        <artifactId>berth-scheduler-services</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -21,7 +21,7 @@
     </dependency>
     <dependency>
       <groupId>io.berth</groupId>
-      <artifactId>berth-api-defaults</artifactId>
+      <artifactId>berth-kubernetes-objects</artifactId>
     </dependency>
     <dependency>
       <groupId>de.siegmar</groupId>

@@ -18,23 +18,24 @@ class AllowedDependenciesTest {
    * an entry to tests. The first row applies to every module. An indented line continues the row above.
    */
   private static final String TABLE = """
-      (all)                     framework-api io.fabric8:kubernetes-model-* org.jspecify:jspecify org.slf4j:slf4j-api
+      (all)                     framework-api kubernetes-objects io.fabric8:kubernetes-model-* org.jspecify:jspecify org.slf4j:slf4j-api
                                 testkit:test test-sweep:test test-gangs:test org.junit.jupiter:*:test org.assertj:*:test
-      framework-api             tools.jackson.core:* com.fasterxml.jackson.core:jackson-databind
-      testkit                   org.junit.jupiter:* org.assertj:assertj-core
-      scheduler
-      plugins-default
-      plugin-defaultpreemption  scenario-runner:test scheduler:test simulator:test plugins-default:test
-      plugin-dynamicresources   dev.cel:cel com.google.protobuf:protobuf-java
+      framework-api
+      kubernetes-objects        tools.jackson.core:* com.fasterxml.jackson.core:jackson-databind
+      scheduler-services
+      testkit                   scheduler-services org.junit.jupiter:* org.assertj:assertj-core
+      scheduler                 scheduler-services
+      plugins-default           scheduler-services
+      plugin-defaultpreemption  scheduler-services scenario-runner:test scheduler:test simulator:test plugins-default:test
+      plugin-dynamicresources   scheduler-services dev.cel:cel com.google.protobuf:protobuf-java
                                 scenario-runner:test scheduler:test simulator:test plugins-default:test plugin-defaultpreemption:test
-      plugin-opsche             api-defaults tools.jackson.core:*
+      plugin-opsche             scheduler-services tools.jackson.core:*
                                 scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       resize-accounting         *.jackson.core:jackson-databind
-      plugin-queues             resize-accounting *.jackson.core:* io.fabric8:kubernetes-client-api:test
+      plugin-queues             scheduler-services resize-accounting *.jackson.core:* io.fabric8:kubernetes-client-api:test
                                 scenario-runner:test scheduler:test simulator:test default-profile:test plugin*:test
       default-profile           plugins-default plugin-defaultpreemption plugin-dynamicresources
-      api-defaults
-      fit-check                 scheduler api-defaults tools.jackson.core:*
+      fit-check                 scheduler scheduler-services tools.jackson.core:*
                                 default-profile:test plugin*:test resize-accounting:test simulator:test
       cluster-fabric8           io.fabric8:kubernetes-client* io.fabric8:kubernetes-httpclient-vertx-5 io.vertx:vertx-core
                                 *.jackson.core:* com.google.protobuf:protobuf-java io.fabric8:mockwebserver:test
@@ -47,10 +48,10 @@ class AllowedDependenciesTest {
                                 org.snakeyaml:snakeyaml-engine io.fabric8:kubernetes-client-api:test
       config                    manifests plugins-default default-profile plugin-dynamicresources plugin-opsche plugin-queues
                                 scheduler fit-check info.picocli:picocli tools.jackson.core:*
-      simulator                 api-defaults de.siegmar:fastcsv commons-io:commons-io tools.jackson.core:*
+      simulator                 de.siegmar:fastcsv commons-io:commons-io tools.jackson.core:*
       whatif                    manifests config scheduler simulator plugins-default plugin-* resize-accounting
-                                api-defaults tools.jackson.core:* dev.cel:cel org.snakeyaml:snakeyaml-engine
-      scenario-runner           testkit scheduler simulator plugins-default org.junit.jupiter:* org.assertj:assertj-core
+                                scheduler-services tools.jackson.core:* dev.cel:cel org.snakeyaml:snakeyaml-engine
+      scenario-runner           testkit scheduler scheduler-services simulator plugins-default org.junit.jupiter:* org.assertj:assertj-core
       testkit-scenario          scenario-runner testkit scheduler simulator default-profile plugin-dynamicresources
                                 manifests config whatif org.junit.jupiter:* org.assertj:assertj-core
       test-sweep

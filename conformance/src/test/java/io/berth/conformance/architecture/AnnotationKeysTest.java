@@ -26,7 +26,7 @@ class AnnotationKeysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"framework-api", "scheduler/engine", "scheduler/plugins-default", "admission-resize", "plugin-queues",
-    "plugin-opsche", "plugin-defaultpreemption", "plugin-dynamicresources"})
+    "scheduler/services", "plugin-opsche", "plugin-defaultpreemption", "plugin-dynamicresources"})
   void noPluginSpellsAKeyItself(String module) throws IOException {
     try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {

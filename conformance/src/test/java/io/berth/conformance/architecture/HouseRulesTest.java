@@ -29,7 +29,7 @@ final class HouseRulesTest {
   private static final String[] LIBRARIES = {
     "io.berth.framework..", "io.berth.scheduler..", "io.berth.plugins..", "io.berth.preemption..", "io.berth.dynamicresources..",
     "io.berth.opsche..", "io.berth.profile..", "io.berth.simulator..", "io.berth.testkit..", "io.berth.scenario..", "io.berth.resize..",
-    "io.berth.defaults.."
+    "io.berth.queues..", "io.berth.objects..", "io.berth.services.."
   };
 
   @ArchTest

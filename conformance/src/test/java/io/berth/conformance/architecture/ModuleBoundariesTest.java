@@ -43,34 +43,53 @@ final class ModuleBoundariesTest {
   /** The name of the module that has each package. Several modules have packages below {@code io.berth.app}. */
   private static final Map<String, Set<String>> MODULES = modulesByPackage();
 
-  /** For each internal package of {@code framework-api}, the modules that may use it. An entry does not cover subpackages. */
-  private static final Map<String, Set<String>> FRAMEWORK_FRIENDS = Map.ofEntries(
-      entry("io.berth.services.internal.room", Set.of(
-          "scheduler", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
-          "conformance")),
-      entry("io.berth.services.internal.gangs", Set.of(
-          "scheduler", "plugins-default", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "whatif", "testkit")),
-      entry("io.berth.services.internal.waiting", Set.of("scheduler", "plugin-opsche", "plugin-queues", "whatif", "app")),
-      entry("io.berth.services.internal.state", Set.of(
-          "scheduler", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif", "conformance")),
-      entry("io.berth.objects.internal.gpus", Set.of("plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
-      entry("io.berth.objects.internal.devices", Set.of("plugins-default", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
-      entry("io.berth.services.internal.guard", Set.of("scheduler", "testkit")),
-      entry("io.berth.framework.internal.resource", Set.of(
-          "scheduler", "plugins-default", "plugin-dynamicresources", "resize-accounting", "api-defaults", "manifests", "simulator",
-          "whatif", "conformance")),
-      entry("io.berth.objects.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "whatif")),
-      entry("io.berth.objects.internal.volumes", Set.of("plugins-default", "plugin-opsche", "api-defaults", "fit-check", "simulator", "whatif")),
+  /** For each internal package of the three shared modules, the modules that may use it. An entry does not cover subpackages. */
+  private static final Map<String, Set<String>> SHARED_FRIENDS = Map.ofEntries(
       entry("io.berth.framework.internal", Set.of(
-          "scheduler", "plugins-default", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
-          "resize-accounting", "simulator", "cluster-fabric8", "admission-webhook", "manifests", "whatif", "app", "testkit",
-          "scenario-runner", "api-defaults", "fit-check", "config", "conformance")));
+          "admission-webhook", "app", "cluster-fabric8", "config", "conformance", "fit-check", "kubernetes-objects", "manifests",
+          "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default",
+          "resize-accounting", "scenario-runner", "scheduler", "scheduler-services", "simulator", "testkit", "whatif")),
+      entry("io.berth.framework.internal.resource", Set.of(
+          "conformance", "kubernetes-objects", "manifests", "plugin-dynamicresources", "plugins-default", "resize-accounting",
+          "scheduler", "simulator", "whatif")),
+      entry("io.berth.objects.internal", Set.of(
+          "admission-webhook", "app", "cluster-fabric8", "config", "conformance", "fit-check", "manifests", "plugin-defaultpreemption",
+          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "scheduler",
+          "scheduler-services", "simulator", "whatif")),
+      entry("io.berth.objects.internal.defaults", Set.of("fit-check", "plugin-opsche", "simulator", "whatif")),
+      entry("io.berth.objects.internal.devices", Set.of(
+          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default", "resize-accounting", "whatif")),
+      entry("io.berth.objects.internal.gpus", Set.of(
+          "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "resize-accounting", "whatif")),
+      entry("io.berth.objects.internal.nodes", Set.of("plugin-opsche", "plugin-queues", "scheduler-services", "whatif")),
+      entry("io.berth.objects.internal.state", Set.of("plugin-queues", "resize-accounting", "scheduler", "scheduler-services")),
+      entry("io.berth.objects.internal.volumes", Set.of(
+          "fit-check", "plugin-opsche", "plugins-default", "scheduler-services", "simulator", "whatif")),
+      entry("io.berth.objects.internal.watches", Set.of(
+          "cluster-fabric8", "conformance", "fit-check", "scenario-runner", "scheduler", "whatif")),
+      entry("io.berth.objects.internal.workloads", Set.of(
+          "conformance", "fit-check", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default",
+          "resize-accounting", "scheduler", "scheduler-services", "simulator", "whatif")),
+      entry("io.berth.services.internal.base", Set.of(
+          "app", "conformance", "fit-check", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues",
+          "plugins-default", "scheduler", "testkit", "whatif")),
+      entry("io.berth.services.internal.gangs", Set.of("plugin-dynamicresources", "plugin-queues", "scheduler", "testkit", "whatif")),
+      entry("io.berth.services.internal.guard", Set.of("scheduler", "testkit")),
+      entry("io.berth.services.internal.ports", Set.of(
+          "conformance", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "plugins-default",
+          "scenario-runner", "scheduler", "testkit", "whatif")),
+      entry("io.berth.services.internal.room", Set.of(
+          "conformance", "plugin-defaultpreemption", "plugin-dynamicresources", "plugin-opsche", "plugin-queues", "scenario-runner",
+          "scheduler", "testkit", "whatif")),
+      entry("io.berth.services.internal.state", Set.of("conformance", "plugin-opsche", "plugin-queues", "scheduler", "whatif")),
+      entry("io.berth.services.internal.victims", Set.of("plugin-defaultpreemption", "plugin-queues", "whatif")),
+      entry("io.berth.services.internal.volumes", Set.of("plugin-opsche", "plugins-default")),
+      entry("io.berth.services.internal.waiting", Set.of("app", "plugin-opsche", "plugin-queues", "scheduler", "whatif")));
 
   /** For each other module, the modules that may use its internal packages. */
   private static final Map<String, Set<String>> FRIENDS = Map.ofEntries(
       entry("scheduler", Set.of("fit-check", "whatif", "app")),
       entry("resize-accounting", Set.of("plugin-queues", "whatif")),
-      entry("api-defaults", Set.of("simulator", "fit-check", "whatif", "plugin-opsche")),
       entry("manifests", Set.of("config", "whatif", "app")),
       entry("simulator", Set.of("whatif", "conformance")),
       entry("plugin-opsche", Set.of("whatif", "app", "benchmarks")),
@@ -96,8 +115,8 @@ final class ModuleBoundariesTest {
   }
 
   @ArchTest
-  static void theFrameworkOpensAPackageOnlyToModulesThatUseIt(JavaClasses classes) {
-    FRAMEWORK_FRIENDS.forEach((name, friends) -> {
+  static void aSharedPackageIsOpenOnlyToModulesThatUseIt(JavaClasses classes) {
+    SHARED_FRIENDS.forEach((name, friends) -> {
       Stream<String> users = classes.getPackage(name).getClasses().stream()
           .flatMap(type -> type.getDirectDependenciesToSelf().stream())
           .map(dependency -> module(dependency.getOriginClass()));
@@ -110,6 +129,12 @@ final class ModuleBoundariesTest {
 
   @ArchTest
   static final ArchRule thePackagesOfTheClusterHaveNoCycle = haveNoCycle("io.berth.cluster");
+
+  @ArchTest
+  static final ArchRule thePackagesOfTheServicesHaveNoCycle = haveNoCycle("io.berth.services");
+
+  @ArchTest
+  static final ArchRule thePackagesOfTheObjectsHaveNoCycle = haveNoCycle("io.berth.objects");
 
   @ArchTest
   static final ArchRule thePartsOfTheQueuePluginsHaveNoCycle = haveNoCycle("io.berth.queues.internal");
@@ -274,7 +299,7 @@ final class ModuleBoundariesTest {
   }
 
   private static Set<String> friendsOf(JavaClass type) {
-    return FRAMEWORK_FRIENDS.getOrDefault(type.getPackageName(), FRIENDS.getOrDefault(module(type), Set.of()));
+    return SHARED_FRIENDS.getOrDefault(type.getPackageName(), FRIENDS.getOrDefault(module(type), Set.of()));
   }
 
   /** Returns a rule for a package and all packages below it. */

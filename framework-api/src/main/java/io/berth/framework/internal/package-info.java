@@ -1,4 +1,4 @@
-/** Code that several of Berth's modules share. It is not API. */
+/** The helpers of the API's own types, and the marks of Berth's plugins. They are not API. */
 @NullMarked
 package io.berth.framework.internal;
 

@@ -52,7 +52,7 @@ class WaitMessageCallsTest {
 
   private static List<Path> callers() throws IOException {
     List<Path> callers = new ArrayList<>();
-    for (String module : List.of("framework-api", "plugin-queues", "plugin-opsche")) {
+    for (String module : List.of("scheduler/services", "plugin-queues", "plugin-opsche")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           if (Files.readString(file).contains("WaitMessage.")) {

@@ -1,4 +1,4 @@
-/** Results of the arithmetic of fair shares that are not API. */
+/** The arithmetic of fair shares. */
 @NullMarked
 package io.berth.queues.internal.fairshare;
 

@@ -72,7 +72,7 @@ public enum InTreePlugin {
   }
 
   /** Returns the disk of an in-tree PersistentVolume, or {@code null}. */
-  static @Nullable Disk disk(PersistentVolumeSpec spec, Map<String, String> labels) {
+  public static @Nullable Disk disk(PersistentVolumeSpec spec, Map<String, String> labels) {
     if (spec.getAwsElasticBlockStore() != null) {
       return ebs(spec.getAwsElasticBlockStore().getVolumeID());
     } else if (spec.getGcePersistentDisk() != null) {

@@ -9,7 +9,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Null-safe reads of the fields that the storage kinds have in common. */
-final class Metadata {
+public final class Metadata {
   private Metadata() {}
 
   static Map<String, String> annotations(HasMetadata object) {
@@ -20,7 +20,7 @@ final class Metadata {
     return Objects.requireNonNullElse(object.getMetadata().getLabels(), Map.of());
   }
 
-  static <T> List<T> list(@Nullable List<T> list) {
+  public static <T> List<T> list(@Nullable List<T> list) {
     return list == null ? List.of() : list;
   }
 

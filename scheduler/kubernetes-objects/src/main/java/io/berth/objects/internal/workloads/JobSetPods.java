@@ -7,9 +7,9 @@ import java.util.Map;
 
 /** The labels and annotations that a JobSet gives its pods. Source: pkg/controllers/jobset_controller.go, JobSet v0.13.0. */
 public final class JobSetPods {
-  static final String EXCLUSIVE_NOTE = "; with " + AnnotationKeys.EXCLUSIVE_TOPOLOGY + ", a Job gets its other pods only when the first "
+  public static final String EXCLUSIVE_NOTE = "; with " + AnnotationKeys.EXCLUSIVE_TOPOLOGY + ", a Job gets its other pods only when the first "
       + "is bound: give the Job template " + AnnotationKeys.TOPOLOGY + " and " + AnnotationKeys.REQUIRED_PLACEMENT + " instead";
-  static final String ORDER_NOTE = "; with dependsOn or InOrder, a JobSet creates its later Jobs only when the first has started: "
+  public static final String ORDER_NOTE = "; with dependsOn or InOrder, a JobSet creates its later Jobs only when the first has started: "
       + "make that one the minimum, as with " + AnnotationKeys.MIN_MEMBER + ": \"1\"";
 
   private static final String PREFIX = "jobset.sigs.k8s.io/";
@@ -25,12 +25,12 @@ public final class JobSetPods {
   }
 
   /** Returns whether JobSet's webhook refuses the other pods of this pod's Job until the first has a node. */
-  static boolean hasExclusiveTopology(PodInfo pod) {
+  public static boolean hasExclusiveTopology(PodInfo pod) {
     return isAnnotated(pod, AnnotationKeys.EXCLUSIVE_TOPOLOGY) && !isAnnotated(pod, AnnotationKeys.EXCLUSIVE_BY_NODE_SELECTOR);
   }
 
   /** A simulated JobSet has no Jobs whose policies could be read. */
-  static boolean isReplacedAloneInSimulation(PodInfo pod, boolean isEviction) {
+  public static boolean isReplacedAloneInSimulation(PodInfo pod, boolean isEviction) {
     return isAnnotated(pod, AnnotationKeys.CUSTOM_REPLACED_ALONE)
         && (isEviction || "always".equals(pod.pod().getMetadata().getAnnotations().get(AnnotationKeys.CUSTOM_REPLACED_ALONE)));
   }
@@ -41,7 +41,7 @@ public final class JobSetPods {
   }
 
   /** Returns the number of Jobs that the pod's JobSet has in the end, or 0 if that is unknown. */
-  static long jobsOf(PodInfo pod) {
+  public static long jobsOf(PodInfo pod) {
     return numberIn(pod, "global-replicas");
   }
 

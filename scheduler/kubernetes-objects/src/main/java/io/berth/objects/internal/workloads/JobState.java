@@ -46,7 +46,7 @@ public record JobState(boolean goesOn, int missing, int active, int succeeded, i
   private static final Pattern INTERVAL = Pattern.compile("([0-9]{1,9})(?:-([0-9]{1,9}))?");
 
   /** Reads a Job. One that its controller has not started lacks no pod. Source: pkg/controller/job (manageJob), v1.38.0-rc.0. */
-  static JobState of(Job job) {
+  public static JobState of(Job job) {
     JobSpec spec = requireNonNullElseGet(job.getSpec(), JobSpec::new);
     JobStatus status = requireNonNullElseGet(job.getStatus(), JobStatus::new);
     String failedIndexes = requireNonNullElse(status.getFailedIndexes(), "");

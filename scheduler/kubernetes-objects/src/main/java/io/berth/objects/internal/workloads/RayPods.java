@@ -8,7 +8,7 @@ public final class RayPods {
   private RayPods() {}
 
   /** Returns the name of the pod's RayCluster, or the empty string. */
-  static String clusterOf(PodInfo pod) {
+  public static String clusterOf(PodInfo pod) {
     return pod.labels().getOrDefault("ray.io/cluster", "");
   }
 
@@ -17,21 +17,21 @@ public final class RayPods {
   }
 
   /** Returns the name of the pod's replica if that has several hosts, or else the empty string. */
-  static String replicaOf(PodInfo pod) {
+  public static String replicaOf(PodInfo pod) {
     return pod.labels().getOrDefault("ray.io/worker-group-replica-name", "");
   }
 
   /** Returns the name of the pod's worker group, or the empty string. */
-  static String workerGroupOf(PodInfo pod) {
+  public static String workerGroupOf(PodInfo pod) {
     return pod.labels().getOrDefault("ray.io/group", "");
   }
 
   /** Returns whether the pods are Ray's workers without a head. */
-  static boolean lackHead(List<PodInfo> pods) {
+  public static boolean lackHead(List<PodInfo> pods) {
     return pods.stream().anyMatch(RayPods::isInCluster) && pods.stream().noneMatch(RayPods::isHead);
   }
 
-  static boolean isHead(PodInfo pod) {
+  public static boolean isHead(PodInfo pod) {
     return "head".equals(pod.labels().get("ray.io/node-type"));
   }
 

@@ -69,11 +69,11 @@ public final class QueueVictims {
   }
 
   /** Returns the pod's queue, or the empty string. */
-  String queueOf(PodInfo pod) {
+  public String queueOf(PodInfo pod) {
     return searchFor(pod).map(queues -> queues.queueOf(pod)).orElse("");
   }
 
-  boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
+  public boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
     return searchFor(preemptor).filter(queues -> queues.isOwnerAgainst(pod, preemptor)).isPresent();
   }
 

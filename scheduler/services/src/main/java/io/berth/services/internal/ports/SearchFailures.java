@@ -38,7 +38,7 @@ public final class SearchFailures {
     }
   }
 
-  void nominationFailed(PodInfo pod, String message) {
+  public void nominationFailed(PodInfo pod, String message) {
     byUid.put(pod.uid(), new Entry(message, true, timers.now().plus(KEPT_FOR)));
   }
 

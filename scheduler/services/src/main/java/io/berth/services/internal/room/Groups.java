@@ -58,7 +58,7 @@ public final class Groups {
     return new VictimGroup(group.name(), members, group.minimum(), needed, group.composite());
   }
 
-  static boolean isBound(Handle handle, PodInfo member) {
+  public static boolean isBound(Handle handle, PodInfo member) {
     PodInfo stored = handle.pod(member.key());
     return stored == null || !stored.nodeName().isEmpty();
   }

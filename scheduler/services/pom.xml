@@ -7,17 +7,31 @@
     <version>0.1.0-SNAPSHOT</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>berth-api-defaults</artifactId>
-  <name>Berth API defaults</name>
-  <description>The defaults and claims that a new pod gets before it is scheduled. Internal to Berth.</description>
+  <artifactId>berth-scheduler-services</artifactId>
+  <name>Berth scheduler services</name>
+  <description>What the engine and the built-in plugins share: room, gangs, messages and stored state. Internal to Berth.</description>
   <properties>
     <berth.root>${project.basedir}/../..</berth.root>
-    <berth.module.name>io.berth.defaults</berth.module.name>
+    <berth.module.name>io.berth.services</berth.module.name>
   </properties>
   <dependencies>
     <dependency>
       <groupId>io.berth</groupId>
       <artifactId>berth-framework-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.berth</groupId>
+      <artifactId>berth-kubernetes-objects</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
   <build>
@@ -26,7 +40,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <!-- Maven Central requires Javadoc also of an artifact whose only package is internal. -->
+          <!-- Maven Central requires Javadoc also of an artifact whose packages are all internal. -->
           <excludePackageNames>none</excludePackageNames>
         </configuration>
       </plugin>
