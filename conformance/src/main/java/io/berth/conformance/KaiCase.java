@@ -59,12 +59,12 @@ final class KaiCase {
       fill(name(level), Bound.LIMIT, amounts(level.path("allocated")));
     }
     group(JOB, name(path.get(0)), data.path("preemptible").asBoolean(bound == Bound.LIMIT));
-    Block hold = new CapacityCheck(accounting).hold(QueuePod.of(KaiPods.requesting(JOB, amounts(data.required("ask")), ""), RULE));
-    expect("fits", data.required("fits").asBoolean(), hold == null);
-    if (hold != null) {
-      expect("blockedBy", data.path("blockedBy").asString(hold.queue()), hold.queue());
-      String named = Stream.of(QueueResource.values()).filter(resource -> hold.message().contains(resource + " " + bound))
-          .map(QueueResource::key).findFirst().orElse(hold.message());
+    Block block = new CapacityCheck(accounting).blockOf(QueuePod.of(KaiPods.requesting(JOB, amounts(data.required("ask")), ""), RULE));
+    expect("fits", data.required("fits").asBoolean(), block == null);
+    if (block != null) {
+      expect("blockedBy", data.path("blockedBy").asString(block.queue()), block.queue());
+      String named = Stream.of(QueueResource.values()).filter(resource -> block.message().contains(resource + " " + bound))
+          .map(QueueResource::key).findFirst().orElse(block.message());
       expect("firstNamed", data.path("firstNamed").asString(named), named);
     }
     return Verdict.of(mismatches);

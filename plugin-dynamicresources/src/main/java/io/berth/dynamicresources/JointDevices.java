@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The two entries of a cycle state by which the members of a gang get their devices together. In a trial, one makes a member {@linkplain
- * io.berth.services.internal.base.JointAllocator join} a node. The other carries the trial's devices into the cycle that reserves them, where
- * a search for the first member alone would take devices that the later ones need.
+ * io.berth.services.internal.base.JointAllocator join} a node. The other carries the trial's devices into the cycle that reserves them,
+ * where a search for the first member alone would take devices that the later ones need.
  */
 final class JointDevices {
   private static final StateKey.Immutable<String> NODE = StateKey.ofImmutable("DynamicResources/nodeToJoin");

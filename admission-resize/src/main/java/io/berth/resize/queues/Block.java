@@ -11,7 +11,7 @@ public final class Block {
   private final String queue;
   private final Object cause;
 
-  /** The text is built on demand, because most holds are only compared with the previous one. */
+  /** The text is built on demand, because most blocks are only compared with the previous one. */
   private record OverBound(String queue, QueueResource resource, Bound bound, BigDecimal request, BigDecimal max, int pods) {
     @Override
     public String toString() {
@@ -39,17 +39,17 @@ public final class Block {
     return new Block(queue, message);
   }
 
-  /** Returns the queue that holds the pod, which may be an ancestor of the pod's queue. Empty if the pod's queue is unknown. */
+  /** Returns the queue that blocks the pod, which may be an ancestor of the pod's queue. Empty if the pod's queue is unknown. */
   public String queue() {
     return queue;
   }
 
-  /** Returns whether a limit or quota holds the pod, and not a mistake or a missing object. */
+  /** Returns whether a limit or quota blocks the pod, and not a mistake or a missing object. */
   public boolean isOverBound() {
     return cause instanceof OverBound;
   }
 
-  /** Returns the limit or quota that holds the pod, or {@code null} if the cause is another one. */
+  /** Returns the limit or quota that blocks the pod, or {@code null} if the cause is another one. */
   public @Nullable Bound bound() {
     return cause instanceof OverBound over ? over.bound : null;
   }

@@ -45,12 +45,12 @@ public final class CapacityCheck {
   }
 
   /** Returns why a pending pod cannot be placed on any node, or {@code null} if its queues have room or it has no queue. */
-  public @Nullable Block hold(QueuePod pod) {
-    return hold(pod, "");
+  public @Nullable Block blockOf(QueuePod pod) {
+    return blockOf(pod, "");
   }
 
   /** Returns why a pending pod cannot be placed on one node, or {@code null}. See {@link QueueAccounting#demandDependsOnNode}. */
-  public @Nullable Block hold(QueuePod pod, String node) {
+  public @Nullable Block blockOf(QueuePod pod, String node) {
     PodJob job = accounting.job(pod);
     if (pod.ended() || !job.usesQueues()) {
       return null;
@@ -72,7 +72,7 @@ public final class CapacityCheck {
       }
       QueueUsage usage = usageAgainst(pod, queue);
       breaches.addAll(Breach.ofPlacement(queue, usage, demand, member.preemptible()));
-      inDoubt = inDoubt == null ? accounting.unassigned.hold(queue, usage, demand, member.preemptible()) : inDoubt;
+      inDoubt = inDoubt == null ? accounting.unassigned.blockOf(queue, usage, demand, member.preemptible()) : inDoubt;
       if (ofLargerAlternative == null && !againstQuota.equals(demand)) {
         ofLargerAlternative = Breach.ofPlacement(queue, usage, againstQuota, false).stream()
             .filter(breach -> breach.bound() == Bound.QUOTA).findFirst().orElse(null);
@@ -102,12 +102,12 @@ public final class CapacityCheck {
   }
 
   /** Returns the first bound that pending pods exceed together, or {@code null}. A claim that they share counts once. */
-  public @Nullable Block holdTogether(List<QueuePod> pods) {
-    return holdTogether(pods, QueueAmounts.ZERO);
+  public @Nullable Block blockOfAll(List<QueuePod> pods) {
+    return blockOfAll(pods, QueueAmounts.ZERO);
   }
 
-  /** As {@link #holdTogether(List)}, with an amount for pods of the first one's job that do not exist yet. */
-  public @Nullable Block holdTogether(List<QueuePod> pods, QueueAmounts toCome) {
+  /** As {@link #blockOfAll(List)}, with an amount for pods of the first one's job that do not exist yet. */
+  public @Nullable Block blockOfAll(List<QueuePod> pods, QueueAmounts toCome) {
     Map<String, QueueUsage> sums = new LinkedHashMap<>();
     if (!toCome.isZero()) {
       Membership job = accounting.membership(pods.get(0));
@@ -128,7 +128,7 @@ public final class CapacityCheck {
     sums.forEach((name, sum) -> {
       QueueUsage usage = tree.usage(name).plus(reserved.apply(pods.get(0), name));
       boolean preemptible = sum.allocatedNonPreemptible().isZero();
-      Optional.ofNullable(accounting.unassigned.hold(requireNonNull(tree.queue(name)), usage, sum.allocated(), preemptible))
+      Optional.ofNullable(accounting.unassigned.blockOf(requireNonNull(tree.queue(name)), usage, sum.allocated(), preemptible))
           .ifPresent(inDoubt::add);
       for (Bound bound : Bound.values()) {
         Breach.ofPlacement(requireNonNull(tree.queue(name)), usage, bound.used(sum), false).stream()

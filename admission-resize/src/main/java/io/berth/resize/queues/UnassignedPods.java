@@ -56,7 +56,7 @@ final class UnassignedPods {
   }
 
   /** Returns a hold if the demand would exceed a bound of the queue together with these pods, or else {@code null}. */
-  @Nullable Block hold(QueueInfo queue, QueueUsage usage, QueueAmounts demand, boolean preemptible) {
+  @Nullable Block blockOf(QueueInfo queue, QueueUsage usage, QueueAmounts demand, boolean preemptible) {
     if (failingKinds.isEmpty() || Breach.ofPlacement(queue, usage.plus(QueueUsage.placed(sum, false)), demand, preemptible).isEmpty()) {
       return null;
     }

@@ -143,8 +143,8 @@ class DeviceChargesTest {
     put(slice("n1", "gpu-0", "gpu-1"), claim("first", "gpu", 1), claim("second", "gpu", 1));
     var check = new CapacityCheck(accounting);
 
-    assertThat(check.holdTogether(List.of(pending("a", "first"), pending("b", "second")))).asString().contains("limit");
-    assertThat(check.holdTogether(List.of(pending("a", "first"), pending("b", "first")))).isNull();
+    assertThat(check.blockOfAll(List.of(pending("a", "first"), pending("b", "second")))).asString().contains("limit");
+    assertThat(check.blockOfAll(List.of(pending("a", "first"), pending("b", "first")))).isNull();
     assertThat(accounting.demandTogether(List.of(pending("a", "first"), pending("b", "first"))).get(QueueResource.GPU))
         .isEqualByComparingTo("1");
   }

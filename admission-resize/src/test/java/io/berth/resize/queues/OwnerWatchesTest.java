@@ -40,7 +40,8 @@ final class OwnerWatchesTest {
   @Test
   void aPodIsHeldUntilItsOwnersKindIsListed() {
     accounting.put(pod, RULE);
-    assertThat(new CapacityCheck(accounting).hold(QueuePod.of(pod, RULE))).hasToString("waiting for the labels of the pod's owner, Job x");
+    assertThat(new CapacityCheck(accounting).blockOf(QueuePod.of(pod, RULE)))
+        .hasToString("waiting for the labels of the pod's owner, Job x");
     assertThat(watches.isBusy()).isTrue();
 
     open.get(JOBS.all()).added(job);

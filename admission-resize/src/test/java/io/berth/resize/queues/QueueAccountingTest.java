@@ -48,7 +48,7 @@ final class QueueAccountingTest {
   }
 
   private String hold(PodFixture pod) {
-    return Objects.toString(new CapacityCheck(accounting).hold(QueuePod.of(pod.obj(), RULE)), "fits");
+    return Objects.toString(new CapacityCheck(accounting).blockOf(QueuePod.of(pod.obj(), RULE)), "fits");
   }
 
   private BigDecimal allocated(String queue, QueueResource resource) {

@@ -121,7 +121,8 @@ public final class Plan {
   /** Returns the destination of each standalone pod by UID, as a new map. */
   public Map<String, String> placeByName() {
     Map<String, String> nodes = new LinkedHashMap<>();
-    arrivals().stream().filter(step -> ControllerRef.keyOf(step.pod().info()) == null).forEach(step -> nodes.put(step.pod().uid(), step.to()));
+    arrivals().stream().filter(step -> ControllerRef.keyOf(step.pod().info()) == null)
+        .forEach(step -> nodes.put(step.pod().uid(), step.to()));
     return nodes;
   }
 

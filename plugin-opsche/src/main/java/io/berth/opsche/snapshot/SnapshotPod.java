@@ -80,7 +80,8 @@ public final class SnapshotPod {
 
   /** Returns whether this pod's replacement is created only when the other pod, a lower member of its StatefulSet, is ready. */
   public boolean isReplacedAfter(SnapshotPod other) {
-    return other.ordinal != OrderedSets.NONE && ordinal > other.ordinal && Objects.equals(ControllerRef.keyOf(info), ControllerRef.keyOf(other.info));
+    return other.ordinal != OrderedSets.NONE && ordinal > other.ordinal
+        && Objects.equals(ControllerRef.keyOf(info), ControllerRef.keyOf(other.info));
   }
 
   /** Returns the same as {@link #replacement}, except that a pinned pod keeps its node name. Allocates nothing. */

@@ -13,6 +13,7 @@ import io.berth.framework.internal.FeatureFactory;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.backfill.BackfillArgs;
 import io.berth.queues.internal.backfill.BackfillQueueView;
 import io.berth.queues.internal.backfill.TurnsSetup;
@@ -38,7 +39,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugin, FailureSigner, RejectionSource, BuiltInPlugin {
   /** The plugin's name in a profile. */
-  public static final String NAME = "Backfill";
+  public static final String NAME = PluginNames.BACKFILL;
 
   private Backfill(Handle handle, BackfillArgs args) {
     TurnsSetup.of(handle).addBackfill(handle, args);

@@ -37,6 +37,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.RunningJobs;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.backfill.BackfillQueueView;
@@ -100,7 +101,7 @@ public final class FairShare
       RejectionSource,
       BuiltInPlugin {
   /** The plugin's name in a profile. */
-  public static final String NAME = "FairShare";
+  public static final String NAME = PluginNames.FAIR_SHARE;
 
   private static final PreemptionEligibility RECLAIM_FIRST = PreemptionEligibility.notEligible("reclaim from other queues comes first.");
   private static final PreemptionEligibility JUST_WON =
@@ -283,7 +284,8 @@ public final class FairShare
   /** The message of a pod that its queue holds has the advice already. */
   private boolean isRefusedSurge(PodInfo pod) {
     return pending(pod) != null && PodControllers.of(handle).isSurge(pod) && !shared.backlog.hasYetToRefuse(pod)
-        && !shared.backlog.awaitsRoom(pod) && !shared.limits.held().contains(pod) && BlockMessages.suitsSurgeAdvice(shared.queues.job(pod))
+        && !shared.backlog.awaitsRoom(pod) && !shared.limits.blocked().contains(pod)
+        && BlockMessages.suitsSurgeAdvice(shared.queues.job(pod))
         && PodControllers.of(handle).predecessorAmong(shared.queues.planned().leaving(), pod).isEmpty();
   }
 

@@ -38,6 +38,7 @@ import io.berth.framework.resource.RequestRule;
 import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.accounting.PendingJob;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.RelevantChange;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.backfill.BackfillQueueView;
@@ -97,7 +98,7 @@ import org.jspecify.annotations.Nullable;
  *     .run();
  * }</pre>
  *
- * <p>A pod without room in its queue is held before the active queue. A pod that lacks room there or on a node may preempt only
+ * <p>A pod without room in its queue is blocked before the active queue. A pod that lacks room there or on a node may preempt only
  * preemptible pods of the same queue; a system-critical pod, of any queue. The job's priority counts, and a PodGroup loses its surplus
  * first and then all pods or none.
  *
@@ -121,7 +122,7 @@ public final class QueueCapacity
       RejectionSource,
       BuiltInPlugin {
   /** The plugin's name in a profile. */
-  public static final String NAME = "QueueCapacity";
+  public static final String NAME = PluginNames.QUEUE_CAPACITY;
 
   private static final Status NO_GPU_LEFT = Status.unschedulable("node(s) had no GPU with enough left");
   private static final Status NO_GPU = Status.unresolvable(NO_GPU_LEFT.message());
@@ -134,7 +135,7 @@ public final class QueueCapacity
   private final Limits limits;
   private final QueueAccounting accounting;
   private final CapacityCheck capacity;
-  private final BlockedByLimits held;
+  private final BlockedByLimits blocked;
   private final QueueVictimRules victimRules;
   private final SharedGpus sharedGpus;
   private final PodControllers controllers;
@@ -173,7 +174,8 @@ public final class QueueCapacity
     BackfillQueueView.of(handle).use(queues, limits);
     EmptyCluster.of(handle).use(queues);
     ExtendedRoomRules.of(handle).enableFor(handle.profileName());
-    PlacementSurvey.enableFor(handle).use(queues, limits.held()::holdOf, limits.gangs()::holdForEver, limits.remedies()::liftedSearches);
+    PlacementSurvey.enableFor(handle).use(queues, limits.blocked()::blockOf, limits.gangs()::blockForEver,
+        limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);
     TurnsSetup.of(handle).addQueues(handle);
     if (args.preemptAtLimit) {
@@ -192,7 +194,7 @@ public final class QueueCapacity
     this.handle = handle;
     this.accounting = queues.accounting();
     this.capacity = queues.planned().newCapacityCheck();
-    this.held = limits.held();
+    this.blocked = limits.blocked();
     this.victimRules = new QueueVictimRules(handle, queues);
     this.sharedGpus = new SharedGpus(accounting);
     this.controllers = PodControllers.of(handle);
@@ -313,18 +315,18 @@ public final class QueueCapacity
     QueuePod pending = pending(pod);
     // A missing or invalid pod group is the more useful reason, and its own gate gives it.
     boolean lacksGroup = handle.podGroups().of(pod) == null && PodGroupIndex.of(handle).whyHeld(pod) != null;
-    Block hold = pending == null || lacksGroup ? null : limits.gangs().hold(pod, pending);
+    Block block = pending == null || lacksGroup ? null : limits.gangs().blockOf(pod, pending);
     if (handle.planning().isInTrial()) {
       prepareFitCheck(pod);
-      return status(pod, hold);
+      return status(pod, block);
     }
-    held.set(pod, hold);
-    if (hold != null) {
+    blocked.set(pod, block);
+    if (block != null) {
       queues.alternatives().keepToSmallest(List.of(pod));
       limits.nodeDemand().remove(pod.key());
-      limits.preemption().held(pod);
+      limits.preemption().blocked(pod);
     }
-    return status(pod, hold);
+    return status(pod, block);
   }
 
   /** A fit check runs no cycles, so its attempt for a pod begins here. */
@@ -344,14 +346,14 @@ public final class QueueCapacity
 
   @Override
   public boolean willActivate(PodInfo pod) {
-    return held.contains(pod);
+    return blocked.contains(pod);
   }
 
   /** Only as many pods ask for nodes as the bounds of their queues have room for. Autoscalers pass over a nominated pod anyway. */
   @Override
   public @Nullable String whyNoNodeIsNeeded(PodInfo pod) {
     boolean hasRoom = queues.vacancies().awaitsPredecessor(pod);
-    if (hasRoom && !held.contains(pod)) {
+    if (hasRoom && !blocked.contains(pod)) {
       queues.vacancies().foundNoNode(pod);
     }
     if (!hasRoom && handle.nominator().nominatedNode(pod.uid()) == null) {
@@ -374,19 +376,19 @@ public final class QueueCapacity
     if (pending == null || queues.ignoresBounds()) {
       return otherwise;
     }
-    Block own = capacity.hold(pending);
-    Block hold = own == null && !isNominated(pod) ? limits.gangs().holdAtStart(pod, pending) : own;
-    if ((hold != null || held.contains(pod)) && isInItsCycle(pod)) {
-      held.set(pod, hold);
-      if (hold != null && preEnqueueEnabled && !isNominated(pod)) {
+    Block own = capacity.blockOf(pending);
+    Block block = own == null && !isNominated(pod) ? limits.gangs().blockAtStart(pod, pending) : own;
+    if ((block != null || blocked.contains(pod)) && isInItsCycle(pod)) {
+      blocked.set(pod, block);
+      if (block != null && preEnqueueEnabled && !isNominated(pod)) {
         handle.activate(pod); // returns the pod to PreEnqueue, whose reason does not make an autoscaler add nodes
       }
     }
-    if (hold != null) {
-      return PreFilterDecision.reject(status(pod, hold));
+    if (block != null) {
+      return PreFilterDecision.reject(status(pod, block));
     }
     if (checks.charge && isInItsCycle(pod) && mayMeetBoundInFilter(pending)) {
-      limits.preemption().held(pod);
+      limits.preemption().blocked(pod);
     }
     return otherwise;
   }
@@ -427,14 +429,14 @@ public final class QueueCapacity
     if (pending != null && state.find(SizeByNode.KEY) != null) {
       pending = QueuePod.of(SizeByNode.inFilter(state, pod, node));
     }
-    Block hold = pending == null || queues.ignoresBounds() ? null : capacity.hold(pending, node.name());
-    if (hold == null && pending != null && !queues.ignoresBounds() && queues.planned().wouldBorrowBeyondReclaim(pending, node.name())) {
+    Block block = pending == null || queues.ignoresBounds() ? null : capacity.blockOf(pending, node.name());
+    if (block == null && pending != null && !queues.ignoresBounds() && queues.planned().wouldBorrowBeyondReclaim(pending, node.name())) {
       return BEYOND_RECLAIM;
     }
-    if (hold == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node)) {
+    if (block == null && sharedGpus.concerns(pod) && !sharedGpus.fits(pod, node)) {
       return SharedGpus.wholeGpus(node.allocatable()) == 0 ? NO_GPU : NO_GPU_LEFT;
     }
-    return status(pod, hold);
+    return status(pod, block);
   }
 
   @Override
@@ -457,12 +459,12 @@ public final class QueueCapacity
     return queues.uncounted(pod);
   }
 
-  private Status status(PodInfo pod, @Nullable Block hold) {
-    if (hold == null) {
+  private Status status(PodInfo pod, @Nullable Block block) {
+    if (block == null) {
       return Status.SUCCESS;
     }
-    String notes = hold.isOverBound() ? noteOfSurge(pod) + noteOfHeldRoom(pod, hold) + queues.lost().note(hold.queue()) : "";
-    return Status.unresolvable(hold.message() + notes);
+    String notes = block.isOverBound() ? noteOfSurge(pod) + noteOfHeldRoom(pod, block) + queues.lost().note(block.queue()) : "";
+    return Status.unresolvable(block.message() + notes);
   }
 
   private String noteOfSurge(PodInfo pod) {
@@ -470,13 +472,13 @@ public final class QueueCapacity
       return "";
     }
     Optional<PodInfo> awaited = controllers.predecessorAmong(queues.planned().leaving(), pod);
-    awaited.ifPresent(old -> held.retryWhenGone(old, pod));
+    awaited.ifPresent(old -> blocked.retryWhenGone(old, pod));
     return awaited.isPresent() || !BlockMessages.suitsSurgeAdvice(queues.job(pod)) ? "" : "; " + BlockMessages.SURGE_ADVICE;
   }
 
-  private String noteOfHeldRoom(PodInfo pod, Block hold) {
+  private String noteOfHeldRoom(PodInfo pod, Block block) {
     return queues.jobRoom().holdFor(pod).map(own -> "; " + TurnNotice.of(own.view()))
-        .or(() -> queues.jobRoom().against(pod, hold.queue()).findFirst().map(other -> "; room in the queue is " + other.purpose()))
+        .or(() -> queues.jobRoom().against(pod, block.queue()).findFirst().map(other -> "; room in the queue is " + other.purpose()))
         .orElse("");
   }
 
@@ -491,7 +493,7 @@ public final class QueueCapacity
     boolean isAttempt = cause == EvictionCause.RESIZE ? !handle.planning().isInTrial() // a pod with a node shows no stage
         : cause == EvictionCause.PREEMPTION && isInItsCycle(preemptor);
     boolean isNext = delay instanceof PreemptionEligibility.Eligible && isAttempt;
-    return isNext && !held.contains(preemptor) ? limits.remedies().mayPreempt(preemptor) : delay;
+    return isNext && !blocked.contains(preemptor) ? limits.remedies().mayPreempt(preemptor) : delay;
   }
 
   @Override
@@ -544,7 +546,7 @@ public final class QueueCapacity
   }
 
   private QueueingHint queueUnlessHeld(PodInfo pod, boolean hasChanged) {
-    return hasChanged && !held.contains(pod) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
+    return hasChanged && !blocked.contains(pod) ? QueueingHint.QUEUE : QueueingHint.QUEUE_SKIP;
   }
 
   /** Each job that comes or goes has a PodGroup. That of another queue has no victims for the pod, and matters only under a bound. */
@@ -552,7 +554,7 @@ public final class QueueCapacity
     Membership member = queues.job(pod).membership();
     boolean isForeign = !member.queue().isEmpty() && !pod.isSystemCritical() && namesOtherQueue(before, member)
         && namesOtherQueue(after, member) && !queues.pending().mayMeetBoundInCycle(pod);
-    return isForeign || held.contains(pod) ? QueueingHint.QUEUE_SKIP
+    return isForeign || blocked.contains(pod) ? QueueingHint.QUEUE_SKIP
         : ifChanged(before, after, group -> Arrays.asList(group.getSpec(), group.getStatus()));
   }
 
@@ -572,7 +574,7 @@ public final class QueueCapacity
   /** A preemption delay and a group's {@code minResources} are the pod's own. A changed job is reported as a changed key. */
   @Override
   public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
-    if (held.contains(pod) || limits.delays().isDelayed(pod) || MinResources.of(handle).startOf(pod) != null) {
+    if (blocked.contains(pod) || limits.delays().isDelayed(pod) || MinResources.of(handle).startOf(pod) != null) {
       return null;
     }
     QueuePod pending = pending(pod);

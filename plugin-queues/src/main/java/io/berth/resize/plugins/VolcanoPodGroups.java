@@ -23,6 +23,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.objects.internal.AnnotationKeys;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.formats.GroupObjects;
 import io.berth.queues.internal.formats.IgnoredSettings;
 import io.berth.queues.internal.formats.MinResources;
@@ -54,7 +55,7 @@ public final class VolcanoPodGroups extends SpecGroupSource<SpecObject.VolcanoPo
       FailureSigner,
       ReplicaSource {
   /** The plugin's name in a profile. */
-  public static final String NAME = "VolcanoPodGroups";
+  public static final String NAME = PluginNames.VOLCANO_POD_GROUPS;
 
   static final String ANNOTATION = AnnotationKeys.VOLCANO_POD_GROUP;
   private static final String OTHER_TASKS = "(other)";

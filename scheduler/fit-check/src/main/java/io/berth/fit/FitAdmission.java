@@ -2,6 +2,7 @@ package io.berth.fit;
 
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.defaults.AdmissionLookups;
 import io.berth.objects.internal.defaults.ClaimTemplates;
 import io.berth.objects.internal.defaults.PodAdmission;
@@ -10,7 +11,6 @@ import io.berth.objects.internal.volumes.ClassInfo;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.berth.objects.internal.volumes.VolumeInfo;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.scheduler.internal.DryRunScheduler;
 import io.fabric8.kubernetes.api.model.HasMetadata;

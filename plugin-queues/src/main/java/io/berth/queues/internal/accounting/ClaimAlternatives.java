@@ -6,7 +6,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.gpus.ClaimCeilings;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Bound;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.Membership;
@@ -143,7 +142,7 @@ public final class ClaimAlternatives implements AllowedAlternatives.Rule {
 
   @Override
   public List<String> plugins() {
-    return List.of(QueueCapacity.NAME);
+    return List.of(PluginNames.QUEUE_CAPACITY);
   }
 
   /** Each replacement may take the GPUs of its predecessor, and an equal part of the spare ones. More could leave another without any. */

@@ -104,7 +104,8 @@ public final class NodeGpus {
   }
 
   private int gpusOfDrivers(String node) {
-    return AccountingAccess.get().gpuPoolsOn(queues.accounting(), node).stream().mapToInt(pool -> pool.gpusByNode().getOrDefault(node, 0)).sum();
+    return AccountingAccess.get().gpuPoolsOn(queues.accounting(), node).stream().mapToInt(pool -> pool.gpusByNode().getOrDefault(node, 0))
+        .sum();
   }
 
   /** Returns for how many pods of so many GPUs each the nodes have room. The snapshot must not be that of a trial. */

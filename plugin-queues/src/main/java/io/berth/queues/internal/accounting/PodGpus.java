@@ -48,7 +48,8 @@ public final class PodGpus {
     if (counted == null) {
       return SharedGpus.isReservation(pod.pod()) ? List.of() : AccountingAccess.get().gpuUses(queues.accounting(), QueuePod.of(pod));
     }
-    return AccountingAccess.get().gpuUses(queues.accounting(), counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
+    return AccountingAccess.get().gpuUses(queues.accounting(),
+        counted.node().equals(pod.nodeName()) ? counted : counted.withNode(pod.nodeName()));
   }
 
   /** Returns the GPUs that these pods take from their node. A claim that they share counts once. */

@@ -1,6 +1,7 @@
 package io.berth.queues.internal.backfill;
 
 import io.berth.framework.config.ArgsReader;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.reclaim.FairShareArgs;
 import io.berth.resize.plugins.Backfill;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.Map;
 public record BackfillArgs(Duration holdAfter, Duration progressDeadline, Duration lostMemberHold, Duration replicaHold,
     Duration newNodeHold) {
   public static BackfillArgs read(Map<String, ?> values) {
-    ArgsReader reader = ArgsReader.of(Backfill.NAME + "Args", values);
+    ArgsReader reader = ArgsReader.of(PluginNames.BACKFILL + "Args", values);
     var args = new BackfillArgs(
         FairShareArgs.duration(reader, "holdAfter", Duration.ofMinutes(5)),
         FairShareArgs.duration(reader, "progressDeadline", Duration.ofHours(4)),

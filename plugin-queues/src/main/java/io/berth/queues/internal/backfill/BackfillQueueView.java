@@ -153,7 +153,7 @@ public final class BackfillQueueView {
   /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */
   void admissionChanged(List<PodInfo> pods) {
     if (limits != null) {
-      limits.held().setApart(pods);
+      limits.blocked().setApart(pods);
     }
   }
 
@@ -164,8 +164,8 @@ public final class BackfillQueueView {
 
   /** Returns whether a limit or quota keeps the pod out of the scheduling queue. */
   boolean isHeldAtBound(PodInfo pod) {
-    Block hold = limits == null ? null : limits.held().holdOf(pod);
-    return hold != null && hold.isOverBound();
+    Block block = limits == null ? null : limits.blocked().blockOf(pod);
+    return block != null && block.isOverBound();
   }
 
   boolean awaitsPredecessor(PodInfo pod) {
@@ -205,8 +205,8 @@ public final class BackfillQueueView {
   }
 
   /** Begins or ends a hold that keeps room only under the bounds of queues. */
-  void holdInQueues(JobRoom hold, boolean inForce) {
-    requireNonNull(queues).holdInQueues(hold, inForce);
+  void holdInQueues(JobRoom block, boolean inForce) {
+    requireNonNull(queues).holdInQueues(block, inForce);
   }
 
   String queueOf(PodInfo pod) {
@@ -389,9 +389,9 @@ public final class BackfillQueueView {
   }
 
   /** Returns the GPUs of the pods that a hold is for. Only the accounting of queues knows those of claims. */
-  BigDecimal gpusOf(RoomHold hold) {
+  BigDecimal gpusOf(RoomHold block) {
     SchedulerQueues all = queues;
-    return hold.arriving().stream()
+    return block.arriving().stream()
         .map(place -> all == null
             ? GpuNames.USUAL.count(place.pod().resources().onNode())
             : all.accounting().demand(QueuePod.of(place.pod()), place.node()).get(QueueResource.GPU))
@@ -404,9 +404,10 @@ public final class BackfillQueueView {
   }
 
   /** Retries the pods that wait at a bound of the hold's queues, which renews their conditions. */
-  void tellHeldPods(JobRoom hold) {
+  void tellHeldPods(JobRoom block) {
     if (queues != null && limits != null) {
-      hold.arriving().stream().map(RoomRequest.Placement::pod).flatMap(queues::pathOf).distinct().sorted().forEach(limits.held()::retryAll);
+      block.arriving().stream().map(RoomRequest.Placement::pod).flatMap(queues::pathOf).distinct().sorted()
+          .forEach(limits.blocked()::retryAll);
     }
   }
 

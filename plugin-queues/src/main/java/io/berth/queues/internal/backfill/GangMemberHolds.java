@@ -13,9 +13,9 @@ import io.berth.objects.internal.workloads.JobSetPods;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.Predecessor;
 import io.berth.queues.internal.accounting.Vacancy;
-import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.FitCheckLink;
@@ -63,7 +63,7 @@ import org.slf4j.event.Level;
  * <p>A standby follows the losses too. A new leader adds those of the {@link StoredState}, and the members that are still terminating.
  */
 final class GangMemberHolds {
-  private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+  private static final Logger LOG = LoggerFactory.getLogger(GangMemberHolds.class);
   /** No event shows that the PodGroup of a gang without pods is deleted. */
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   static final Duration LONGEST_TERMINATION = Duration.ofHours(1);
@@ -170,7 +170,7 @@ final class GangMemberHolds {
   static JobRoom roomOf(String job, List<PodInfo> lost, Map<String, List<AllocationResult>> devices,
       Function<PodInfo, JobRoom.Access> access) {
     var hold = new JobHold(job, lost.stream().map(pod -> new RoomRequest.Placement(pod, pod.nodeName(), true)).toList(), lost, null);
-    return new JobRoom(Backfill.NAME, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY), access);
+    return new JobRoom(PluginNames.BACKFILL, hold, lost, devices, new JobRoom.InQueues(lost, Resources.EMPTY), access);
   }
 
   /** Returns the hold that keeps the room of a lost pod for its gang. */

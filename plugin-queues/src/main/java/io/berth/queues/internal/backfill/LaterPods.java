@@ -7,8 +7,8 @@ import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.formats.MinResources;
-import io.berth.resize.plugins.Backfill;
 import io.berth.resize.queues.SharedGpus;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
@@ -64,7 +64,7 @@ final class LaterPods {
       return;
     }
     int priority = queues.priority(first);
-    var hold = new JobRoom(Backfill.NAME, new JobHold("the later pods of " + turn.job(), standIns, List.of(), null),
+    var hold = new JobRoom(PluginNames.BACKFILL, new JobHold("the later pods of " + turn.job(), standIns, List.of(), null),
         List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
         pod -> minResources.areSiblings(first, pod) || queues.priority(pod) > priority ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     holds.put(hold, first);

@@ -6,10 +6,10 @@ import io.berth.framework.Handle;
 import io.berth.framework.disruption.JobHold;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.StartCheck;
@@ -46,7 +46,7 @@ import org.slf4j.event.Level;
  * needs its whole limit of two nodes. No further small job starts. When the last has ended, the gang asks for its second node.
  */
 final class LimitTurn {
-  private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+  private static final Logger LOG = LoggerFactory.getLogger(LimitTurn.class);
   /** A search sorts all running pods. Without the end of a pod in the job's queue, it only has to notice a new obstacle. */
   private static final Duration BETWEEN_SEARCHES = Duration.ofMinutes(1);
 
@@ -128,7 +128,7 @@ final class LimitTurn {
     List<RoomRequest.Placement> placements = job.core().stream().map(pod -> new RoomRequest.Placement(pod, "", false)).toList();
     Function<PodInfo, JobRoom.Access> access =
         Turn.accessTo(parts, job, job.core(), start, queues.olderEqualsOf(job.core()), () -> queues.standingOf(requireNonNull(hold)));
-    hold = new JobRoom(Backfill.NAME, new JobHold(job.name(), placements, awaited, null), List.of(), Map.of(),
+    hold = new JobRoom(PluginNames.BACKFILL, new JobHold(job.name(), placements, awaited, null), List.of(), Map.of(),
         new JobRoom.InQueues(awaited, queues.toCome(job)), pod -> goesFirst.test(pod) ? JobRoom.Access.OPEN : access.apply(pod));
     queues.holdInQueues(hold, true);
     if (earlier != null) {

@@ -13,13 +13,13 @@ import io.berth.framework.resource.Resources;
 import io.berth.queues.internal.accounting.GangOutlook;
 import io.berth.queues.internal.accounting.MemberPlaces;
 import io.berth.queues.internal.accounting.NodeNeeds;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.gangs.BrokenGangs;
 import io.berth.services.internal.gangs.IndexedGroup;
@@ -69,7 +69,7 @@ import org.slf4j.event.Level;
  */
 final class NewNodes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+  private static final Logger LOG = LoggerFactory.getLogger(NewNodes.class);
   private static final int SEARCHES_PER_REVIEW = 10;
   private static final int JOBS_PER_LINE = 10;
   private static final int SKIPPED_PODS_PER_LINE = 1000;
@@ -291,7 +291,7 @@ final class NewNodes {
     var view = new JobHold("the start of " + job.name(),
         room.placed().stream().map(pod -> new RoomRequest.Placement(pod.withNodeName(""), pod.nodeName(), false)).toList(), List.of(),
         null);
-    JobRoom hold = new JobRoom(Backfill.NAME, view, List.of(), room.devices(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
+    JobRoom hold = new JobRoom(PluginNames.BACKFILL, view, List.of(), room.devices(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
         accessTo(job, members)).awaitingNodesUntil(expiry);
     Refusal notice = TurnRefusals.awaitsStartingNodes(room.starting(), expiry);
     kept.put(job.name(), new Kept(job, members, room, hold, notice));

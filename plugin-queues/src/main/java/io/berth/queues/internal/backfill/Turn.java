@@ -15,12 +15,11 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.queues.internal.accounting.NodeNeeds;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.resize.plugins.Backfill;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.IndexedGroup;
@@ -66,7 +65,7 @@ import org.slf4j.event.Level;
  * would stand idle for as long as such pods keep coming.
  */
 final class Turn {
-  private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
+  private static final Logger LOG = LoggerFactory.getLogger(Turn.class);
   /** How long devices and volumes may stay in use after their pod has ended, and how long any other obstacle is sat out. */
   private static final Duration RELEASE_TIME = Duration.ofSeconds(30);
   /** How long a job may take to start in room that is free. */
@@ -391,7 +390,7 @@ final class Turn {
 
   /** If the nodes have room, only shares and bounds are worth a wait. No wait makes the nodes suit a gang's topology, for example. */
   private static boolean mayPass(Status verdict) {
-    return verdict.isSuccess() || QueueCapacity.NAME.equals(verdict.plugin());
+    return verdict.isSuccess() || PluginNames.QUEUE_CAPACITY.equals(verdict.plugin());
   }
 
   private boolean hasAwaitedPodEnded() {
@@ -464,7 +463,7 @@ final class Turn {
     queues.admissionChanged(job.pods());
     awaited.clear();
     pods.forEach(pod -> awaited.put(pod.uid(), pod));
-    var later = new JobRoom(Backfill.NAME, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
+    var later = new JobRoom(PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
         accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
     entry = later;
     HeldRoom.of(handle).put(earlier, later);

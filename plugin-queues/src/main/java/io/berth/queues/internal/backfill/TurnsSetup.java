@@ -2,6 +2,7 @@ package io.berth.queues.internal.backfill;
 
 import io.berth.framework.Handle;
 import io.berth.framework.internal.BuiltInPlugin;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
@@ -29,7 +30,7 @@ public final class TurnsSetup {
   private TurnsSetup(Handle first) {
     handle = first;
     PodControllers.of(first); // its kinds are watched only if a factory asks for them
-    RejectionKinds.of(first).addSource(new HoldRejections(Backfill.NAME, RejectionKind.PRECEDENCE));
+    RejectionKinds.of(first).addSource(new HoldRejections(PluginNames.BACKFILL, RejectionKind.PRECEDENCE));
     HeldRoom.of(first).createTurnGiverWith(() -> new Turns(handle, args, withHolds, withTurns));
   }
 
@@ -53,7 +54,8 @@ public final class TurnsSetup {
       handle = profile;
       args = own;
     } else if (!own.equals(args)) {
-      throw new IllegalArgumentException("all profiles share the held room, so give " + Backfill.NAME + " the same arguments in each");
+      throw new IllegalArgumentException(
+          "all profiles share the held room, so give " + PluginNames.BACKFILL + " the same arguments in each");
     }
     withHolds.add(profile.profileName());
     withTurns.add(profile.profileName());

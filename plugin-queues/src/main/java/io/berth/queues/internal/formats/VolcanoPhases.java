@@ -9,7 +9,7 @@ import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.queues.internal.accounting.Batch;
 import io.berth.queues.internal.accounting.FindingReporter;
-import io.berth.resize.plugins.VolcanoPodGroups;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.resize.queues.Finding;
 import java.time.Duration;
 import java.util.HashSet;
@@ -95,7 +95,7 @@ public final class VolcanoPhases {
     return group == null || !isPending(group) || !pods.charges(key).isEmpty() ? List.of() : List.of(new Finding(
         ObjectRef.of(SpecObject.VolcanoPodGroup.KIND, group), "PhaseNotWritten", "PodGroup " + key + " is Pending and has no pods; if its "
             + "operator waits for the phase, as for a Volcano Job or a PyTorchJob, set the argument writePhase of "
-            + VolcanoPodGroups.NAME));
+            + PluginNames.VOLCANO_POD_GROUPS));
   }
 
   /** Volcano's CustomResourceDefinition has no subresource for the status, so the whole object is written. If it has one, that drops the phase. */

@@ -7,7 +7,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.Batch;
 import io.berth.queues.internal.accounting.PlannedUsage;
 import io.berth.queues.internal.accounting.SchedulerQueues;
-import io.berth.queues.internal.limits.BlockedIndex.Held;
+import io.berth.queues.internal.limits.BlockedIndex.Blocked;
 import io.berth.resize.queues.Block;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAccounting;
@@ -29,15 +29,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wakes the pods that their queues hold. A pod is activated when it has room or when its reason has changed.
+ * Wakes the pods that their queues block. A pod is activated when it has room or when its reason has changed.
  *
  * <p>When room is released, only pods that fit into it together are activated, by priority and then by waiting time. Otherwise every
  * finished pod would cost a failed cycle for the whole backlog. An activated pod may not find a node, so a second round activates
  * every pod that still has room. If a pod has just been activated and not tried yet, that round is put off once, by a moment.
  * Otherwise it would offer that pod's room to the whole backlog.
  *
- * <p>A {@linkplain BlockedIndex line} of equal pods is checked only up to the first that stays held. For example, 1,000 equal pods wait and
- * one ends. The first is activated and the second does not fit beside it; the other 998 are not touched. Whatever may make a pod differ
+ * <p>A {@linkplain BlockedIndex line} of equal pods is checked only up to the first that stays blocked. For example, 1,000 equal pods wait
+ * and one ends. The first is activated and the second does not fit beside it; the other 998 are not touched. Whatever may make a pod differ
  * from its line must therefore be reported to {@link #podChanged} or {@link #setApart}, or activate the pod.
  */
 public final class BlockedByLimits implements QueueListener {
@@ -49,7 +49,7 @@ public final class BlockedByLimits implements QueueListener {
   private final QueueAccounting accounting;
   private final PlannedUsage planned;
   private final Gangs gangs;
-  private final Comparator<Held> wakeOrder;
+  private final Comparator<Blocked> wakeOrder;
   private final BlockedIndex index = new BlockedIndex();
   private final Set<PodGroupState> changedGangs = new LinkedHashSet<>();
   private final Batch changedQueues;
@@ -59,14 +59,14 @@ public final class BlockedByLimits implements QueueListener {
   private final Batch retried;
   /** By the key of a leaving pod, the keys of the pods whose messages change when it has gone. */
   private final Map<String, Set<String>> awaiting = new HashMap<>();
-  /** By the queue that has held it, the UID of the pod that was last activated because it had room. */
+  /** By the queue that has blocked it, the UID of the pod that was last activated because it had room. */
   private final Map<String, String> lastReleased = new HashMap<>();
   private boolean rationPerLeaf;
-  private Runnable onHeldByAncestor = () -> {};
+  private Runnable onBlockedByAncestor = () -> {};
 
   BlockedByLimits(Handle handle, SchedulerQueues all, Gangs gangs) {
     this.gangs = gangs;
-    this.wakeOrder = Comparator.comparingInt((Held held) -> all.priority(held.pod())).reversed()
+    this.wakeOrder = Comparator.comparingInt((Blocked blocked) -> all.priority(blocked.pod())).reversed()
         .thenComparing(BlockedIndex.LONGEST_WAITING_FIRST);
     this.planned = all.planned();
     this.handle = handle;
@@ -100,54 +100,54 @@ public final class BlockedByLimits implements QueueListener {
   }
 
   /** Wakes the first pods of every leaf from now on, so that the order of queues decides who gets an ancestor's room. */
-  public void rationPerLeaf(Runnable whenHeldByAncestor) {
-    onHeldByAncestor = whenHeldByAncestor;
+  public void rationPerLeaf(Runnable whenBlockedByAncestor) {
+    onBlockedByAncestor = whenBlockedByAncestor;
     rationPerLeaf = true;
   }
 
-  /** Returns the pods that an ancestor of their queue holds, in the order of waking. */
-  public List<PodInfo> heldByAncestors() {
-    return index.queues().stream().filter(queue -> !accounting.tree().children(queue).isEmpty()).flatMap(index::heldBy).sorted(wakeOrder)
-        .map(Held::pod).toList();
+  /** Returns the pods that an ancestor of their queue blocks, in the order of waking. */
+  public List<PodInfo> blockedByAncestors() {
+    return index.queues().stream().filter(queue -> !accounting.tree().children(queue).isEmpty()).flatMap(index::blockedBy).sorted(wakeOrder)
+        .map(Blocked::pod).toList();
   }
 
   public boolean contains(PodInfo pod) {
     return index.get(pod.key()) != null;
   }
 
-  /** Returns the result of the pod's last check, or {@code null} if it is not held. */
-  public @Nullable Block holdOf(PodInfo pod) {
-    Held held = index.get(pod.key());
-    return held == null ? null : held.hold();
+  /** Returns the result of the pod's last check, or {@code null} if it is not blocked. */
+  public @Nullable Block blockOf(PodInfo pod) {
+    Blocked blocked = index.get(pod.key());
+    return blocked == null ? null : blocked.block();
   }
 
-  public boolean isHeldBy(String queue, PodInfo pod) {
-    Held held = index.get(pod.key());
-    return held != null && held.hold().queue().equals(queue);
+  public boolean isBlockedBy(String queue, PodInfo pod) {
+    Blocked blocked = index.get(pod.key());
+    return blocked != null && blocked.block().queue().equals(queue);
   }
 
   /** Records the result of a pod's check, {@code null} if it passed. */
-  public void set(PodInfo pod, @Nullable Block hold) {
+  public void set(PodInfo pod, @Nullable Block block) {
     QueuePod counted = accounting.pod(pod.key());
-    if (hold == null || counted == null) {
+    if (block == null || counted == null) {
       index.remove(pod.key());
       return;
     }
-    line(pod, counted, hold);
-    if (!hold.queue().equals(accounting.membership(counted).queue())) {
-      onHeldByAncestor.run();
+    line(pod, counted, block);
+    if (!block.queue().equals(accounting.membership(counted).queue())) {
+      onBlockedByAncestor.run();
     }
   }
 
-  private Held line(PodInfo pod, QueuePod counted, Block hold) {
-    return index.put(pod, PodAges.of(handle).sinceIfInherited(pod), hold, hold.isOverBound() ? gangs.inputsOfHold(pod, counted) : null);
+  private Blocked line(PodInfo pod, QueuePod counted, Block block) {
+    return index.put(pod, PodAges.of(handle).sinceIfInherited(pod), block, block.isOverBound() ? gangs.inputsOfBlock(pod, counted) : null);
   }
 
-  /** Takes held pods out of their lines until they are checked again. Starts no round. */
+  /** Takes blocked pods out of their lines until they are checked again. Starts no round. */
   public void setApart(List<PodInfo> pods) {
     gangs.invalidate();
     pods.stream().flatMap(pod -> Stream.ofNullable(index.get(pod.key())))
-        .forEach(held -> index.put(held.pod(), held.since(), held.hold(), null));
+        .forEach(blocked -> index.put(blocked.pod(), blocked.since(), blocked.block(), null));
   }
 
   @Override
@@ -157,12 +157,12 @@ public final class BlockedByLimits implements QueueListener {
     }
   }
 
-  /** Retries the pods that a queue holds, because their message has changed. */
+  /** Retries the pods that a queue blocks, because their message has changed. */
   public void retryAll(String queue) {
-    handle.activator().activate(index.heldBy(queue).sorted(wakeOrder).map(Held::pod).toList());
+    handle.activator().activate(index.blockedBy(queue).sorted(wakeOrder).map(Blocked::pod).toList());
   }
 
-  /** Retries a pod when a leaving pod has gone, even if the same bound still holds it. */
+  /** Retries a pod when a leaving pod has gone, even if the same bound still blocks it. */
   public void retryWhenGone(PodInfo leaving, PodInfo pod) {
     if (!handle.planning().isInTrial() && accounting.pod(leaving.key()) != null) {
       awaiting.computeIfAbsent(leaving.key(), unused -> new LinkedHashSet<>()).add(pod.key());
@@ -206,7 +206,7 @@ public final class BlockedByLimits implements QueueListener {
     return wait != null && (wait.stage() == PodWait.Stage.ACTIVE || wait.stage() == PodWait.Stage.SCHEDULING);
   }
 
-  /** One pass over held pods, in the order of waking. */
+  /** One pass over blocked pods, in the order of waking. */
   private final class Round {
     private final boolean rationed;
     private final Map<String, CapacityCheck> rations = new HashMap<>();
@@ -223,11 +223,11 @@ public final class BlockedByLimits implements QueueListener {
 
     void checkQueues(Collection<String> queues) {
       setChangedGangsApart();
-      var next = new PriorityQueue<Held>(wakeOrder);
+      var next = new PriorityQueue<Blocked>(wakeOrder);
       queues.stream().flatMap(index::firstOfEachLine).forEach(next::add);
       while (!next.isEmpty()) {
-        Held held = next.remove();
-        Held behind = check(held) ? null : index.behind(held);
+        Blocked blocked = next.remove();
+        Blocked behind = check(blocked) ? null : index.behind(blocked);
         if (behind != null) {
           next.add(behind);
         }
@@ -236,31 +236,31 @@ public final class BlockedByLimits implements QueueListener {
     }
 
     /** Returns whether the pod stays in its line, so that those behind it do too. */
-    private boolean check(Held held) {
-      QueuePod pod = accounting.pod(held.pod().key());
+    private boolean check(Blocked blocked) {
+      QueuePod pod = accounting.pod(blocked.pod().key());
       if (pod == null || pod.placed()) {
-        index.remove(held.pod().key());
+        index.remove(blocked.pod().key());
         return false;
       }
-      Block hold = gangs.hold(held.pod(), pod);
-      if (hold == null && rationed && held.hold().isOverBound() && !takeRation(pod)) { // any other pod is as good as new
-        secondRound.add(held.hold().queue());
-      } else if (!held.hold().equals(hold)) {
-        set(held.pod(), hold);
-        woken.add(held.pod());
-        if (hold == null) {
-          lastReleased.put(held.hold().queue(), pod.uid());
+      Block block = gangs.blockOf(blocked.pod(), pod);
+      if (block == null && rationed && blocked.block().isOverBound() && !takeRation(pod)) { // any other pod is as good as new
+        secondRound.add(blocked.block().queue());
+      } else if (!blocked.block().equals(block)) {
+        set(blocked.pod(), block);
+        woken.add(blocked.pod());
+        if (block == null) {
+          lastReleased.put(blocked.block().queue(), pod.uid());
         }
         return false;
       }
-      return line(held.pod(), pod, held.hold()).line().equals(held.line());
+      return line(blocked.pod(), pod, blocked.block()).line().equals(blocked.line());
     }
 
     /** Returns whether the pod fits beside those that this round has woken, and counts it in if so. */
     private boolean takeRation(QueuePod pod) {
       String ration = rationPerLeaf ? accounting.membership(pod).queue() : "";
       CapacityCheck together = rations.computeIfAbsent(ration, unused -> planned.newCapacityCheck());
-      boolean fits = together.hold(pod) == null;
+      boolean fits = together.blockOf(pod) == null;
       if (fits) {
         together.assume(pod);
       }

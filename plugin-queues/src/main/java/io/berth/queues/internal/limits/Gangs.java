@@ -72,7 +72,7 @@ public final class Gangs {
    * @param chosen their keys
    * @param mayPreferSpares whether a preemptible spare could take the place of a chosen member
    */
-  private record Answer(Object core, Set<String> chosen, boolean mayPreferSpares, @Nullable Block hold, QueueAmounts demand) {}
+  private record Answer(Object core, Set<String> chosen, boolean mayPreferSpares, @Nullable Block block, QueueAmounts demand) {}
 
   Gangs(Handle handle, SchedulerQueues queues, LimitPreemption preemption) {
     this.preemption = preemption;
@@ -189,34 +189,34 @@ public final class Gangs {
   }
 
   /** Returns why the pod, or else its gang, has no room in its queues; or {@code null}. */
-  public @Nullable Block hold(PodInfo pod, QueuePod counted) {
-    Block own = queues.planned().newCapacityCheck().hold(counted);
+  public @Nullable Block blockOf(PodInfo pod, QueuePod counted) {
+    Block own = queues.planned().newCapacityCheck().blockOf(counted);
     Answer gang = own == null || own.isOverBound() ? answer(pod) : null;
-    if (gang != null && gang.hold != null) {
-      return gang.hold;
+    if (gang != null && gang.block != null) {
+      return gang.block;
     }
-    return own == null ? holdAtStart(pod, counted) : own;
+    return own == null ? blockAtStart(pod, counted) : own;
   }
 
   /** Returns the hold of a job that exceeds a bound even in an empty queue, on each node that it selects; or {@code null}. */
-  public @Nullable Block holdForEver(PodInfo pod) {
+  public @Nullable Block blockForEver(PodInfo pod) {
     QueuePod counted = queues.counted(pod);
     if (counted == null || counted.placed() || queues.boundsOf(queues.accounting().membership(counted)).isEmpty()) {
       return null;
     }
     var capacity = new CapacityCheck(queues.accounting());
     Answer gang = answer(pod);
-    return Stream.of(capacity.hold(counted), gang == null ? null : gang.hold).filter(Gangs::lastsForEver).findFirst()
+    return Stream.of(capacity.blockOf(counted), gang == null ? null : gang.block).filter(Gangs::lastsForEver).findFirst()
         .orElseGet(() -> queues.accounting().demandDependsOnNode(counted) && !queues.alternatives().areListedBy(counted)
-            ? holdOnEachNode(pod, counted, capacity)
+            ? blockOnEachNode(pod, counted, capacity)
             : null);
   }
 
-  private @Nullable Block holdOnEachNode(PodInfo pod, QueuePod counted, CapacityCheck capacity) {
+  private @Nullable Block blockOnEachNode(PodInfo pod, QueuePod counted, CapacityCheck capacity) {
     Block last = null;
     for (NodeInfo node : handle.planning().currentSnapshot().nodes()) {
       if (queues.accounting().gpusOf(node.name()).signum() > 0 && pod.requiredNodeAffinity().matches(node.name(), node.labels())) {
-        last = capacity.hold(counted, node.name());
+        last = capacity.blockOf(counted, node.name());
         if (!lastsForEver(last)) {
           return null;
         }
@@ -225,12 +225,14 @@ public final class Gangs {
     return last;
   }
 
-  private static boolean lastsForEver(@Nullable Block hold) {
-    return hold != null && hold.exceedsBoundAlone();
+  private static boolean lastsForEver(@Nullable Block block) {
+    return block != null && block.exceedsBoundAlone();
   }
 
-  /** Returns everything of the pod and its gang that {@link #hold} and the order of waking depend on, or {@code null} if that is unique. */
-  @Nullable Object inputsOfHold(PodInfo pod, QueuePod counted) {
+  /**
+   * Returns everything of the pod and its gang that {@link #blockOf} and the order of waking depend on, or {@code null} if that is unique.
+   */
+  @Nullable Object inputsOfBlock(PodInfo pod, QueuePod counted) {
     Object own = minResources.startOf(pod) == null ? inputsOf(pod, counted) : null;
     IndexedGroup gang = own == null ? null : gangWithCore(pod);
     if (gang == null) {
@@ -270,7 +272,7 @@ public final class Gangs {
    * Returns why the queues of a group's first pod have no room for its {@code MinResources}, or {@code null}. A group that may preempt at
    * the limit starts, and each later member preempts for itself.
    */
-  public @Nullable Block holdAtStart(PodInfo pod, QueuePod counted) {
+  public @Nullable Block blockAtStart(PodInfo pod, QueuePod counted) {
     MinResources.Start start = minResources.startOf(pod);
     if (start == null || preemption.hasVictims(pod)) {
       return null;
@@ -284,13 +286,13 @@ public final class Gangs {
     Answer gang = answer(pod);
     List<QueuePod> core = (gang == null ? missingCoreOf(pod).stream().map(PodInfo::key) : gang.chosen.stream())
         .flatMap(key -> Stream.ofNullable(queues.accounting().pod(key))).toList();
-    Block hold = new CapacityCheck(
+    Block block = new CapacityCheck(
         queues.accounting(), (unused, queue) -> queues.planned().reserved(queue).plus(kept.getOrDefault(queue, QueueUsage.ZERO)))
-        .holdTogether(core.isEmpty() ? List.of(counted) : core, queues.accounting().amountsOf(start.toCome()));
-    if (hold != null) {
+        .blockOfAll(core.isEmpty() ? List.of(counted) : core, queues.accounting().amountsOf(start.toCome()));
+    if (block != null) {
       minResources.retryAfterRelease(pod, start);
     }
-    return hold;
+    return block;
   }
 
   /** Returns the demand of the missing core of the pod's gang, or {@code null} if the pod is placed alone. */
@@ -315,7 +317,7 @@ public final class Gangs {
   private Answer checkBothCores(IndexedGroup gang) {
     List<PodInfo> core = gang.missingCore();
     Answer smallest = check(gang, core);
-    List<PodInfo> preemptible = smallest.hold == null ? core : preemptibleCoreOf(gang);
+    List<PodInfo> preemptible = smallest.block == null ? core : preemptibleCoreOf(gang);
     return preemptible.equals(core) ? smallest : better(smallest, check(gang, preemptible));
   }
 
@@ -328,7 +330,7 @@ public final class Gangs {
     List<QueuePod> pods = chosen.stream().flatMap(member -> Stream.ofNullable(queues.counted(member)))
         .filter(member -> !member.placed() && !queues.planned().isReserved(member)).toList();
     return new Answer(gang.coreIdentity(), new LinkedHashSet<>(chosen.stream().map(PodInfo::key).toList()),
-        !gang.missingCore().stream().allMatch(this::isPreemptible), queues.planned().newCapacityCheck().holdTogether(pods),
+        !gang.missingCore().stream().allMatch(this::isPreemptible), queues.planned().newCapacityCheck().blockOfAll(pods),
         queues.demandOf(pods.stream().map(queues::info).toList()));
   }
 
@@ -338,6 +340,6 @@ public final class Gangs {
   }
 
   private int depthOfHold(Answer answer) {
-    return answer.hold == null ? -1 : queues.accounting().tree().path(answer.hold.queue()).size();
+    return answer.block == null ? -1 : queues.accounting().tree().path(answer.block.queue()).size();
   }
 }

@@ -56,7 +56,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Lets pods that a limit holds preempt lower priorities of their own queue. A pod searches when it is held, and again at most once a
+ * Lets pods that a limit blocks preempt lower priorities of their own queue. A pod searches when it is blocked, and again at most once a
  * second while the cluster changes. That pass is skipped while no queue runs a pod of a lower priority than one that waits in it.
  */
 public final class LimitPreemption implements QueueListener {
@@ -66,7 +66,7 @@ public final class LimitPreemption implements QueueListener {
   private final Batch newlyHeld;
   private final Ticker ticker;
   private final Set<String> profiles = new HashSet<>();
-  /** The keys of the pods that are held, or may be on some nodes, oldest first. */
+  /** The keys of the pods that are blocked, or may be on some nodes, oldest first. */
   private final Set<String> waiting = new LinkedHashSet<>();
   /** By queue, a priority that none of its waiting pods exceeds. */
   private final Map<String, Integer> highest = new HashMap<>();
@@ -92,7 +92,7 @@ public final class LimitPreemption implements QueueListener {
   private void noteCeilings(PodInfo pod) {
     PendingJob job = queues.alternatives().restrictedJobOf(pod);
     if (job != null && job.gang() != null) {
-      held(pod);
+      blocked(pod);
     }
   }
 
@@ -125,7 +125,7 @@ public final class LimitPreemption implements QueueListener {
   }
 
   /** Reports that a queue holds the pod, or may hold it on some nodes, or that an obstacle to its preemption has gone. */
-  public void held(PodInfo pod) {
+  public void blocked(PodInfo pod) {
     if (profiles.contains(pod.schedulerName()) && !pod.neverPreempts()) {
       if (!waiting.add(pod.key())) {
         changed();
@@ -140,7 +140,7 @@ public final class LimitPreemption implements QueueListener {
         && queues.placed().hasBelow(queues.job(pod).membership().queue(), queues.priority(pod));
   }
 
-  /** Reports a change that may give a held pod victims or a node. */
+  /** Reports a change that may give a blocked pod victims or a node. */
   private void changed() {
     if (!waiting.isEmpty()) {
       hasMissedChange = true;
@@ -197,7 +197,7 @@ public final class LimitPreemption implements QueueListener {
     }
   }
 
-  /** A job whose search fails stays held, with the limit as its reason. */
+  /** A job whose search fails stays blocked, with the limit as its reason. */
   private void serveAlone(PodInfo pod, StepBudget steps) {
     LoopFailures.runForJob("the preemption at a limit", pod, () -> serve(pod, steps));
   }
@@ -258,19 +258,19 @@ public final class LimitPreemption implements QueueListener {
         && queues.alternatives().withAll(job.pods(), () -> remedies.searchInQueue(job, pod, steps).filter(isTaken).isPresent());
   }
 
-  /** A gang with ceilings always counts as held, since the trials of its own preemption keep them. */
+  /** A gang with ceilings always counts as blocked, since the trials of its own preemption keep them. */
   private boolean isHeldFromLarger(WaitingJob job, PodInfo pod, StepBudget steps) {
     return queues.alternatives().restrictedJobOf(pod) != null
         && (!job.isSingle() || queues.alternatives().withAll(job.pods(), () -> isHeld(job, pod, steps)));
   }
 
   /**
-   * A single pod also counts as held if a bound rules out only nodes where it is charged more, and its victims could change that. The dry
-   * runs of its cycle cannot help it there, since the usage of queues does not follow them. A gang's preemption runs trials, which can.
+   * A single pod also counts as blocked if a bound rules out only nodes where it is charged more, and its victims could change that. The
+   * dry runs of its cycle cannot help it there, since the usage of queues does not follow them. A gang's preemption runs trials, which can.
    */
   private boolean isHeld(WaitingJob job, PodInfo pod, StepBudget steps) {
     QueuePod counted = requireNonNull(queues.counted(pod));
-    if (Limits.of(handle).gangs().hold(pod, counted) != null) {
+    if (Limits.of(handle).gangs().blockOf(pod, counted) != null) {
       return true;
     }
     if (!job.isSingle() || !queues.pending().mayMeetBoundInCycle(pod)) {
@@ -280,7 +280,7 @@ public final class LimitPreemption implements QueueListener {
     CapacityCheck atBest =
         queues.planned().newCapacityCheckWithout(queues.placed().chargesBelow(queues.job(pod).membership().queue(), queues.priority(pod)));
     return oneNodeForEachDemand(pod, counted, steps).stream()
-        .anyMatch(node -> now.hold(counted, node) != null && atBest.hold(counted, node) == null);
+        .anyMatch(node -> now.blockOf(counted, node) != null && atBest.blockOf(counted, node) == null);
   }
 
   private Collection<String> oneNodeForEachDemand(PodInfo pod, QueuePod counted, StepBudget steps) {

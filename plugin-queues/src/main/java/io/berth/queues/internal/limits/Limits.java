@@ -5,7 +5,7 @@ import io.berth.queues.internal.accounting.SchedulerQueues;
 import java.util.List;
 
 /** The parts that keep pods within the bounds of their queues, shared by all profiles. Each follows the accounting by itself. */
-public record Limits(Gangs gangs, BlockedByLimits held, NodeDemand nodeDemand, PreemptionDelays delays, LimitPreemption preemption,
+public record Limits(Gangs gangs, BlockedByLimits blocked, NodeDemand nodeDemand, PreemptionDelays delays, LimitPreemption preemption,
     Remedies remedies) {
   public static Limits of(Handle handle) {
     SchedulerQueues queues = SchedulerQueues.of(handle);
@@ -15,7 +15,7 @@ public record Limits(Gangs gangs, BlockedByLimits held, NodeDemand nodeDemand, P
       var gangs = new Gangs(handle, queues, preemption);
       var limits = new Limits(gangs, new BlockedByLimits(handle, queues, gangs), new NodeDemand(handle, queues),
           new PreemptionDelays(handle, queues, remedies), preemption, remedies);
-      List.of(limits.held, preemption, limits.nodeDemand, remedies).forEach(queues::subscribe);
+      List.of(limits.blocked, preemption, limits.nodeDemand, remedies).forEach(queues::subscribe);
       return limits;
     });
   }

@@ -6,11 +6,11 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.queues.internal.accounting.PendingJob;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.formats.GroupObjects;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.resize.kai.KaiPodGroup;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.PodJob;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.JobRoom;
@@ -48,17 +48,17 @@ public final class PreemptionDelays {
   /** Returns whether the pod's delay is over. If not, the pod is retried when it is. */
   public PreemptionEligibility mayPreempt(PodInfo pod) {
     if (queues.vacancies().awaitsPredecessor(pod)) {
-      return new PreemptionEligibility.NotEligible("the pod gets the room of the replica that it replaces", QueueCapacity.NAME);
+      return new PreemptionEligibility.NotEligible("the pod gets the room of the replica that it replaces", PluginNames.QUEUE_CAPACITY);
     }
     if (queues.usesQueues(pod) && isSizedByClaims(pod)) {
-      return new PreemptionEligibility.NotEligible(PreemptionRefusals.SIZED_BY_CLAIMS.clause(), QueueCapacity.NAME);
+      return new PreemptionEligibility.NotEligible(PreemptionRefusals.SIZED_BY_CLAIMS.clause(), PluginNames.QUEUE_CAPACITY);
     }
     Instant end = endOf(pod);
     if (!end.isAfter(handle.timers().now())) {
       return mayPreemptForItsGang(pod);
     }
     remedies.refuseForNow(pod, PreemptionRefusals.delayed(end));
-    return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, QueueCapacity.NAME);
+    return new PreemptionEligibility.NotEligible("the job's preemption delay lasts until " + end, PluginNames.QUEUE_CAPACITY);
   }
 
   private boolean isSizedByClaims(PodInfo pod) {
@@ -73,7 +73,7 @@ public final class PreemptionDelays {
     if (refusal.until() != null) {
       remedies.refuseForNow(pod, refusal);
     }
-    return new PreemptionEligibility.NotEligible(refusal.clause(), QueueCapacity.NAME);
+    return new PreemptionEligibility.NotEligible(refusal.clause(), PluginNames.QUEUE_CAPACITY);
   }
 
   private @Nullable Refusal refusalOf(PodInfo pod) {

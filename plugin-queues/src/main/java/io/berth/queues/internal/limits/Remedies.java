@@ -22,6 +22,7 @@ import io.berth.queues.internal.accounting.ExpectedRooms;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.accounting.PendingJob;
 import io.berth.queues.internal.accounting.PlannedUsage;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.EvictionOutlook;
@@ -30,7 +31,6 @@ import io.berth.queues.internal.search.Choice;
 import io.berth.queues.internal.search.RefusingPlugins;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
@@ -228,7 +228,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
       refusals.ask(pod, Remedy.PREEMPTION_CHECK);
     }
     checkLater(pod);
-    return new PreemptionEligibility.NotEligible((objection == null ? CHECK_FIRST : objection.clause()) + ".", QueueCapacity.NAME);
+    return new PreemptionEligibility.NotEligible((objection == null ? CHECK_FIRST : objection.clause()) + ".", PluginNames.QUEUE_CAPACITY);
   }
 
   private boolean needsCheck(PodInfo pod) {
@@ -360,7 +360,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   /** Has a resize await the pods that are leaving its node, if they free enough. Otherwise it preempts in its next cycle. */
   private void checkResize(PodInfo pod, StepBudget steps) {
     TrialView view = TrialView.PREEMPTING.without(leavingBeside(pod)).chargedTo(steps);
-    RoomRequest request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.RESIZE).place(pod, pod.nodeName()).build();
+    RoomRequest request = RoomRequest.builder(PluginNames.QUEUE_CAPACITY, EvictionCause.RESIZE).place(pod, pod.nodeName()).build();
     boolean waits = StartCheck.wouldStart(handle, List.of(pod), view).isSuccess()
         && handle.room().open(request, new ResizeRetry()) instanceof RoomService.Opening.Opened;
     if (!waits) {
@@ -454,7 +454,8 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
 
   /** Holds the room and evicts the victims, if the job would then start. */
   boolean open(Choice found, TrialView view, String message) {
-    RoomRequest.Builder request = RoomRequest.builder(QueueCapacity.NAME, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
+    RoomRequest.Builder request =
+        RoomRequest.builder(PluginNames.QUEUE_CAPACITY, EvictionCause.PREEMPTION).allOrNothing(found.placed().size() > 1);
     found.placed().forEach(pod -> request.place(pod.withNodeName(""), pod.nodeName()));
     found.victims().forEach(victim -> request.evict(victim, message));
     boolean opened = queues.questions().wouldStart(handle, found.placed(), view.without(found.victims()), request).isSuccess()

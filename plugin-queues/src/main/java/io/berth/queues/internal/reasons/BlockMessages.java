@@ -29,18 +29,18 @@ public final class BlockMessages {
     return owner != null && owner.kind().equals("Deployment") && !job.topOwnerAnnotations().containsKey(AnnotationKeys.CUSTOM_WORKLOAD);
   }
 
-  /** Returns the words that come before this reason, which the plugin has given for the hold of a pod in this queue. */
-  static WaitText explain(Block hold, String reason, String ownQueue) {
-    Bound bound = hold.bound();
+  /** Returns the words that come before this reason, which the plugin has given for the block of a pod in this queue. */
+  static WaitText explain(Block block, String reason, String ownQueue) {
+    Bound bound = block.bound();
     if (bound == null) {
       return WaitMessage.QUEUE_UNUSABLE.text(causeIn(reason), adviceIn(reason, "If that lasts, ask an administrator"));
     }
-    String queue = (hold.queue().equals(ownQueue) ? "queue " : "parent queue ") + hold.queue();
-    String max = Figures.amount(hold.resource(), hold.max());
-    if (hold.exceedsBoundAlone() && bound == Bound.LIMIT && hold.max().signum() == 0) {
-      return WaitMessage.LIMIT_IS_ZERO.text(queue, max, hold.resource().key());
+    String queue = (block.queue().equals(ownQueue) ? "queue " : "parent queue ") + block.queue();
+    String max = Figures.amount(block.resource(), block.max());
+    if (block.exceedsBoundAlone() && bound == Bound.LIMIT && block.max().signum() == 0) {
+      return WaitMessage.LIMIT_IS_ZERO.text(queue, max, block.resource().key());
     }
-    if (hold.exceedsBoundAlone()) {
+    if (block.exceedsBoundAlone()) {
       return (bound == Bound.LIMIT ? WaitMessage.LARGER_THAN_LIMIT : WaitMessage.LARGER_THAN_QUOTA).text(queue, max);
     }
     if (reason.contains(SURGE_ADVICE)) {

@@ -13,12 +13,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.Batch;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.UnusedReservations;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.PodNeeds;
 import io.berth.queues.internal.emptycluster.Verdict;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.Block;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
@@ -95,8 +95,8 @@ public final class PlacementSurvey implements Refusals.Survey {
   private NodeAmounts amounts;
   private @Nullable SchedulerQueues queues;
   private @Nullable EvictionOutlook outlook;
-  private Function<PodInfo, @Nullable Block> holdInQueue = pod -> null;
-  private Function<PodInfo, @Nullable Block> holdForEver = pod -> null;
+  private Function<PodInfo, @Nullable Block> blockInQueue = pod -> null;
+  private Function<PodInfo, @Nullable Block> blockForEver = pod -> null;
 
   /** The part of a survey that equal jobs share. */
   private record Finding(FreeRoom room, @Nullable Refusal shortage) {
@@ -128,13 +128,13 @@ public final class PlacementSurvey implements Refusals.Survey {
     return profile.shared(PlacementSurvey.class, () -> new PlacementSurvey(profile));
   }
 
-  public void use(SchedulerQueues all, Function<PodInfo, @Nullable Block> holds,
-      Function<PodInfo, @Nullable Block> lastingHolds, Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
+  public void use(SchedulerQueues all, Function<PodInfo, @Nullable Block> blocks,
+      Function<PodInfo, @Nullable Block> lastingBlocks, Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
     if (queues == null) {
       queues = all;
       amounts = new NodeAmounts(all, emptyCluster, ShortcutCheck.of(handle));
-      holdInQueue = holds;
-      holdForEver = lastingHolds;
+      blockInQueue = blocks;
+      blockForEver = lastingBlocks;
       outlook = new EvictionOutlook(handle, searches);
     }
   }
@@ -167,8 +167,8 @@ public final class PlacementSurvey implements Refusals.Survey {
   /** A pod that a limit holds has no cycle that would tell it that it can never run. */
   @Override
   public void check(PodInfo pod) {
-    Block hold = holdInQueue.apply(pod);
-    if (hold != null && hold.isOverBound()) {
+    Block block = blockInQueue.apply(pod);
+    if (block != null && block.isOverBound()) {
       Refusal hopeless = whyHopeless(pod);
       Refusal told = refusals.answer(pod, Remedy.PLACEMENT);
       if (hopeless != null || (told != null && told.kind().isHopeless())) {
@@ -204,12 +204,12 @@ public final class PlacementSurvey implements Refusals.Survey {
     return EvictionOutlook.hedged(answer);
   }
 
-  private void holdChanged(RoomHold hold, boolean inForce) {
+  private void holdChanged(RoomHold block, boolean inForce) {
     heldAgainstGangs.clear();
-    if (hold.kind() != RoomHold.Kind.REQUEST) {
+    if (block.kind() != RoomHold.Kind.REQUEST) {
       return;
     }
-    PodInfo winner = hold.arriving().get(0).pod();
+    PodInfo winner = block.arriving().get(0).pod();
     Reservation reservation = inForce ? handle.room().reservationOf(winner) : null;
     if (reservation == null) {
       refusals.withdraw(winner, Remedy.EVICTION);
@@ -225,19 +225,19 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   @Override
   public @Nullable Refusal ofAdmission(PodWait wait) {
-    String text = wait.holds().get(QueueCapacity.NAME);
-    Block hold = text == null ? null : holdInQueue.apply(wait.pod());
-    return text == null || hold == null
+    String text = wait.holds().get(PluginNames.QUEUE_CAPACITY);
+    Block block = text == null ? null : blockInQueue.apply(wait.pod());
+    return text == null || block == null
         ? null
-        : Refusal.of(hold.isOverBound() ? RefusalKind.QUEUE_LIMIT : RefusalKind.INVALID_QUEUE, hold.queue(), WaitText.of(text));
+        : Refusal.of(block.isOverBound() ? RefusalKind.QUEUE_LIMIT : RefusalKind.INVALID_QUEUE, block.queue(), WaitText.of(text));
   }
 
   @Override
   public @Nullable WaitText explainHold(PodWait wait) {
-    String reason = wait.holds().get(QueueCapacity.NAME);
-    Block hold = reason == null ? null : holdInQueue.apply(wait.pod());
-    if (reason != null && hold != null) {
-      return BlockMessages.explain(hold, reason, queueOf(wait.pod()));
+    String reason = wait.holds().get(PluginNames.QUEUE_CAPACITY);
+    Block block = reason == null ? null : blockInQueue.apply(wait.pod());
+    if (reason != null && block != null) {
+      return BlockMessages.explain(block, reason, queueOf(wait.pod()));
     }
     String ofGang = wait.stage() == PodWait.Stage.PRE_ENQUEUE ? wait.holds().get(PodGroupSource.GANG_SCHEDULING) : null;
     if (ofGang == null) {
@@ -257,8 +257,8 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (hopeless != null) {
       return hopeless;
     }
-    Block lasting = holdForEver.apply(pod);
-    if (lasting != null && holdInQueue.apply(pod) == null) {
+    Block lasting = blockForEver.apply(pod);
+    if (lasting != null && blockInQueue.apply(pod) == null) {
       return WaitMessage.CHARGED_TOO_MUCH.refusal(lasting.queue(), requireNonNull(lasting.bound()), lasting.queue());
     }
     List<String> others = rejectedBy.stream()
@@ -284,7 +284,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (!others.isEmpty()) {
       return filtered(pod, others, rejectedBy, resolvable, snapshot);
     }
-    if (queues == null || !rejectedBy.contains(QueueCapacity.NAME)) {
+    if (queues == null || !rejectedBy.contains(PluginNames.QUEUE_CAPACITY)) {
       return Refusal.NOT_NEEDED;
     }
     return queues.alternatives().withAll(List.of(pod), () -> chargedTooMuch(pod, finding.room));
@@ -305,9 +305,9 @@ public final class PlacementSurvey implements Refusals.Survey {
       return Refusal.NOT_NEEDED;
     }
     var capacity = new CapacityCheck(queues.accounting());
-    return capacity.hold(counted) != null ? Refusal.NOT_NEEDED : room.nodes().stream().filter(node -> room.slots(node.free()) > 0)
-        .flatMap(node -> Stream.ofNullable(capacity.hold(counted, node.info().name()))).filter(Block::isOverBound).findFirst()
-        .map(hold -> WaitMessage.CHARGED_TOO_MUCH.refusal(hold.queue(), requireNonNull(hold.bound()), hold.queue()))
+    return capacity.blockOf(counted) != null ? Refusal.NOT_NEEDED : room.nodes().stream().filter(node -> room.slots(node.free()) > 0)
+        .flatMap(node -> Stream.ofNullable(capacity.blockOf(counted, node.info().name()))).filter(Block::isOverBound).findFirst()
+        .map(block -> WaitMessage.CHARGED_TOO_MUCH.refusal(block.queue(), requireNonNull(block.bound()), block.queue()))
         .orElse(Refusal.NOT_NEEDED);
   }
 
@@ -427,8 +427,8 @@ public final class PlacementSurvey implements Refusals.Survey {
     Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
     return precedence.requestsOn(node, pod, false).stream().findFirst()
-        .map(hold -> kinds.kindOf(hold.plugin()) == RejectionKind.PLAN ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(hold, pod))
+        .map(block -> kinds.kindOf(block.plugin()) == RejectionKind.PLAN ? HeldRoomRefusals.FOR_PLAN : HeldRoomRefusals.of(block, pod))
         .or(() -> nominated.findFirst().map(winner -> HeldRoomRefusals.forWinner(winner, pod)))
-        .or(() -> precedence.jobsOn(node, pod).stream().findFirst().map(hold -> HeldRoomRefusals.of(hold, pod)));
+        .or(() -> precedence.jobsOn(node, pod).stream().findFirst().map(block -> HeldRoomRefusals.of(block, pod)));
   }
 }

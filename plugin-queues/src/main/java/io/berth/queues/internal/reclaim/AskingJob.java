@@ -60,8 +60,8 @@ record AskingJob(List<PodInfo> members, List<PodInfo> core, int missing, @Nullab
   }
 
   private static boolean isHeldByOwnQueue(QueuePod counted, SharedFairShare shared) {
-    Block hold = counted.placed() ? null : shared.limits.gangs().hold(shared.queues.info(counted), counted);
-    return hold != null && hold.queue().equals(shared.queues.accounting().membership(counted).queue());
+    Block block = counted.placed() ? null : shared.limits.gangs().blockOf(shared.queues.info(counted), counted);
+    return block != null && block.queue().equals(shared.queues.accounting().membership(counted).queue());
   }
 
   private static QueuePod countedOf(PodInfo pod, SharedFairShare shared) {

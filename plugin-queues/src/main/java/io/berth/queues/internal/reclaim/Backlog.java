@@ -9,12 +9,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.queues.internal.accounting.PendingJob;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.limits.Remedies;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKinds;
@@ -60,7 +60,7 @@ public final class Backlog implements Remedies.Reclaiming {
   private static final class Entry {
     final PodInfo pod;
     final Instant since;
-    boolean refusedWhileHeld;
+    boolean refusedWhileBlocked;
     boolean askedAgain;
     boolean triedToPreempt;
     /** True if the pod's last cycle has left nothing for a cycle after the round's answer. */
@@ -100,9 +100,9 @@ public final class Backlog implements Remedies.Reclaiming {
     if (answer == null && shared.args.reclaim() && !awaitsRoom(pod)) {
       shared.newReclaimers.asks(pod);
     }
-    if (answer == null || (entry.refusedWhileHeld && !shared.limits.held().contains(pod))) {
+    if (answer == null || (entry.refusedWhileBlocked && !shared.limits.blocked().contains(pod))) {
       ask(pod);
-    } else if (!answer.isNeeded() && !entry.refusedWhileHeld && !entry.askedAgain) {
+    } else if (!answer.isNeeded() && !entry.refusedWhileBlocked && !entry.askedAgain) {
       ask(pod);
       entry.askedAgain = true;
     }
@@ -145,7 +145,7 @@ public final class Backlog implements Remedies.Reclaiming {
   /** Records that a plugin wants the pod to preempt in its queue. Only then may a reclaim preempt for it, or for its gang. */
   public void triesToPreempt(PodInfo pod) {
     entry(pod).triedToPreempt = true;
-    PodGroupState gang = shared.limits.held().contains(pod) ? handle.podGroups().of(pod) : null;
+    PodGroupState gang = shared.limits.blocked().contains(pod) ? handle.podGroups().of(pod) : null;
     if (gang != null) {
       gang.missingCore().forEach(this::entry); // one member searches for a gang that a limit holds
     }
@@ -209,7 +209,7 @@ public final class Backlog implements Remedies.Reclaiming {
     servedAt = handle.timers().now();
     changedSinceServed = !served.isEmpty() && (changedSinceServed || shared.ticker.requests() != requestsAtPause);
     addLastTried();
-    shared.limits.held().heldByAncestors().forEach(this::entry);
+    shared.limits.blocked().blockedByAncestors().forEach(this::entry);
     if (served.isEmpty()) {
       shared.reclaimers.clear();
     }
@@ -338,7 +338,7 @@ public final class Backlog implements Remedies.Reclaiming {
   /** A pod that its own queue holds gets a new entry when it fails a cycle, has victims at the limit, or is held by an ancestor instead. */
   private boolean hasNothingToAsk(QueuePod counted, PodInfo pod) {
     return !mayAsk(counted)
-        || (shared.limits.held().isHeldBy(queues.accounting().membership(counted).queue(), pod)
+        || (shared.limits.blocked().isBlockedBy(queues.accounting().membership(counted).queue(), pod)
             && !shared.limits.preemption().hasVictims(pod));
   }
 
@@ -356,7 +356,7 @@ public final class Backlog implements Remedies.Reclaiming {
   /** Evictions cannot help such a pod. */
   private boolean isHeldByAnotherPlugin(QueuePod counted) {
     PodWait wait = handle.podWait(counted.uid());
-    return !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(QueueCapacity.NAME)));
+    return !counted.placed() && (wait == null || (wait.isHeld() && !wait.isHeldBy(PluginNames.QUEUE_CAPACITY)));
   }
 
   /** Forgets the pods that are gone, in a scheduler that runs no rounds. */
@@ -371,13 +371,13 @@ public final class Backlog implements Remedies.Reclaiming {
   private void refuse(PodInfo pod, Refusal refusal) {
     served.add(pod.uid());
     Entry entry = entry(pod);
-    entry.refusedWhileHeld = shared.limits.held().contains(pod);
+    entry.refusedWhileBlocked = shared.limits.blocked().contains(pod);
     boolean needsNoCycle = entry.cycleWasComplete && refusal.isNeeded() && !needsCycleAfterAnswer(pod)
         && (entry.cycleWasSigned || !areCyclesSigned());
     entry.cycleWasComplete = false;
     Refusal before = answerTo(pod);
     refusals.record(pod, Remedy.RECLAIM, refusal);
-    if (entry.refusedWhileHeld) {
+    if (entry.refusedWhileBlocked) {
       standing.forget(pod);
     } else {
       standing.answered(pod, refusal);
@@ -392,8 +392,8 @@ public final class Backlog implements Remedies.Reclaiming {
     if (before != null && isFinal(before) && before.isNeeded() == refusal.isNeeded()) {
       return;
     }
-    if (entry.refusedWhileHeld) {
-      shared.limits.preemption().held(pod);
+    if (entry.refusedWhileBlocked) {
+      shared.limits.preemption().blocked(pod);
     } else if (!needsNoCycle) {
       handle.activate(pod);
     }

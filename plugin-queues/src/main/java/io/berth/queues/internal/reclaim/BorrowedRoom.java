@@ -4,9 +4,8 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.limits.Gangs;
-import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.TrialView;
 import java.util.ArrayList;
@@ -51,7 +50,8 @@ record BorrowedRoom(List<Reservation> requests) {
 
   /** A resumed request, or a repeated one of a preemptor's cycle, may have had victims before. */
   private static boolean onlyWaits(RoomRequest request) {
-    return request.victims().isEmpty() && !request.isResumed() && List.of(FairShare.NAME, QueueCapacity.NAME).contains(request.plugin());
+    return request.victims().isEmpty() && !request.isResumed()
+        && List.of(PluginNames.FAIR_SHARE, PluginNames.QUEUE_CAPACITY).contains(request.plugin());
   }
 
   private static Stream<PodInfo> winnersOf(Reservation reservation) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.config.ArgsReader;
 import io.berth.framework.disruption.EvictionLimits;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.resize.plugins.FairShare;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public record FairShareArgs(
   private static final Duration MIN_RUNTIME = Duration.ofMinutes(2);
 
   public static FairShareArgs read(Map<String, ?> values) {
-    ArgsReader reader = ArgsReader.of(FairShare.NAME + "Args", values);
+    ArgsReader reader = ArgsReader.of(PluginNames.FAIR_SHARE + "Args", values);
     var args = new FairShareArgs(
         reader.bool("reclaim", true),
         savesWork(reader),

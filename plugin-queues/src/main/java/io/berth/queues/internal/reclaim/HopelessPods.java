@@ -92,7 +92,7 @@ final class HopelessPods {
     if (PodGroupIndex.of(handle).whyHeld(pod) != null) {
       return true;
     }
-    if (Limits.of(handle).gangs().holdForEver(pod) != null) {
+    if (Limits.of(handle).gangs().blockForEver(pod) != null) {
       return true;
     }
     PodGroupState gang = handle.podGroups().of(pod);

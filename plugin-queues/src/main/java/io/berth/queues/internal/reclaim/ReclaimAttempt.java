@@ -9,6 +9,7 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
@@ -27,7 +28,6 @@ import io.berth.queues.internal.search.VictimSearch;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.services.internal.ports.ProtectionEnds;
@@ -60,7 +60,7 @@ final class ReclaimAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(ReclaimAttempt.class);
 
   /** Stands in for the rule that a reclaim comes before a preemption, since this is the reclaim. */
-  private static final PreemptionExtensions WITHOUT_ORDER_OF_REMEDIES = () -> FairShare.NAME;
+  private static final PreemptionExtensions WITHOUT_ORDER_OF_REMEDIES = () -> PluginNames.FAIR_SHARE;
 
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
@@ -215,7 +215,7 @@ final class ReclaimAttempt {
     return !job.isResize() && queues.placed().hasBelow(job.queue().name(), queues.priority(lowest))
         && (lifted.rulesOfJob || (!lowest.neverPreempts() && job.core().stream().anyMatch(shared.backlog::hasTriedToPreempt)))
         && (shared.limits.preemption().hasVictims(lowest)
-            || shared.limits.gangs().hold(lowest, requireNonNull(queues.counted(lowest))) == null);
+            || shared.limits.gangs().blockOf(lowest, requireNonNull(queues.counted(lowest))) == null);
   }
 
   private boolean mayReclaimWithoutLowerPriorities(PodInfo lowest, Entitlement mixed) {
@@ -430,12 +430,12 @@ final class ReclaimAttempt {
 
   private boolean fitsAlready(WaitingJob waiting, PlanningTrials trials) {
     if (!waiting.isSingle()) {
-      return shared.limits.gangs().hold(job.head(), job.counted()) == null
+      return shared.limits.gangs().blockOf(job.head(), job.counted()) == null
           && !waiting.placeIn(job.handle(), queues.questions().nodeViewFor(List.of(job.head())).chargedTo(steps.quarterOfRest())).isEmpty();
     }
     CapacityCheck capacity = queues.planned().newCapacityCheck();
     return trials.statusesOf(job.head()).entrySet().stream()
-        .anyMatch(node -> node.getValue().isSuccess() && (job.isResize() || capacity.hold(job.counted(), node.getKey()) == null));
+        .anyMatch(node -> node.getValue().isSuccess() && (job.isResize() || capacity.blockOf(job.counted(), node.getKey()) == null));
   }
 
   private Refused gaveUp(ReclaimOffer offer) {

@@ -12,12 +12,12 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.PlannedUsage;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.ReclaimRefusals;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.resize.fairshare.QueueShare;
-import io.berth.resize.plugins.FairShare;
 import io.berth.resize.plugins.Reclaim;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
@@ -75,7 +75,7 @@ public final class Reclaims {
   @Nullable Refusal open(ReclaimAttempt.Found found, Set<String> overBudget, Handle handle, StepBudget steps) {
     List<ReclaimChoice> reclaims = found.reclaims();
     RoomRequest.Builder request =
-        RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).limits(shared.args.limits())
+        RoomRequest.builder(PluginNames.FAIR_SHARE, EvictionCause.RECLAIM).limits(shared.args.limits())
             .respectBudgets(shared.args.respectBudgets()).allOrNothing(reclaims.size() > 1);
     for (ReclaimChoice reclaim : reclaims) {
       request.place(reclaim.pod(), reclaim.node());
@@ -128,7 +128,8 @@ public final class Reclaims {
     }
     List<ReclaimChoice> reclaims =
         nominees.stream().map(nominee -> new ReclaimChoice(nominee.pod(), member.queue(), nominee.node(), List.of())).toList();
-    RoomRequest.Builder request = RoomRequest.builder(FairShare.NAME, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
+    RoomRequest.Builder request =
+        RoomRequest.builder(PluginNames.FAIR_SHARE, EvictionCause.RECLAIM).resumed().allOrNothing(reclaims.size() > 1);
     leaving.forEach(request::await);
     reclaims.forEach(reclaim -> request.place(reclaim.pod(), reclaim.node()));
     if (StartCheck.wouldStartAfterLeaving(handle, ReclaimChoice.placed(reclaims), TrialView.REAL.without(leaving), request::await)

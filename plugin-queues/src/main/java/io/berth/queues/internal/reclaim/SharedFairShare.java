@@ -157,7 +157,7 @@ public final class SharedFairShare implements QueueListener {
     queues.subscribe(this);
     queues.ended().onRelease(ticker::request);
     HeldRoom.of(handle).onGivenUp(hold -> ticker.request());
-    limits.held().rationPerLeaf(ticker::request);
+    limits.blocked().rationPerLeaf(ticker::request);
     queues.planned().onChange(this::rankAgain);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, dividing(this::nodeChanged));
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES), (before, after) -> ticker.request());

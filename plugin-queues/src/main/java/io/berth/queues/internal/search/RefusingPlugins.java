@@ -4,8 +4,7 @@ import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
-import io.berth.resize.plugins.FairShare;
-import io.berth.resize.plugins.QueueCapacity;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.room.AwaitedEvents;
@@ -61,12 +60,13 @@ public final class RefusingPlugins {
 
   /** Notes the plugins whose rules have protected a victim, or have kept the job from evicting. */
   public void addRules(VictimRules rules) {
-    rules.refusedBy().stream().filter(name -> !name.equals(QueueCapacity.NAME) && !name.equals(FairShare.NAME)).forEach(plugins::add);
+    rules.refusedBy().stream().filter(name -> !name.equals(PluginNames.QUEUE_CAPACITY) && !name.equals(PluginNames.FAIR_SHARE))
+        .forEach(plugins::add);
   }
 
   /** Notes that possible victims run outside of the job's node pool. A node's new label starts a round, but no preemption. */
   public void addNodePool() {
-    plugins.add(QueueCapacity.NAME);
+    plugins.add(PluginNames.QUEUE_CAPACITY);
   }
 
   /** Returns one rejection of each filter that has refused a node although its victims were gone. */

@@ -7,8 +7,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
-import io.berth.resize.plugins.QueueCapacity;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.TrialView;
@@ -66,7 +66,8 @@ public record WaitingJob(String name, List<PodInfo> pods, List<PodInfo> core, @N
   /** A pod with a request of its own has its room already. */
   private static boolean waitsForRoom(PodInfo pod, Handle handle) {
     PodWait wait = handle.podWait(pod.uid());
-    return wait != null && wait.pod().nodeName().isEmpty() && (!wait.isHeld() || wait.isHeldBy(QueueCapacity.NAME)) && !pod.terminating()
+    return wait != null && wait.pod().nodeName().isEmpty() && (!wait.isHeld() || wait.isHeldBy(PluginNames.QUEUE_CAPACITY))
+        && !pod.terminating()
         && handle.room().reservationOf(pod) == null;
   }
 

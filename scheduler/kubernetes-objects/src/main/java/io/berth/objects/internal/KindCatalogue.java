@@ -1,7 +1,6 @@
 package io.berth.objects.internal;
 
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LimitRange;
 import io.fabric8.kubernetes.api.model.ResourceQuota;

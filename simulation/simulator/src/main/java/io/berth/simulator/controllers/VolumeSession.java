@@ -2,12 +2,12 @@ package io.berth.simulator.controllers;
 
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ObjectRef;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.defaults.ClaimTemplates;
 import io.berth.objects.internal.volumes.ClassInfo;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.berth.objects.internal.volumes.VolumeIndex;
 import io.berth.objects.internal.volumes.VolumeInfo;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.simulator.internal.Mirror;
 import io.berth.simulator.internal.ObjectKey;
 import io.berth.simulator.internal.Session;

@@ -9,10 +9,10 @@ import static io.berth.simulator.record.Field.oneOf;
 import static io.berth.simulator.record.Field.resources;
 import static io.berth.simulator.record.Field.word;
 
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.volumes.InTreePlugin;
 import io.berth.objects.internal.volumes.NodeDrivers;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.berth.framework.model.PodInfo;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.volumes.Capacity;
 import io.berth.objects.internal.volumes.Disk;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
 import io.fabric8.kubernetes.api.model.Pod;

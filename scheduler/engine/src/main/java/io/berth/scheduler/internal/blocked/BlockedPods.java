@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The record of which plugins hold which pods, why, and since when. Every view and report reads it. Owned by the scheduler's thread. */
+/** The record of which plugins block which pods, why, and since when. Every view and report reads it. Owned by the scheduler's thread. */
 public final class BlockedPods {
   /**
    * The delay of the first report, and the least time between two. A report updates the pod, which may run PreEnqueue again: without
@@ -32,9 +32,9 @@ public final class BlockedPods {
   private @Nullable Reporter reporter;
   private boolean reporting;
 
-  /** A receiver of holds that last. */
+  /** A receiver of blocks that last. */
   public interface Reporter {
-    /** Returns the hold in words. */
+    /** Returns the block in words. */
     String describe(PodWait wait);
 
     /** Returns whether a change of figures alone is published only every few minutes. */
@@ -43,10 +43,10 @@ public final class BlockedPods {
     /** Returns whether a message with other figures alone makes no event. */
     boolean foldsEvents(PodWait wait);
 
-    /** Publishes the hold; runs {@code onFailure} on the scheduler's thread if that has to be repeated. */
+    /** Publishes the block; runs {@code onFailure} on the scheduler's thread if that has to be repeated. */
     void report(PodWait wait, String text, boolean withEvent, Runnable onFailure);
 
-    /** Sends the event of a hold that lasts again. */
+    /** Sends the event of a block that lasts again. */
     void renew(PodWait wait, String text);
   }
 
@@ -57,36 +57,36 @@ public final class BlockedPods {
     this.observer = observer;
   }
 
-  /** Sets the reporter, before the first hold. */
+  /** Sets the reporter, before the first block. */
   public void reportTo(Reporter value) {
     reporter = value;
   }
 
-  /** Starts the reports. Until the first lists are complete, a plugin may hold a pod for an object that merely has not arrived yet. */
+  /** Starts the reports. Until the first lists are complete, a plugin may block a pod for an object that merely has not arrived yet. */
   public void startReporting() {
     reporting = true;
     byUid.values().forEach(BlockedPod::scheduleReport);
   }
 
-  /** Records that exactly these plugins hold the pod now, for these reasons. */
+  /** Records that exactly these plugins block the pod now, for these reasons. */
   public void hold(PodInfo pod, Stage stage, Map<String, String> reasons) {
-    BlockedPod hold = byUid.computeIfAbsent(pod.uid(), uid -> new BlockedPod(PodWait.held(pod, stage, timers.now(), Map.of())));
-    if (hold.state.stage() != stage || !hold.state.holds().equals(reasons)) {
-      hold.change(PodWait.held(pod, stage, hold.state.since(), reasons));
-    } else if (reporter != null && hold.reported.renewEvent(timers.now())) { // the scheduling queue checks its gates every few minutes
-      reporter.renew(hold.state, hold.reported.text());
+    BlockedPod block = byUid.computeIfAbsent(pod.uid(), uid -> new BlockedPod(PodWait.held(pod, stage, timers.now(), Map.of())));
+    if (block.state.stage() != stage || !block.state.holds().equals(reasons)) {
+      block.change(PodWait.held(pod, stage, block.state.since(), reasons));
+    } else if (reporter != null && block.reported.renewEvent(timers.now())) { // the scheduling queue checks its gates every few minutes
+      reporter.renew(block.state, block.reported.text());
     }
   }
 
-  /** Has the pod's hold, if it has one, described again. */
+  /** Has the pod's block, if it has one, described again. */
   public void reasonChanged(String uid) {
-    BlockedPod hold = byUid.get(uid);
-    if (hold != null) {
-      hold.scheduleReport();
+    BlockedPod block = byUid.get(uid);
+    if (block != null) {
+      block.scheduleReport();
     }
   }
 
-  /** Replaces the reason of a plugin that holds the pod; {@code null} removes the plugin. Ignores other plugins and pods. */
+  /** Replaces the reason of a plugin that blocks the pod; {@code null} removes the plugin. Ignores other plugins and pods. */
   public void update(String uid, String plugin, @Nullable String reason) {
     PodWait state = find(uid);
     if (state != null && state.isHeldBy(plugin)) {
@@ -98,37 +98,37 @@ public final class BlockedPods {
 
   /** Takes a new version of a queued pod. */
   public void refresh(PodInfo pod) {
-    BlockedPod hold = byUid.get(pod.uid());
-    if (hold == null) {
+    BlockedPod block = byUid.get(pod.uid());
+    if (block == null) {
       return;
     }
-    PodWait old = hold.state;
-    hold.state = PodWait.held(pod, old.stage(), old.since(), old.holds());
+    PodWait old = block.state;
+    block.state = PodWait.held(pod, old.stage(), old.since(), old.holds());
     if (pod.schedulingGates().isEmpty() && !old.pod().schedulingGates().isEmpty()) {
-      hold.reportAgain(); // the condition was left alone while the pod had gates
+      block.reportAgain(); // the condition was left alone while the pod had gates
     }
   }
 
-  /** Ends the pod's hold, if it has one. */
+  /** Ends the pod's block, if it has one. */
   public void release(String uid) {
-    BlockedPod hold = byUid.remove(uid);
-    if (hold != null && hold.timer != null) {
-      hold.timer.cancel();
+    BlockedPod block = byUid.remove(uid);
+    if (block != null && block.timer != null) {
+      block.timer.cancel();
     }
   }
 
-  /** Returns the pod's hold, or {@code null}. */
+  /** Returns the pod's block, or {@code null}. */
   public @Nullable PodWait find(String uid) {
-    BlockedPod hold = byUid.get(uid);
-    return hold == null ? null : hold.state;
+    BlockedPod block = byUid.get(uid);
+    return block == null ? null : block.state;
   }
 
-  /** Returns the UIDs of the held pods, in no order. */
+  /** Returns the UIDs of the blocked pods, in no order. */
   public List<String> uids() {
     return List.copyOf(byUid.keySet());
   }
 
-  /** Ends all holds and reports. */
+  /** Ends all blocks and reports. */
   public void close() {
     reporter = null;
     uids().forEach(this::release);

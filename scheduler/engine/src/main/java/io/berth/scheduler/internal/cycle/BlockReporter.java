@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Publishes why a pod is held: in the log, in its condition, and in an event, which is what {@code kubectl describe pod} prints. */
+/** Publishes why a pod is blocked: in the log, in its condition, and in an event, which is what {@code kubectl describe pod} prints. */
 final class BlockReporter implements BlockedPods.Reporter {
   /** Users configure this logger by name. */
   private static final Logger LOG = LoggerFactory.getLogger("io.berth.scheduler.HeldPods");
-  /** A stored format: a new leader keeps the time of a condition that has the same hold before these words. */
+  /** A stored format: a new leader keeps the time of a condition that has the same block before these words. */
   private static final String SINCE = " (since ";
 
   private final CycleContext context;
@@ -63,7 +63,7 @@ final class BlockReporter implements BlockedPods.Reporter {
               ControlCharacters.forCondition(withSince(wait, wait.message()).replaceAll("[\\p{Cc}\\p{Cf}]", " ")));
     }
     String earlier = statuses.messageOfEarlierRun(pod);
-    // Another release may have introduced the same hold with other words.
+    // Another release may have introduced the same block with other words.
     String message =
         earlier.contains(wait.message() + SINCE) ? text + earlier.substring(earlier.lastIndexOf(SINCE)) : withSince(wait, text);
     // A pod with scheduling gates keeps the reason SchedulingGated, which the API server has set.
@@ -72,7 +72,7 @@ final class BlockReporter implements BlockedPods.Reporter {
         renew(wait, text);
       }
       statuses.held(pod, message, onFailure);
-      if (context.refusals().reasonOf(wait).beforeHold().isPresent()) { // observers know the hold's own reason already
+      if (context.refusals().reasonOf(wait).beforeHold().isPresent()) { // observers know the block's own reason already
         context.observer().reasonChanged(pod, text);
       }
     }

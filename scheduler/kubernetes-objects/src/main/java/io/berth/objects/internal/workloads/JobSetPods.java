@@ -7,8 +7,9 @@ import java.util.Map;
 
 /** The labels and annotations that a JobSet gives its pods. Source: pkg/controllers/jobset_controller.go, JobSet v0.13.0. */
 public final class JobSetPods {
-  public static final String EXCLUSIVE_NOTE = "; with " + AnnotationKeys.EXCLUSIVE_TOPOLOGY + ", a Job gets its other pods only when the first "
-      + "is bound: give the Job template " + AnnotationKeys.TOPOLOGY + " and " + AnnotationKeys.REQUIRED_PLACEMENT + " instead";
+  public static final String EXCLUSIVE_NOTE =
+      "; with " + AnnotationKeys.EXCLUSIVE_TOPOLOGY + ", a Job gets its other pods only when the first "
+          + "is bound: give the Job template " + AnnotationKeys.TOPOLOGY + " and " + AnnotationKeys.REQUIRED_PLACEMENT + " instead";
   public static final String ORDER_NOTE = "; with dependsOn or InOrder, a JobSet creates its later Jobs only when the first has started: "
       + "make that one the minimum, as with " + AnnotationKeys.MIN_MEMBER + ": \"1\"";
 

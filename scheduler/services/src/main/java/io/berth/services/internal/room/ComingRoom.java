@@ -92,7 +92,8 @@ public final class ComingRoom {
    * ReplicaSet up and its old one down in separate requests, so the scheduler often sees the new pod before the old one terminates.
    */
   public Optional<Instant> endOfRolloutStep(PodInfo pod) {
-    return ObjectTimes.creationOf(pod.pod()).flatMap(created -> endOfFirst(ROLLOUT_STEP, created)).filter(end -> controllers.isInRollout(pod));
+    return ObjectTimes.creationOf(pod.pod()).flatMap(created -> endOfFirst(ROLLOUT_STEP, created))
+        .filter(end -> controllers.isInRollout(pod));
   }
 
   /**

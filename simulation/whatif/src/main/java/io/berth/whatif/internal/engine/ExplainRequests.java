@@ -75,7 +75,7 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
   }
 
   private Stream<Explained> explain(String key) {
-    Optional<Explanation> explanation = world.explain(key);
+    Optional<Explanation> explanation = world.explanations().explain(key);
     if (explanation.isEmpty() && hasEnded(key)) {
       String advice = "only a page of the run has the verdicts of its cycles";
       problems.warning("explain " + key, new Problem(null, "--explain " + key, "", "the pod has ended before the run did", advice));
@@ -86,10 +86,10 @@ record ExplainRequests(SimulationInput input, World world, ControlPlane plane, P
       problems.warning("explain " + key, new Problem(null, "--explain " + key, "", what, advice));
     }
     String real = ClusterReasons.of(input).messages().getOrDefault(key, "");
-    Optional<WaitReason> reason = world.reasonOf(key);
+    Optional<WaitReason> reason = world.explanations().reasonOf(key);
     String caveat = reason.isPresent() && !real.isEmpty() ? NOT_IN_A_DUMP : "";
     return explanation.stream()
-        .map(verdicts -> new Explained(verdicts, world.explainRejections(key), real, job(verdicts.pod().pod()),
+        .map(verdicts -> new Explained(verdicts, world.explanations().explainRejections(key), real, job(verdicts.pod().pod()),
             VolumeTies.sentences(verdicts.pod().pod(), world.cluster()), reason.orElse(WaitReason.NONE), caveat));
   }
 

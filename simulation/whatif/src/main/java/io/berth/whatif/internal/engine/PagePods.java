@@ -98,12 +98,12 @@ final class PagePods implements Verdicts {
 
   @Override
   public Optional<Explanation> explain(int pod) {
-    return world.explain(recorder.pod(pod));
+    return world.explanations().explain(recorder.pod(pod));
   }
 
   @Override
   public Map<String, List<String>> causes(int pod) {
-    return world.explainRejections(recorder.pod(pod));
+    return world.explanations().explainRejections(recorder.pod(pod));
   }
 
   @Override

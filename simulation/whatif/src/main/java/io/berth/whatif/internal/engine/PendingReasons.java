@@ -6,7 +6,7 @@ import io.berth.framework.Profile;
 import io.berth.framework.Status;
 import io.berth.framework.internal.PodConditions;
 import io.berth.framework.podgroup.PodGroupSource;
-import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.plugins.schedulinggates.SchedulingGates;
 import io.berth.plugins.volumes.VolumePlugins;
@@ -80,7 +80,7 @@ public final class PendingReasons {
     String key = Workloads.key(pod);
     String waiting = whyNotTried(pod, key);
     if (waiting != null) {
-      return world.reasonOf(key).flatMap(WaitReason::introductionOfHold).map(text -> text.before(waiting)).orElse(waiting);
+      return world.explanations().reasonOf(key).flatMap(WaitReason::introductionOfHold).map(text -> text.before(waiting)).orElse(waiting);
     }
     String message = schedulersMessage(pod, key);
     return located(VolumeTies.named(message, pod, world.cluster()), pod.getMetadata().getNamespace())
@@ -88,13 +88,13 @@ public final class PendingReasons {
   }
 
   private String schedulersMessage(Pod pod, String key) {
-    return world.latestMessageOf(key).orElse(conditionMessage(pod));
+    return world.explanations().latestMessageOf(key).orElse(conditionMessage(pod));
   }
 
   /** Returns the refusals of those pods that have any, by {@code namespace/name}. */
   static Map<String, WaitReason> refusals(List<Pod> pods, World world) {
     Map<String, WaitReason> reasons = new HashMap<>();
-    pods.stream().map(Workloads::key).forEach(key -> world.reasonOf(key).ifPresent(reason -> reasons.put(key, reason)));
+    pods.stream().map(Workloads::key).forEach(key -> world.explanations().reasonOf(key).ifPresent(reason -> reasons.put(key, reason)));
     return reasons;
   }
 
@@ -120,7 +120,7 @@ public final class PendingReasons {
     if (pod.getMetadata().getDeletionTimestamp() != null) {
       return "is being deleted";
     }
-    return world.holdOf(key).map(hold -> located(describe(pod, hold), pod.getMetadata().getNamespace())).orElse(null);
+    return world.explanations().blockOf(key).map(hold -> located(describe(pod, hold), pod.getMetadata().getNamespace())).orElse(null);
   }
 
   private String describe(Pod pod, PodWait hold) {
@@ -147,13 +147,13 @@ public final class PendingReasons {
 
   /** A warning counts the pods that lack storage objects, so none of those is passed over. Their message alone tells their group. */
   private List<Rejection> rejections(Pod pod, String key, boolean all) {
-    boolean lacksStorage = world.isRejectedBy(VolumePlugins.GUARD, key);
+    boolean lacksStorage = world.explanations().isRejectedBy(VolumePlugins.GUARD, key);
     String group = (lacksStorage ? "" : controller(pod, key)) + " " + schedulersMessage(pod, key);
     List<Rejection> known = byGroup.get(group);
     if (known == null) {
       boolean wanted = all || lacksStorage || byGroup.size() < GROUPS_FOR_A_TABLE;
-      known = wanted ? world.explain(key).map(PendingReasons::rejections).orElse(List.of()) : List.of();
-      known = Stream.concat(known.stream(), world.lateRejections(key).stream()).toList();
+      known = wanted ? world.explanations().explain(key).map(PendingReasons::rejections).orElse(List.of()) : List.of();
+      known = Stream.concat(known.stream(), world.explanations().lateRejections(key).stream()).toList();
       byGroup.put(group, known);
     }
     return known;

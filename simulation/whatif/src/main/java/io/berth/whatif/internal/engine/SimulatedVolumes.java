@@ -2,8 +2,8 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.ControlCharacters;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.volumes.VolumeInfo;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.report.ReportTree;
 import io.berth.whatif.internal.report.Section;

@@ -48,7 +48,7 @@ public final class TolerationGaps {
     List<Toleration> tolerations = new ArrayList<>(pod.getSpec().getTolerations());
     tolerations.addAll(ExtendedResourceToleration.missingFrom(pod.getSpec()));
     TolerationSet admitted = TolerationSet.of(tolerations);
-    return world.explain(Workloads.key(pod)).filter(explanation -> objectors(explanation.preFilter()).isEmpty()).stream()
+    return world.explanations().explain(Workloads.key(pod)).filter(explanation -> objectors(explanation.preFilter()).isEmpty()).stream()
         .flatMap(explanation -> explanation.nodes().stream())
         .filter(node -> objectors(node.verdicts()).equals(List.of(TaintToleration.NAME)))
         .anyMatch(node -> admitted.firstUntolerated(taints(world.cluster().node(node.nodeName())), NodeTaint::preventsScheduling) == null);

@@ -2,7 +2,6 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.app.config.SchedulerConfiguration;
 import io.berth.dynamicresources.DeviceHolds;
-import io.berth.framework.PodWait;
 import io.berth.framework.Profile;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
@@ -12,15 +11,11 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.KindCatalogue;
 import io.berth.resize.plugins.Backfill;
-import io.berth.scheduler.Explanation;
-import io.berth.scheduler.NodeRanking;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulerInvariants;
 import io.berth.scheduler.SchedulerOptions;
-import io.berth.scheduler.internal.SchedulerAccess;
 import io.berth.services.internal.victims.CustomPluginsView;
-import io.berth.services.internal.waiting.WaitReason;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
 import io.berth.simulator.WriteInterceptor.Verb;
@@ -29,7 +24,6 @@ import io.berth.simulator.record.PluginInputs;
 import io.berth.simulator.record.RecordingPlayer;
 import io.berth.whatif.internal.input.SimulationInput;
 import io.berth.whatif.internal.input.StartTime;
-import io.berth.whatif.internal.report.Caveats;
 import io.berth.whatif.internal.report.Loop;
 import io.berth.whatif.internal.report.Renderer;
 import io.berth.whatif.internal.report.Section;
@@ -38,7 +32,6 @@ import io.berth.whatif.internal.timeline.Card;
 import io.berth.whatif.internal.timeline.Recorder;
 import io.berth.whatif.internal.workload.ControlPlane;
 import io.berth.whatif.result.Preemption;
-import io.berth.whatif.result.Rejection;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -493,47 +486,14 @@ public final class World implements AutoCloseable {
     return boundAt.get(key);
   }
 
-  /** What every plugin thinks of a pod; empty when no profile serves it. */
-  public Optional<Explanation> explain(String key) {
-    return assembly.scheduler().explain(key);
+  /** Returns what the scheduler says about its pods. */
+  public PodExplanations explanations() {
+    return new PodExplanations(assembly, loopGuard);
   }
 
   /** Returns the gangs that the scheduler knows. */
   public SimulatedGangs gangs() {
     return gangs;
-  }
-
-  Map<String, List<String>> explainRejections(String key) {
-    return assembly.scheduler().explainRejections(key);
-  }
-
-  /** Returns the scores of the nodes that fit a pending pod. */
-  public Optional<NodeRanking> rank(String key) {
-    return assembly.scheduler().rank(key);
-  }
-
-  /** Returns the hold on the pod with this {@code namespace/name}, if plugins hold it. */
-  public Optional<PodWait> holdOf(String key) {
-    return assembly.scheduler().queue().waitOf(key).filter(PodWait::isHeld);
-  }
-
-  /** Returns whether the plugin has rejected this waiting pod in its last attempt. */
-  boolean isRejectedBy(String plugin, String key) {
-    return assembly.scheduler().queue().waitOf(key).filter(wait -> wait.rejectedBy().contains(plugin)).isPresent();
-  }
-
-  /** Returns the pod's refusals, if its profile has queues, backfill or plans. */
-  Optional<WaitReason> reasonOf(String key) {
-    return SchedulerAccess.get().reasonOf(assembly.scheduler().queue(), key);
-  }
-
-  Optional<String> latestMessageOf(String key) {
-    return assembly.scheduler().queue().latestMessageOf(key).map(Caveats::withoutNotFound);
-  }
-
-  /** Returns the rejections by Reserve, Permit and PreBind plugins in the pod's last attempt. An explanation does not ask those. */
-  List<Rejection> lateRejections(String key) {
-    return loopGuard.lateRejections(key);
   }
 
   /** The names of the schedulers that are simulated. */

@@ -8,7 +8,7 @@ import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.objects.internal.ModelJson;
 import io.berth.objects.internal.Plurals;
-import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.RefusedException;
 import io.berth.whatif.internal.engine.Simulation;

@@ -6,7 +6,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.objects.internal.Plurals;
-import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.scheduler.Explanation;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.whatif.internal.engine.PlacedReplicas;
@@ -182,7 +182,8 @@ public record NodesNeededQuestion(Subject name) implements CapacityQuestion<Node
         return pod;
       }
       String key = pod.namespace() + "/" + pod.pod();
-      Optional<String> message = messages.computeIfAbsent(pod.rejections(), unused -> world.explain(key).map(Explanation::message));
+      Optional<String> message =
+          messages.computeIfAbsent(pod.rejections(), unused -> world.explanations().explain(key).map(Explanation::message));
       return new PendingPod(pod.namespace(), pod.pod(), Caveats.withoutNotFound(message.orElse(pod.message())), pod.rejections());
     }).toList();
   }

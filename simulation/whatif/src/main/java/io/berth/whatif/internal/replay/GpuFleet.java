@@ -210,7 +210,7 @@ final class GpuFleet {
 
   /** Returns why the queue would not admit this many GPUs even if it were idle. */
   Optional<String> refusal(String queue, ResourceName resource, int gpus) {
-    return Optional.ofNullable(new CapacityCheck(accounting).hold(probe(queue, resource, gpus))).map(hold -> hold.message());
+    return Optional.ofNullable(new CapacityCheck(accounting).blockOf(probe(queue, resource, gpus))).map(hold -> hold.message());
   }
 
   /** Describes the limits of the queue or of an ancestor that admit no CPU or no memory at all. */

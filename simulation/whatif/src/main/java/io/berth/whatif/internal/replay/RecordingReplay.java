@@ -171,10 +171,11 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
     if (comparison != null) {
       comparison.then = node;
       comparison.boundThen = since();
-      if (mode == Mode.FOLLOW && world.rank(Workloads.key(pod)).filter(comparison::decideByScore).isPresent()) {
+      if (mode == Mode.FOLLOW && world.explanations().rank(Workloads.key(pod)).filter(comparison::decideByScore).isPresent()) {
         return; // an explanation costs many cycles, and adds something only if the recorded node does not fit
       }
-      Explanation explanation = mode == Mode.FOLLOW || !node.equals(nodeName(pod)) ? world.explain(Workloads.key(pod)).orElse(null) : null;
+      Explanation explanation = mode == Mode.FOLLOW || !node.equals(nodeName(pod))
+          ? world.explanations().explain(Workloads.key(pod)).orElse(null) : null;
       if (mode == Mode.FOLLOW) {
         comparison.now = choice(explanation, node);
       }
@@ -193,13 +194,13 @@ public final class RecordingReplay implements RecordingPlayer.Listener {
       comparison.now = nodeName(pod);
       comparison.boundNow = comparison.now.isEmpty() ? null : Duration.between(start, boundAt(pod));
     } else if (comparison.then.isEmpty() && pod.getSpec().getSchedulingGates().isEmpty()) {
-      Explanation explanation = world.explain(Workloads.key(pod)).orElse(null);
+      Explanation explanation = world.explanations().explain(Workloads.key(pod)).orElse(null);
       comparison.now = choice(explanation, "");
       comparison.why = explanation == null || explanation.message() == null ? "" : explanation.message();
     }
     if (comparison.now.isEmpty() && comparison.why.isEmpty()) {
       String condition = PendingReasons.conditionMessage(pod); // a hold is written only after 5 s
-      comparison.why = condition.isEmpty() ? world.holdOf(Workloads.key(pod)).map(PodWait::message).orElse("") : condition;
+      comparison.why = condition.isEmpty() ? world.explanations().blockOf(Workloads.key(pod)).map(PodWait::message).orElse("") : condition;
     }
   }
 

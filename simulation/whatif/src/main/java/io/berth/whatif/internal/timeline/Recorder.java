@@ -9,7 +9,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.EffectiveRequests;
-import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.SchedulingObserver;

@@ -8,7 +8,7 @@ import io.berth.framework.selector.NodeTaint;
 import io.berth.manifests.Manifest;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
-import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.simulator.Controller;
 import io.berth.simulator.DisruptionController;

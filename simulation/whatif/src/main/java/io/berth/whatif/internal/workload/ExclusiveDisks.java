@@ -1,10 +1,10 @@
 package io.berth.whatif.internal.workload;
 
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.objects.internal.volumes.Disk;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.berth.objects.internal.volumes.VolumeInfo;
-import io.berth.objects.internal.volumes.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;

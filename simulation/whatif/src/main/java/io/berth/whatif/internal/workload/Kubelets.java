@@ -3,7 +3,7 @@ package io.berth.whatif.internal.workload;
 import io.berth.framework.Timers;
 import io.berth.framework.cluster.Cluster;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.objects.internal.volumes.VolumeKinds;
+import io.berth.objects.internal.VolumeKinds;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.KubeletOptions;
 import io.berth.simulator.ResizeRule;

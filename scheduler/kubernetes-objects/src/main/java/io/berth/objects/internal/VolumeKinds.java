@@ -1,4 +1,4 @@
-package io.berth.objects.internal.volumes;
+package io.berth.objects.internal;
 
 import io.berth.framework.cluster.ResourceKind;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
