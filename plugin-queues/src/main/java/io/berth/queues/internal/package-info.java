@@ -1,4 +1,7 @@
-/** The queues of pods, for the endpoints of the scheduler. */
+/**
+ * The parts of the queue plugins. Each package uses only earlier ones: {@code fairshare}, {@code accounting}, {@code emptycluster},
+ * {@code reasons}, {@code formats}, {@code search}, {@code limits}, {@code reclaim}, {@code backfill}.
+ */
 @NullMarked
 package io.berth.queues.internal;
 
