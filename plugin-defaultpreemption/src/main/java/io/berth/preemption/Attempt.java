@@ -14,7 +14,7 @@ import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.QueueVictims;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.GroupLosses;
@@ -95,7 +95,7 @@ final class Attempt {
   void countEarlierWinners(CycleState state, NodeInfo except) {
     PreFilterExtensions spread =
         earlierWinners.isEmpty() ? null
-            : RejectionKinds.of(handle).spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
+            : SchedulerServices.of(handle).rejectionKinds.spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
     for (PodInfo winner : earlierWinners.placed()) {
       NodeInfo node = snapshot.node(winner.nodeName());
       if (spread != null && node != null && !node.name().equals(except.name()) && node.pod(winner.uid()) == null) {
@@ -162,7 +162,7 @@ final class Attempt {
 
   /** The message puts a number of nodes before each reason, which must not read as a number of pods. Users' reasons stay as they are. */
   private String asReasonOfNodes(PreemptionEligibility.NotEligible refusal) {
-    return switch (RejectionKinds.of(handle).kindOf(refusal.plugin())) {
+    return switch (SchedulerServices.of(handle).rejectionKinds.kindOf(refusal.plugin())) {
       case QUEUE, PRECEDENCE -> "node(s) where " + refusal.reason();
       default -> refusal.reason();
     };

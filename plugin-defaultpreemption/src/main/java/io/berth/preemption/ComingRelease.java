@@ -15,10 +15,10 @@ import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
-import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomReleases;
 import io.berth.services.internal.room.ExtendedRoomRules;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.room.UnreleasedPods;
 import java.util.LinkedHashSet;
@@ -44,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ComingRelease {
   private final Handle handle;
-  private final RoomTracker room;
+  private final RoomControl room;
+  private final UnreleasedPods unreleased;
   private final DisruptionBudgets budgets;
 
   /** The resources that one plugin still has for an ended pod. */
@@ -58,7 +59,8 @@ final class ComingRelease {
 
   ComingRelease(Handle handle) {
     this.handle = handle;
-    this.room = RoomTracker.of(handle);
+    this.room = SchedulerServices.of(handle).room;
+    this.unreleased = SchedulerServices.of(handle).unreleased;
     this.budgets = DisruptionBudgets.of(handle);
   }
 
@@ -70,8 +72,8 @@ final class ComingRelease {
   List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
     PodInfo pod = attempt.preemptor;
     Set<PodInfo> ofAllPlugins = new LinkedHashSet<>(
-        pod.resizeDeferred() || ExtendedRoomRules.of(handle).followsUpstream(pod) ? List.of() : room.unreleased().exceptVictims());
-    Map<String, List<PodInfo>> byNode = Stream.concat(ofAllPlugins.stream(), room.unreleased().ofCustomPlugins(handle).stream()).distinct()
+        pod.resizeDeferred() || ExtendedRoomRules.of(handle).followsUpstream(pod) ? List.of() : unreleased.exceptVictims());
+    Map<String, List<PodInfo>> byNode = Stream.concat(ofAllPlugins.stream(), unreleased.ofCustomPlugins(handle).stream()).distinct()
         .filter(ended -> !pod.resizeDeferred() || ended.nodeName().equals(pod.nodeName()))
         .collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
     for (Map.Entry<String, List<PodInfo>> onNode : byNode.entrySet()) {
@@ -81,7 +83,7 @@ final class ComingRelease {
       }
       List<Release> releases = releasesOf(onNode.getValue(), ofAllPlugins);
       if (mayHelpUntried(releases, pod, node.name(), statuses.get(node.name())) || helps(releases, node, state, attempt, isBetter)) {
-        room.unreleased().retryAtRelease(pod);
+        unreleased.retryAtRelease(pod);
         return releases.stream().flatMap(release -> release.resources.stream()).distinct().toList();
       }
     }
@@ -96,10 +98,10 @@ final class ComingRelease {
    */
   Set<String> pluginsToAwait(Attempt attempt, List<Status> rejections) {
     Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
-    rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(RejectionKinds.of(handle)::isCustom)
+    rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(SchedulerServices.of(handle).rejectionKinds::isCustom)
         .forEach(plugins::add);
-    if (!ExtendedRoomRules.of(handle).followsUpstream(attempt.preemptor) && !room.unreleased().all().isEmpty()) {
-      List<Status> temporary = !room.unreleased().exceptVictims().isEmpty() ? rejections
+    if (!ExtendedRoomRules.of(handle).followsUpstream(attempt.preemptor) && !unreleased.all().isEmpty()) {
+      List<Status> temporary = !unreleased.exceptVictims().isEmpty() ? rejections
           : rejections.stream().filter(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE).toList();
       handle.runner().victimExtensions().stream().map(Plugin::name)
           .filter(name -> temporary.stream().anyMatch(status -> name.equals(status.plugin()))).forEach(plugins::add);

@@ -27,13 +27,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
-import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.QueueVictims;
-import io.berth.services.internal.room.AwaitedEvents;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
-import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.room.UnreleasedPods;
 import io.berth.services.internal.victims.GroupLosses;
 import java.time.Duration;
@@ -86,18 +83,18 @@ final class GangPreemption {
     this.order = order;
     this.budgets = DisruptionBudgets.of(handle);
     this.lowestRanks = new LowestRanks(handle);
-    RejectionKinds.of(handle).onCustomRefusal(customRefusers::add);
+    SchedulerServices.of(handle).rejectionKinds.onCustomRefusal(customRefusers::add);
   }
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    earlier.forEach(RoomTracker.of(handle)::judgeNodes);
+    earlier.forEach(SchedulerServices.of(handle).room::judgeNodes);
     if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it, group))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes" + unreleased(earlier), Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
     if (members.stream().anyMatch(PodInfo::neverPreempts)) {
-      members.forEach(UnreleasedPods.of(handle)::retryAtRelease);
+      members.forEach(SchedulerServices.of(handle).unreleased::retryAtRelease);
       return result(Code.UNSCHEDULABLE, "not eligible due to preemptionPolicy=Never.", Set.of());
     }
     VictimRules ranks = handle.room().victimRules(EvictionCause.PREEMPTION, members.get(0), ownRules);
@@ -105,7 +102,7 @@ final class GangPreemption {
     PodInfo weakest = Collections.min(core, Comparator.comparingInt(member -> ranks.rankOf(member).priority()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, weakest, ownRules);
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
-      AwaitedEvents.awaitOwnRules(handle, rules, members);
+      SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, rules, members);
       return result(Code.UNSCHEDULABLE, not.reason(), rules.refusedBy());
     }
     handle.metrics().preemptionAttempt();
@@ -137,7 +134,7 @@ final class GangPreemption {
 
   private String unreleased(List<Reservation> reservations) {
     List<String> resources =
-        reservations.stream().filter(RoomTracker.of(handle)::hasOnlyDepartedVictims).flatMap(each -> each.awaited().stream()).toList();
+        reservations.stream().filter(SchedulerServices.of(handle).room::hasOnlyDepartedVictims).flatMap(each -> each.awaited().stream()).toList();
     return resources.isEmpty() ? "" : ", waiting for the release of " + UnreleasedPods.inWords(resources);
   }
 
@@ -181,7 +178,7 @@ final class GangPreemption {
         return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
       }
       findRemovable(allowed);
-      Outcome outcome = UndecidedNodes.of(handle).avoidedBy(this::search, this::isJustified);
+      Outcome outcome = SchedulerServices.of(handle).undecidedNodes.avoidedBy(this::search, this::isJustified);
       if (outcome == null) {
         return result(Code.ERROR, "a plugin has timed out, so it is unknown which victims are needed", Set.of());
       }
@@ -241,7 +238,7 @@ final class GangPreemption {
     }
 
     private PostFilterResult noVictims() {
-      AwaitedEvents.awaitOwnRules(handle, attempt.rules, members);
+      SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, attempt.rules, members);
       Set<String> waitsFor = new TreeSet<>(attempt.rules.refusedBy());
       waitsFor.addAll(customRefusers);
       return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", waitsFor);
@@ -260,10 +257,10 @@ final class GangPreemption {
     }
 
     private void findRemovable(Map<String, PodInfo> allowed) {
-      UnreleasedPods ended = UnreleasedPods.of(handle);
+      UnreleasedPods ended = SchedulerServices.of(handle).unreleased;
       List<PodInfo> going =
           new ArrayList<>(handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) ? ended.all() : ended.ofCustomPlugins(handle));
-      boolean evicting = RoomTracker.of(handle).hasVictims();
+      boolean evicting = SchedulerServices.of(handle).room.hasVictims();
       for (NodeInfo node : snapshot.nodes()) {
         if (evicting || lowestRanks.mayHaveTerminatingPod(node, attempt.rules)) {
           node.pods().stream().filter(handle.room()::isLeaving).forEach(going::add);

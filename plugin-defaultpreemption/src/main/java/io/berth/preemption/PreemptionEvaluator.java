@@ -21,7 +21,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.preemption.internal.Candidate;
 import io.berth.preemption.internal.PreemptionObserver;
-import io.berth.services.internal.room.AwaitedEvents;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.UnreleasedPods;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -135,7 +135,7 @@ public final class PreemptionEvaluator {
       if (latest.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }
-      AwaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
+      SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
     }
@@ -165,7 +165,7 @@ public final class PreemptionEvaluator {
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);
     }
     ofQueue.refusedWithoutVictims(found.reasons());
-    AwaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
+    SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
     String message = NoCandidates.message(latest, handle.snapshot().nodes().size(), found.reasons());
     return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR,
         comingRelease.pluginsToAwait(attempt, found.reasons()));

@@ -10,9 +10,9 @@ import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomReleases;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Instant;
 import java.util.List;
@@ -58,7 +58,7 @@ final class PreemptorCheck {
       if (eligibility instanceof PreemptionEligibility.NotEligible) {
         return eligibility;
       }
-    } else if (RoomTracker.of(handle).awaitsReturnOfNode(pod, statuses.get(nominated))) {
+    } else if (SchedulerServices.of(handle).room.awaitsReturnOfNode(pod, statuses.get(nominated))) {
       return NODE_IS_AWAY;
     }
     return nominated.isEmpty() ? attempt.rules.mayPreempt() : afterRelease(state, attempt, statuses.get(nominated));

@@ -12,11 +12,11 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.QueueVictims;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import java.time.Instant;
@@ -68,7 +68,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
 
   /** Returns whether a node has room for the pod, which only has to start after the {@link SpreadWinners}. Their start wakes it. */
   boolean fitsOnceEarlierWinnersRun() {
-    RejectionKinds kinds = RejectionKinds.of(handle);
+    RejectionKinds kinds = SchedulerServices.of(handle).rejectionKinds;
     return !attempt.earlierWinners.isEmpty() && statuses.nodesForStatusCode(Code.UNSCHEDULABLE).stream()
         .anyMatch(node -> kinds.kindOf(statuses.get(node.name())) == RejectionKind.SPREAD && fitsWithout(node.name(), List.of()));
   }
@@ -115,7 +115,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
     if (winners.isEmpty()) {
       return;
     }
-    boolean passesWinners = winners.stream().allMatch(winner -> RoomPrecedence.of(handle).isHeldOnlyByQueue(winner, preemptor));
+    boolean passesWinners = winners.stream().allMatch(winner -> SchedulerServices.of(handle).precedence.isHeldOnlyByQueue(winner, preemptor));
     Instant now = handle.timers().now();
     Instant firstEnd = allowed.stream().filter(pod -> !handle.room().isLeaving(pod)).map(pod -> LeavingPods.endOfGrace(pod, now))
         .min(Comparator.naturalOrder()).orElse(Instant.MIN);
@@ -129,7 +129,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
 
   /** A winner's devices are those of its victims, so they never count twice. */
   private boolean getsDevices() {
-    return RejectionKinds.of(handle).devicePluginOf(attempt.preemptor).filter(plugin -> !state.skipFilterPlugins().contains(plugin.name()))
+    return SchedulerServices.of(handle).rejectionKinds.devicePluginOf(attempt.preemptor).filter(plugin -> !state.skipFilterPlugins().contains(plugin.name()))
         .isPresent();
   }
 

@@ -13,13 +13,13 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.ports.QueueVictims;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.EnginePlanning;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomControl;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -65,13 +65,13 @@ final class TerminationWait implements RoomListener {
   }
 
   private boolean mayWait(PodInfo pod) {
-    return !pod.resizeDeferred() && EnginePlanning.canBeginTrial(handle) && !RoomTracker.of(handle).isManaged(pod)
+    return !pod.resizeDeferred() && EnginePlanning.canBeginTrial(handle) && !SchedulerServices.of(handle).room.isManaged(pod)
         && QueueVictims.of(handle).searchFor(pod).isEmpty();
   }
 
   /** On the node of a plan or reclaim, a nomination would make its winners wait for these pods too. There the pod waits without one. */
   private boolean begin(PodInfo pod, ComingRoom.Wait wait) {
-    if (!HeldRoom.of(handle).isExclusiveOn(wait.placed().get(0).nodeName())) {
+    if (!SchedulerServices.of(handle).held.isExclusiveOn(wait.placed().get(0).nodeName())) {
       return hold(pod, wait);
     }
     new Alarm(handle, () -> handle.activate(pod)).ringBy(wait.until().plus(LeavingPods.OVERRUN));
@@ -90,7 +90,7 @@ final class TerminationWait implements RoomListener {
 
   /** The room service would also wait for all other pods that are leaving the node, however long they take. */
   private void giveUpIfOverdue(Reservation reservation, PodInfo pod) {
-    RoomTracker room = RoomTracker.of(handle);
+    RoomControl room = SchedulerServices.of(handle).room;
     boolean awaitsRelease = room.hasOnlyDepartedVictims(reservation) && !reservation.awaited().isEmpty();
     if (!handle.planning().isClosed() && !room.isPlaced(pod) && !awaitsRelease) {
       reservation.abandon("the terminating pods have not made room in time");

@@ -21,6 +21,7 @@ import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.RoomRetries;
@@ -86,9 +87,9 @@ final class ClaimPreFilter {
     this.link = manager.linkOf(handle.profileName());
     this.timers = handle.timers();
     this.groups = handle.podGroups();
-    this.jobHolds = HeldRoom.of(handle);
-    this.precedence = RoomPrecedence.of(handle);
-    this.retries = RoomRetries.of(handle);
+    this.jobHolds = SchedulerServices.of(handle).held;
+    this.precedence = SchedulerServices.of(handle).precedence;
+    this.retries = SchedulerServices.of(handle).retries;
     this.options = options;
     this.slowSearches = new SlowSearches(timers, options.searchLimit(), manager::deviceClass);
   }

@@ -48,17 +48,14 @@ import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.internal.ProcessSolver;
 import io.berth.opsche.solver.internal.Solvers;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.ExtendedRoomRules;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.state.StoredState;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.WaitMessage;
 import java.util.List;
 import java.util.Map;
@@ -127,9 +124,9 @@ public final class Opsche
     this.parts = parts;
     this.enforcer = parts.enforcer();
     ExtendedRoomRules.of(handle).enableFor(handle.profileName());
-    Refusals.of(handle).enableFor(handle.profileName());
-    Refusals.of(handle).explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
-    StoredState.of(handle).enable();
+    SchedulerServices.of(handle).refusals.enableFor(handle.profileName());
+    SchedulerServices.of(handle).refusals.explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
+    SchedulerServices.of(handle).storedState.enable();
     RemedyOrder.of(handle).beforeEachCycle(() -> awaitingRoom = "");
   }
 
@@ -301,13 +298,13 @@ public final class Opsche
   /** A pod whose own request holds that room cannot evict anyway, and does not wait for this plugin. */
   private boolean awaitsRoom(PodInfo pod) {
     ComingRoom coming = ComingRoom.of(handle);
-    return !state().isActive() && !RoomTracker.of(handle).isManaged(pod)
+    return !state().isActive() && !SchedulerServices.of(handle).room.isManaged(pod)
         && (coming.waitOf(pod).isPresent() || coming.endOfRolloutStep(pod).isPresent());
   }
 
   /** A plan leaves out a pod for which a plugin has failed, and the pod's condition says so. */
   private PostFilterResult withPluginFailure(PostFilterResult result, PodInfo pod) {
-    String failure = result.status().isSuccess() ? null : SearchFailures.of(handle).latest(pod);
+    String failure = result.status().isSuccess() ? null : SchedulerServices.of(handle).searchFailures.latest(pod);
     return failure == null ? result : PostFilterResult.unschedulable("plan: " + failure);
   }
 

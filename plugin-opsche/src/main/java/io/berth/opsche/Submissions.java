@@ -17,9 +17,9 @@ import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.internal.trigger.Trigger;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.ports.SchedulerRole;
-import io.berth.services.internal.room.RoomTracker;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -173,7 +173,7 @@ final class Submissions implements PlanObserver {
       return pod != null && !pod.nodeName().isEmpty() && !pod.nodeName().equals(target.getValue());
     }).count();
     return victims <= MoveLimit.of(args).moves() && !args.limits().reportOnly()
-        && !RoomTracker.of(handle).allowsEvictions(args.limits(), victims);
+        && !SchedulerServices.of(handle).room.allowsEvictions(args.limits(), victims);
   }
 
   private void start(Submission plan) {

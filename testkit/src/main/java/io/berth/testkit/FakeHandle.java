@@ -38,8 +38,8 @@ import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.usage.Usage;
 import io.berth.framework.usage.UsageBooks;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.PeriodicTask;
-import io.berth.services.internal.room.RoomTracker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
@@ -351,7 +351,7 @@ public final class FakeHandle implements Handle {
   /** Plans on {@link #cache()}, with the plugins given to {@link #running}. */
   @Override
   public RoomService room() {
-    return RoomTracker.of(this);
+    return SchedulerServices.of(this).room;
   }
 
   @Override

@@ -8,7 +8,7 @@ import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
 import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomEvents;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +30,7 @@ final class QueueOrder implements WorldObserver {
   public void schedulerStarted(World world, Scheduler scheduler) {
     before = List.of();
     // Plugins may activate pods just before the scheduler takes the next one. Their actions were added earlier, and so run first.
-    RemedyOrder.of(((RoomTracker) scheduler.room()).handle()).beforeEachCycle(() -> {
+    RemedyOrder.of(((RoomEvents) scheduler.room()).handle()).beforeEachCycle(() -> {
       if (scheduler.equals(world.scheduler())) {
         before = scheduler.queue().pods();
       }

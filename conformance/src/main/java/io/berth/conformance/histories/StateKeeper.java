@@ -3,9 +3,8 @@ package io.berth.conformance.histories;
 import io.berth.scenario.World;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.Scheduler;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.MemoryStorage;
-import io.berth.services.internal.state.StoredState;
 
 /** Passes the stored state from each scheduler of a history to the next, as {@code berth run} does. */
 final class StateKeeper implements WorldObserver {
@@ -13,6 +12,6 @@ final class StateKeeper implements WorldObserver {
 
   @Override
   public void schedulerStarted(World world, Scheduler scheduler) {
-    StoredState.of(((RoomTracker) scheduler.room()).handle()).keepIn(storage);
+    SchedulerServices.of(scheduler.room()).storedState.keepIn(storage);
   }
 }

@@ -12,8 +12,8 @@ import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.AwaitedEvents;
-import io.berth.services.internal.room.RoomTracker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -141,7 +141,7 @@ final class UnrelatedRetries implements WorldObserver {
   }
 
   private void noteRefusedSearches(Scheduler scheduler) {
-    AwaitedEvents awaited = AwaitedEvents.of(((RoomTracker) scheduler.room()).handle());
+    AwaitedEvents awaited = SchedulerServices.of(scheduler.room()).awaitedEvents;
     searchRefusedBy.clear();
     for (String plugin : FILTERS_OF_SEARCHES) {
       awaited.podsOf(plugin).forEach(uid -> searchRefusedBy.computeIfAbsent(uid, unused -> new ArrayList<>()).add(plugin));

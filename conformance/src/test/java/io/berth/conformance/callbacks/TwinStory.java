@@ -52,9 +52,9 @@ import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerBuilder;
 import io.berth.scheduler.SchedulerInvariants;
 import io.berth.scheduler.SchedulingObserver;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.berth.services.internal.waiting.WaitText;
 import io.berth.simulator.InMemoryCluster;
@@ -200,7 +200,7 @@ final class TwinStory {
       evictInVain();
     }
     if (code.breaks(SchedulingObserver.class)) {
-      inTask(() -> Refusals.of(handle).record(handle.pod("default/odd-refused"), Remedy.RECLAIM,
+      inTask(() -> SchedulerServices.of(handle).refusals.record(handle.pod("default/odd-refused"), Remedy.RECLAIM,
           Refusal.of(RefusalKind.INVALID_QUEUE, "", WaitText.of("A reason that changes between two cycles."))));
       pass(60);
       inTask(() -> handle.podGroups().changed("a source that does not exist", "")); // reaches pluginThrew

@@ -10,9 +10,8 @@ import io.berth.scenario.World;
 import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.Scheduler;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.MemoryStorage;
-import io.berth.services.internal.state.StoredState;
 import io.berth.simulator.WriteInterceptor.Verb;
 import io.berth.simulator.WriteInterceptor.WriteDecision;
 import io.berth.simulator.faults.WriteFault;
@@ -30,7 +29,7 @@ final class RestartedBrakesScenarioTest implements WorldObserver {
 
   @Override
   public void schedulerStarted(World world, Scheduler scheduler) {
-    StoredState.of(((RoomTracker) scheduler.room()).handle()).keepIn(storage);
+    SchedulerServices.of(scheduler.room()).storedState.keepIn(storage);
   }
 
   private static void restart(Stage stage) {

@@ -8,8 +8,8 @@ import io.berth.scenario.World;
 import io.berth.scenario.internal.KnownCluster;
 import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.waiting.Refusal;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.testkit.internal.Sweep;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class RewordedRefusalsPropertyTest {
     public void complete(Profile.Builder profile) {
       var plugin = profile.build().plugins().get(0);
       profile.replace(plugin.name(), handle -> {
-        Refusals.of(handle).rewordWith(refusal -> counts ? withCounter(refusal) : refusal);
+        SchedulerServices.of(handle).refusals.rewordWith(refusal -> counts ? withCounter(refusal) : refusal);
         return plugin.factory().create(handle);
       });
     }

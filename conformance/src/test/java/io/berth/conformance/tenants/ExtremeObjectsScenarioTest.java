@@ -18,7 +18,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.kai.KaiQueue;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulingObserver;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomEvents;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.SimulatedKubelet;
 import io.berth.simulator.VirtualTime;
@@ -236,7 +236,7 @@ final class ExtremeObjectsScenarioTest {
 
   @Test
   void aPluginCannotCreateAnObjectFromABoundedCopy() {
-    var writes = ((RoomTracker) scheduler.room()).handle().writes();
+    var writes = ((RoomEvents) scheduler.room()).handle().writes();
     var bounded = writes.create(ResourceKind.PODS, ObjectBounds.apply(withScratch(pod("copy"), "1e2000000000").obj()));
     var plain = writes.create(ResourceKind.PODS, ObjectBounds.apply(withScratch(pod("plain"), "1Gi").obj()));
     time.advance(Duration.ofSeconds(1));

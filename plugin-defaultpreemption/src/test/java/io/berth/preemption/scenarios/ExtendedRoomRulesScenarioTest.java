@@ -8,8 +8,8 @@ import io.berth.framework.Handle;
 import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.scenario.Scenario;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.ExtendedRoomRules;
-import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class ExtendedRoomRulesScenarioTest {
 
   @Test
   void aProfileWithOnlyTheMessagesStillChoosesUpstreamsVictim() {
-    preemptionBesideHangingPod(handle -> Refusals.of(handle).enableFor(handle.profileName()))
+    preemptionBesideHangingPod(handle -> SchedulerServices.of(handle).refusals.enableFor(handle.profileName()))
         .then(stage -> assertThat(stage.pod("preemptor")).isNominatedTo("n1"))
         .run();
   }

@@ -10,7 +10,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
@@ -213,7 +213,7 @@ public final class ClaimRelease {
     }
     PodInfo pod = known(claim, consumer);
     return pod != null && pod.terminating() && node.equals(pod.nodeName()) && takesPart(pod)
-        && RoomTracker.of(handle).isLeaving(pod);
+        && SchedulerServices.of(handle).room.isLeaving(pod);
   }
 
   /** Whether the claim is reserved for a pod that is on its way out, wherever that is. */

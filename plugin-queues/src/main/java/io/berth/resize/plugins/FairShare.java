@@ -56,10 +56,10 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.room.MinRuntimeRule;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.waiting.Refusal;
@@ -352,7 +352,7 @@ public final class FairShare
       return PreemptionEligibility.ELIGIBLE;
     }
     shared.ticker.requestAt(end);
-    ProtectionEnds.of(handle).reportProtection(end);
+    SchedulerServices.of(handle).protectionEnds.reportProtection(end);
     return new PreemptionEligibility.NotEligible("queues were deleted or lost their parent less than ten minutes ago", NAME);
   }
 
@@ -365,7 +365,7 @@ public final class FairShare
     QueuePod counted = queues.counted(pod);
     Instant end = counted == null ? null : protectedUntil(new RunningJobs(queues, handle), counted, pod, Instant.MIN,
         queue -> Optional.ofNullable(queue.consolidationMinRuntime()).orElse(queue.preemptMinRuntime()));
-    Optional.ofNullable(end).ifPresent(ProtectionEnds.of(handle)::reportProtection);
+    Optional.ofNullable(end).ifPresent(SchedulerServices.of(handle).protectionEnds::reportProtection);
     return end == null ? List.of() : List.of(new PreemptionEligibility.NotEligible("jobs have not reached their minimum run time", NAME));
   }
 

@@ -28,9 +28,10 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.NodePools;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.ClusterTopology;
+import io.berth.services.internal.ports.ClusterLabels;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
 import java.util.Comparator;
@@ -98,9 +99,9 @@ public final class KaiPodGroups implements PodGroupSource, PreEnqueuePlugin, Lif
     topologies = handle.informer(SpecObject.KaiTopology.KIND);
     groups = new GroupObjects<>(handle, NAME, KaiPodGroup.KIND, KaiPodGroup::getSpec, this::build);
     queues.onJobChange(pod -> Optional.ofNullable(groupKeyOf(pod)).ifPresent(link -> handle.podGroups().changed(NAME, link)));
-    ClusterTopology clusterTopology = ClusterTopology.of(handle);
+    ClusterLabels clusterLabels = SchedulerServices.of(handle).clusterLabels;
     GroupObjects.onChange(topologies, SpecObject::getSpec, topology -> {
-      clusterTopology.setLevels(topologies.list().stream().min(Comparator.comparing(each -> each.getMetadata().getName()))
+      clusterLabels.setTopologyLevels(topologies.list().stream().min(Comparator.comparing(each -> each.getMetadata().getName()))
           .map(KaiPodGroups::labelsOf).orElse(List.of()));
       groups.rebuildAll();
       jobSets.rebuildAll();

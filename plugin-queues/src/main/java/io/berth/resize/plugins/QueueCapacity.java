@@ -60,6 +60,7 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.SharedGpus;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.ActivatingGate;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.FitCheckLink;
@@ -70,7 +71,6 @@ import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ExtendedRoomRules;
 import io.berth.services.internal.room.PodControllers;
-import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -189,7 +189,7 @@ public final class QueueCapacity
       queues.publisher().writeStatus(args.queueStatusInterval);
     }
     if (args.foldReports) {
-      Refusals.of(handle).foldReportsOf(handle.profileName());
+      SchedulerServices.of(handle).refusals.foldReportsOf(handle.profileName());
     }
     this.handle = handle;
     this.accounting = queues.accounting();

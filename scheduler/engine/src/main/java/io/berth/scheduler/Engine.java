@@ -48,8 +48,8 @@ import io.berth.scheduler.internal.runtime.PluginByPlugin;
 import io.berth.scheduler.internal.runtime.ProfilePlugins;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.ActivatingGate;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
@@ -65,7 +65,6 @@ import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.OwnerEvents;
-import io.berth.services.internal.room.Takeover;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -82,6 +81,7 @@ import org.slf4j.LoggerFactory;
 /** Everything put together, and the loop: after each task, one cycle if a pod is ready. */
 final class Engine {
   private final EngineParts parts;
+  private final SchedulerServices services;
   private final SchedulerOptions options;
   private final Map<String, ProfileRunner> profiles = new LinkedHashMap<>();
   private final Map<String, RequiredKinds> requiredKinds = new LinkedHashMap<>();
@@ -106,6 +106,7 @@ final class Engine {
 
   Engine(SchedulerBuilder builder, EngineParts parts) {
     this.parts = parts;
+    services = parts.services();
     options = builder.options;
     onOwnThreadInRealTime = builder.schedulingExecutor == null && parts.timers() instanceof RealTime;
     List<ProfileHandle> handles = new ArrayList<>();
@@ -115,18 +116,18 @@ final class Engine {
       handles.add(roomHandle);
       handles.addAll(load(profile));
     }
-    parts.room().held().createTurnGiver();
+    services.held.createTurnGiver();
     watchedScopes = parts.stores().scopes();
     SharedWatches.of(handles.get(0)).connect(parts.stores());
     SchedulerRole.of(handles.get(0)).connect(this::whyNotLeading);
     queue = newQueue();
     PodAges ages = PodAges.of(handles.get(0));
-    if (parts.room().held().turnGiver().isPresent() || ages.areInherited()) {
+    if (services.held.turnGiver().isPresent() || ages.areInherited()) {
       queue.orderByAge(ages); // or the room that no hold covers would go to the pods that fail fastest
     }
     connect(Followers.of(handles.get(0)));
-    queue.alsoWake(parts.awaitedEvents());
-    queue.checkWith(parts.room().held().shortcutCheck());
+    queue.alsoWake(services.awaitedEvents);
+    queue.checkWith(services.shortcutCheck);
     remedies = RemedyOrder.of(handles.get(0));
     connect(NeedlessCycles.of(handles.get(0)));
     PeriodicRetries.of(handles.get(0)).connect(queue.view()::wasFlushed);
@@ -135,7 +136,7 @@ final class Engine {
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
     DeferredResizes resizes = new DeferredResizes(queue, changes, profilesThatEvaluateResizes(), new Interruption(), meter);
     parts.nominator().onLoss(new NominationLosses(profiles, parts.cache(), parts.pods(), reactions, parts.room()));
-    kindHandlers = new KindHandlers(queue, meter, parts.room().unreleased());
+    kindHandlers = new KindHandlers(queue, meter, services.unreleased);
     nodeHandler =
         new NodeHandler(parts.cache(), queue, new NodeChanges(parts.featureGates()), parts.stores(), meter);
     podHandler = new PodHandler(parts.pods(), parts.requests(), reactions, resizes, parts.stores(), meter);
@@ -153,7 +154,7 @@ final class Engine {
     planning =
         new PlanningService(
             new PlanningService.Parts(
-                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, parts.room().held(), RejectionKinds.of(handles.get(0)),
+                parts.cache(), snapshots, parts.usage(), profiles, requiredKinds, services.held, services.rejectionKinds,
                 parts.quietServices()),
             () -> watches.isSettled() && !parts.lifecycle().isClosed(),
             this::isRunning,
@@ -180,11 +181,11 @@ final class Engine {
     WatchedKinds watched = new WatchedKinds(plugins.all(), plugin -> handles.get(plugin.name()).asked());
     plugins.all().forEach(plugin -> watched.scopesOf(plugin).forEach(this::openStore));
     plugins.all().forEach(plugin -> handles.get(plugin.name()).watched(watched.scopesOf(plugin)));
-    CustomLimits custom = CustomLimits.of(parts.roomHandles().get(name));
+    CustomLimits custom = services.customLimits;
     plugins.all().forEach(plugin -> custom.addWatches(plugin, watched.scopesOf(plugin)));
     plugins.addTo(custom, name);
-    plugins.addTo(RejectionKinds.of(parts.roomHandles().get(name)), name);
-    plugins.addTo(parts.room().unreleased());
+    plugins.addTo(services.rejectionKinds, name);
+    plugins.addTo(services.unreleased);
     profiles.put(name, new ProfileRunner(profile, plugins, parts.runnerServices()));
     requiredKinds.put(name, new RequiredKinds(watched.requiredBy(plugins.all()), ActivatingGate.plainGatesFirst(plugins.preEnqueue())));
     return handles.values();
@@ -219,7 +220,7 @@ final class Engine {
       }
       index.podEnded(key, pod);
     });
-    index.follow(parts.room());
+    index.follow(services.room);
     WatchedJobs jobs = WatchedJobs.of(handle);
     jobs.addListener((uid, before, after) -> index.jobChanged(uid, after));
     jobs.onObject((job, exists) -> index.jobSeen(job, exists, handle.effectiveRequests()));
@@ -252,7 +253,7 @@ final class Engine {
 
   /** Followers keep their places, which changes the order of the queue unless it goes by age anyway. */
   private void connect(Followers followers) {
-    if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS) || parts.room().held().turnGiver().isPresent()) {
+    if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS) || services.held.turnGiver().isPresent()) {
       followers.enableFrom(Followers.LONG_QUEUE);
     }
     queue.formClassesFrom(followers.fewestQueuedPods());
@@ -272,16 +273,16 @@ final class Engine {
     }
     parts.lifecycle().startPlugins(parts.health());
     if (!tookOver && isRunning()) {
-      parts.storedState().restore();
+      services.storedState.restore();
     }
     queue.recheckGates(); // PreEnqueue saw the first pods while listers and usage were incomplete
     parts.holds().startReporting();
     if (!tookOver && isRunning()) {
       tookOver = true;
-      var takeover = new Takeover(parts.room());
+      var takeover = parts.room().takeover();
       profiles.forEach((name, profile) -> takeover.findDeparted(name, profile.nominations()::departedPods));
       takeover.resume(parts.pods().all());
-      parts.room().held().turnGiver().ifPresent(HeldRoom.TurnGiver::takeOver);
+      services.held.turnGiver().ifPresent(HeldRoom.TurnGiver::takeOver);
     }
   }
 
@@ -340,9 +341,9 @@ final class Engine {
         parts.preBindPods(),
         parts.preBindTimeout(),
         parts.holds(),
-        parts.refusals(),
+        services.refusals,
         parts.room(),
-        new GroupEvents(parts.podGroups(), parts.refusals(), parts.cluster(), parts.timers()),
+        new GroupEvents(parts.podGroups(), services.refusals, parts.cluster(), parts.timers()),
         parts.thread(),
         parts.timers(),
         parts.metrics(),
@@ -378,7 +379,7 @@ final class Engine {
   }
 
   private void leaveStandby() {
-    parts.storedState().read(() -> {
+    services.storedState.read(() -> {
       standby = false;
       if (watches.isSettled()) {
         firstListsComplete();
@@ -406,7 +407,7 @@ final class Engine {
       return false;
     }
     try {
-      parts.room().held().shortcutCheck().audit();
+      services.shortcutCheck.audit();
       remedies.attemptBegins(pod.pod());
       runCycle(pod);
     } catch (AssertionError e) { // Scheduler.call survives a failed assertion, but not one that has left a cycle half done
@@ -558,11 +559,11 @@ final class Engine {
    * caller may be the one who has to run the closing task.
    */
   boolean canAwaitLastWrite() {
-    return onOwnThreadInRealTime && parts.storedState().isKept() && !parts.thread().isInTask();
+    return onOwnThreadInRealTime && services.storedState.isKept() && !parts.thread().isInTask();
   }
 
   private void stop() {
-    parts.storedState().close();
+    services.storedState.close();
     watchdog.close();
     watches.close();
     cycle.close();

@@ -25,11 +25,9 @@ import io.berth.scheduler.internal.runtime.RoomFilter;
 import io.berth.scheduler.internal.runtime.RunnerServices;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
-import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.room.AwaitedEvents;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.state.StoredState;
+import io.berth.services.internal.room.RoomEvents;
 import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.HashMap;
@@ -67,18 +65,14 @@ record EngineParts(
     Map<Class<?>, ProfileHandle.Shared> shared,
     NodeChanges nodeChanges,
     Nominator nominator,
-    StoredState storedState,
-    RoomTracker room,
+    SchedulerServices services,
     Map<String, Handle> roomHandles,
     WaitingPods waitingPods,
     PreBindPods preBindPods,
     Duration preBindTimeout,
     BlockedPods holds,
-    Refusals refusals,
-    AwaitedEvents awaitedEvents,
     Guards guards,
     Health health,
-    LoopFailures loopFailures,
     Lifecycle lifecycle,
     PodGroupIndex podGroups,
     @Nullable OwnThreads ownThreads) {
@@ -101,12 +95,8 @@ record EngineParts(
     NodeChanges nodeChanges = new NodeChanges();
     Map<String, Handle> roomHandles = new LinkedHashMap<>();
     Supplier<Handle> anyHandle = () -> roomHandles.values().iterator().next();
-    var storedState = new StoredState(anyHandle);
-    var room = new RoomTracker(name -> requireNonNullElseGet(roomHandles.get(name), anyHandle), uid -> cache.pod(uid) != null, storedState);
     ClusterSession session = Objects.requireNonNull(builder.cluster).openSession();
-    Optional.ofNullable(builder.storage(session)).ifPresent(storedState::keepIn);
     var nominator = new Nominator(pods::isWaiting, nodeChanges);
-    nominator.pinBy(room::pinnedNode);
     var lifecycle = new Lifecycle(thread);
     thread.measureBy(timers);
     thread.onException(new FailureLog(timers, lifecycle::thrower, builder.observer, LoggerFactory.getLogger(Scheduler.class)::error));
@@ -114,7 +104,11 @@ record EngineParts(
         ? SchedulingObserver.NONE
         : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
     var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
-    var refusals = new Refusals(pods::needsRoom, podGroups);
+    var services = new SchedulerServices(name -> requireNonNullElseGet(roomHandles.get(name), anyHandle), uid -> cache.pod(uid) != null,
+        new Refusals(pods::needsRoom, podGroups), timers, metrics);
+    Optional.ofNullable(builder.storage(session)).ifPresent(services.storedState::keepIn);
+    RoomEvents room = services.roomEvents;
+    nominator.pinBy(room::pinnedNode);
     nodeChanges.addListener(new NodeChanges.Listener() {
       @Override
       public void changed(String node) {
@@ -126,14 +120,12 @@ record EngineParts(
         room.allNodesChanged();
       }
     });
-    var loopFailures = new LoopFailures(metrics);
-    var awaitedEvents = new AwaitedEvents();
     pods.afterChange(pod -> {
-      if (!awaitedEvents.isEmpty() && !pods.needsRoom(pod)) {
-        awaitedEvents.remove(pod.uid());
+      if (!services.awaitedEvents.isEmpty() && !pods.needsRoom(pod)) {
+        services.awaitedEvents.remove(pod.uid());
       }
       room.podChanged(pod);
-      refusals.podChanged(pod);
+      services.refusals.podChanged(pod);
     });
     pods.afterRemoval(room::removalHandled);
     return new EngineParts(
@@ -150,32 +142,28 @@ record EngineParts(
         pods,
         new UsageFeed(cache, pods),
         new Stores(),
-        new HashMap<>(Map.of(RoomTracker.class, new ProfileHandle.Shared(room, List.of()),
-            StoredState.class, new ProfileHandle.Shared(storedState, List.of()),
-            AwaitedEvents.class, new ProfileHandle.Shared(awaitedEvents, List.of()),
-            LoopFailures.class, new ProfileHandle.Shared(loopFailures, List.of()),
-            Refusals.class, new ProfileHandle.Shared(refusals, List.of()))),
+        new HashMap<>(Map.of(SchedulerServices.class, new ProfileHandle.Shared(services, List.of()))),
         nodeChanges,
         nominator,
-        storedState,
-        room,
+        services,
         roomHandles,
         new WaitingPods(timers, thread),
         new PreBindPods(),
         builder.preBindTimeout,
         new BlockedPods(timers, thread, observer),
-        refusals,
-        awaitedEvents,
         new Guards(builder.strict, thread.confinement()),
         new Health(),
-        loopFailures,
         lifecycle,
         podGroups,
         own);
   }
 
+  RoomEvents room() {
+    return services.roomEvents;
+  }
+
   RunnerServices runnerServices() {
-    var roomFilter = new RoomFilter(room.held(), room.precedence(), cache::snapshot);
+    var roomFilter = new RoomFilter(services.held, services.precedence, cache::snapshot);
     return new RunnerServices(nominator, roomFilter, waitingPods, thread, timers, metrics, this::isGroupMember);
   }
 

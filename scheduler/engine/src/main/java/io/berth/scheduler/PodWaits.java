@@ -55,9 +55,9 @@ final class PodWaits {
   }
 
   Optional<WaitReason> reasonOf(String key) {
-    return Optional.ofNullable(parts.pods().get(key)).filter(parts.refusals()::isEnabledFor).map(pod -> {
+    return Optional.ofNullable(parts.pods().get(key)).filter(parts.services().refusals::isEnabledFor).map(pod -> {
       PodWait hold = parts.holds().find(pod.uid());
-      return hold == null ? parts.refusals().reasonOf(pod) : parts.refusals().reasonOf(withPresentReason(hold));
+      return hold == null ? parts.services().refusals.reasonOf(pod) : parts.services().refusals.reasonOf(withPresentReason(hold));
     });
   }
 

@@ -40,7 +40,6 @@ import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.services.internal.base.PeriodicTask;
 import io.berth.services.internal.guard.HandleGuard;
-import io.berth.services.internal.room.RoomTracker;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -162,7 +161,7 @@ final class ProfileHandle implements Handle, PodActivator, QueueOrder, EventPubl
 
   @Override
   public RoomService room() {
-    return RoomTracker.of(this);
+    return parts.services().room;
   }
 
   @Override

@@ -100,7 +100,7 @@ public final class Scheduler implements AutoCloseable {
     return engine.parts().lifecycle().isClosed()
         ? Optional.of("the scheduler is closed")
         : engine.watches().notReadyReason().or(() -> Optional.ofNullable(engine.parts().health().stall()))
-            .or(engine.parts().work()::whyFull).or(engine.parts().loopFailures()::notReadyReason);
+            .or(engine.parts().work()::whyFull).or(engine.parts().services().loopFailures::notReadyReason);
   }
 
   /** Returns the failures of the watches that are interrupted now, including those of optional kinds and of pods' owners. Any thread. */
@@ -291,7 +291,7 @@ public final class Scheduler implements AutoCloseable {
    */
   public CompletionStage<Void> closed() {
     return engine.parts().lifecycle().ended()
-        .thenCompose(nothing -> engine.parts().storedState().writesEnded().handle((outcome, failure) -> null));
+        .thenCompose(nothing -> engine.parts().services().storedState.writesEnded().handle((outcome, failure) -> null));
   }
 
   Engine engine() {

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.scheduler.fake.FakeCluster;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.StateStorage;
-import io.berth.services.internal.state.StoredState;
 import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ final class LastWriteTest {
 
   private static SchedulerBuilder withoutState() {
     return Scheduler.builder().cluster(new FakeCluster()).profile(profile("default-scheduler").enable("Stateful", handle -> {
-      StoredState.of(handle).enable();
+      SchedulerServices.of(handle).storedState.enable();
       return () -> "Stateful";
     }).build());
   }

@@ -5,7 +5,7 @@ import io.berth.framework.PluginFactory;
 import io.berth.framework.Profile;
 import io.berth.scenario.internal.KnownCluster;
 import io.berth.scheduler.SchedulerOptions;
-import io.berth.services.internal.ports.PlanPremises;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.simulator.Controller;
 import io.berth.simulator.controllers.ResourceClaimController;
 import io.berth.simulator.record.PluginInputs;
@@ -105,7 +105,7 @@ public final class Replay {
       }
       Observed observed = new Observed(world);
       world.startScheduler(); // its watches open when time runs, after the initial objects are created
-      PlanPremises.of(world.handle()).readFromFile();
+      SchedulerServices.of(world.handle()).planPremises.readFromFile();
       PluginInputs inputs = PluginInputs.of(Objects.requireNonNull(world.scheduler()).watches());
       RecordingPlayer player = new RecordingPlayer(recording, world.cluster(), Mode.DECIDE, this::isServed, inputs);
       player.prepare(observed);

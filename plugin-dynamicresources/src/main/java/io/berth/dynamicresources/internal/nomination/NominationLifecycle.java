@@ -29,11 +29,10 @@ import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.OwnerReferences;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RefusedNomination;
 import io.berth.services.internal.room.ExtendedRoomRules;
-import io.berth.services.internal.room.HeldRoom;
-import io.berth.services.internal.room.RoomRetries;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomControl;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -97,7 +96,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     NodeInfo node = handle.snapshot().node(nodeName);
     List<PodInfo> unbound = start != null && node != null && isResumed(pod) ? unboundVictims(start, pod, node, victims) : List.of();
     List<PodInfo> leaving = Stream.concat(victims.stream(), unbound.stream()).toList();
-    RoomTracker room = RoomTracker.of(handle);
+    RoomControl room = SchedulerServices.of(handle).room;
     boolean preemptsInCycle = !victims.isEmpty() && !room.isManaged(pod) && !isResumed(pod);
     if (room.isOpeningFor(pod)) {
       renewOtherHolds(pod, nodeName);
@@ -295,7 +294,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   }
 
   private List<PodInfo> leavingFor(PodInfo pod, List<PodInfo> onItsNode) {
-    RoomTracker room = RoomTracker.of(handle);
+    RoomControl room = SchedulerServices.of(handle).room;
     return room.isManaged(pod) ? room.leavingFor(requireNonNull(room.reservationOf(pod))) : onItsNode;
   }
 
@@ -328,7 +327,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return false; // two pods with holds of their own must not wait for each other
     }
     List<PodInfo> ahead = holders.stream().filter(holder -> handle.room().isHeldAgainst(holder, pod)).toList();
-    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> RoomRetries.of(handle).retryAfter(holder, pod));
+    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> SchedulerServices.of(handle).retries.retryAfter(holder, pod));
     return !ahead.isEmpty();
   }
 
@@ -357,7 +356,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return;
     }
     NodeInfo info = handle.snapshot().node(node);
-    RoomTracker room = RoomTracker.of(handle);
+    RoomControl room = SchedulerServices.of(handle).room;
     List<PodInfo> leaving = room.leavingFor(pod).stream().filter(other -> other.nodeName().equals(node))
         .filter(other -> info == null || info.pod(other.uid()) == null || room.isVictim(other)).toList();
     Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
@@ -452,7 +451,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return;
     }
     for (ClaimNomination hold : holdsWithinReachOf(requireNonNull(before.allocation()))) {
-      if (RoomTracker.of(handle).isManaged(hold.pod()) && isClaimOf(hold.pod(), before)
+      if (SchedulerServices.of(handle).room.isManaged(hold.pod()) && isClaimOf(hold.pod(), before)
           && holds.holders(before.uid()).findAny().isEmpty()) {
         renewHold(hold);
       }
@@ -502,7 +501,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   private boolean isKeptByHangingPod(String claimUid) {
     ClaimInfo claim = devices.claims().byUid(claimUid);
     return claim != null && claim.reservedFor().stream().flatMap(consumer -> Stream.ofNullable(devices.release().known(claim, consumer)))
-        .anyMatch(RoomTracker.of(handle)::hangs);
+        .anyMatch(SchedulerServices.of(handle).room::hangs);
   }
 
   private String claimName(String uid) {
@@ -539,7 +538,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   void reserveEnded(PodInfo pod, List<ClaimInfo> reserved) {
     ClaimNomination hold = reserving.remove(pod.uid());
     if (hold != null) {
-      if (HeldRoom.of(handle).isExclusiveOn(hold.node())) { // a preemptor may take the devices of a later reclaim, and leave its own
+      if (SchedulerServices.of(handle).held.isExclusiveOn(hold.node())) { // a preemptor may take the devices of a later reclaim, and leave its own
         renewOtherHolds(pod, hold.node());
       }
       wakeUps.holdEnded(hold, hold.claims().stream().flatMap(this::bookedDevices).toList());

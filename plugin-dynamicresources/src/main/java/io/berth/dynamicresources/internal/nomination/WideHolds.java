@@ -8,7 +8,8 @@ import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.RoomControl;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,7 @@ final class WideHolds {
 
   /** Returns the pods on any node that give up such devices for the pod's request. A preemptor in its cycle has no request yet. */
   List<PodInfo> victimsOf(PodInfo pod) {
-    RoomTracker room = RoomTracker.of(handle);
+    RoomControl room = SchedulerServices.of(handle).room;
     Reservation request = room.reservationOf(pod);
     if (request == null || !room.isManaged(pod)) {
       return List.of();

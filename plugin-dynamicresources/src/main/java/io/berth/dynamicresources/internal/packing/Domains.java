@@ -2,7 +2,8 @@ package io.berth.dynamicresources.internal.packing;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
-import io.berth.services.internal.ports.ClusterTopology;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.ClusterLabels;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ final class Domains {
   private static final Use NONE = new Use(0, 0);
 
   private final Handle handle;
-  private final ClusterTopology topology;
+  private final ClusterLabels clusterLabels;
   private final Map<String, Counted> byNode = new HashMap<>();
   /** By the values of the levels' labels, from the widest down to the domain. */
   private final Map<List<String>, Use> byDomain = new HashMap<>();
@@ -51,7 +52,7 @@ final class Domains {
 
   Domains(Handle handle) {
     this.handle = handle;
-    this.topology = ClusterTopology.of(handle);
+    this.clusterLabels = SchedulerServices.of(handle).clusterLabels;
   }
 
   void changed(String node) {
@@ -66,8 +67,8 @@ final class Domains {
 
   /** Catches up with the snapshot, and returns whether the cluster has a topology. */
   boolean update(Function<NodeInfo, NodeState> states) {
-    if (!levels.equals(topology.levels())) {
-      levels = topology.levels();
+    if (!levels.equals(clusterLabels.topologyLevels())) {
+      levels = clusterLabels.topologyLevels();
       byNode.clear();
       byDomain.clear();
       handle.snapshot().nodes().forEach(node -> changed(node.name()));

@@ -11,12 +11,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
-import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,7 +88,7 @@ final class EarlyStarts {
       due.forEach(reviewed::addAll);
     }
     seen = handle.planning().currentSnapshot(); // after the trials, which renew the nodes that they touch
-    unreleased = UnreleasedPods.of(handle).all();
+    unreleased = SchedulerServices.of(handle).unreleased.all();
   }
 
   /** Sends the pods whose cycle has failed back to the plan. Once no start is under way, all pods are nominated again. */
@@ -138,7 +138,7 @@ final class EarlyStarts {
     Snapshot cluster = handle.planning().currentSnapshot();
     Stream<String> edited = cluster.version() == seen.version() ? Stream.empty()
         : cluster.nodes().stream().filter(node -> !node.equals(seen.node(node.name()))).map(NodeInfo::name);
-    Set<PodInfo> stillUnreleased = Set.copyOf(UnreleasedPods.of(handle).all());
+    Set<PodInfo> stillUnreleased = Set.copyOf(SchedulerServices.of(handle).unreleased.all());
     Stream<String> released = unreleased.stream().filter(pod -> !stillUnreleased.contains(pod)).map(PodInfo::nodeName);
     return Stream.concat(edited, released).distinct().toList();
   }

@@ -11,10 +11,9 @@ import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Step;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.room.Takeover;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -65,7 +64,7 @@ final class EvictionPhase implements RoomListener {
     if (awaited.isEmpty() || needsNothingMore(reservation, isOverdue)) {
       finished.run();
     } else if (isOverdue) {
-      new Takeover(RoomTracker.of(handle)).keepWaiting(reservation,
+      SchedulerServices.of(handle).room.keepWaiting(reservation,
           () -> run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited)));
     } else {
       run.after(Collections.min(List.of(args.evictionPollInterval(), left)), () -> {
@@ -84,7 +83,7 @@ final class EvictionPhase implements RoomListener {
    * which its pods may not need. Pods that are held until this phase ends cannot show that by a binding, so a trial precedes the time-out.
    */
   private boolean needsNothingMore(Reservation reservation, boolean isOverdue) {
-    boolean areVictimsGone = RoomTracker.of(handle).hasOnlyDepartedVictims(reservation);
+    boolean areVictimsGone = SchedulerServices.of(handle).room.hasOnlyDepartedVictims(reservation);
     if (reservation.state() == Reservation.State.BOUND) {
       return isAmendable || areVictimsGone;
     }

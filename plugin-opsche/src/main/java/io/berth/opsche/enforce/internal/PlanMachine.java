@@ -26,13 +26,10 @@ import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.StopSignal;
 import io.berth.opsche.solver.internal.Planner;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.room.EnginePlanning;
-import io.berth.services.internal.room.HeldRoom;
-import io.berth.services.internal.room.RoomPrecedence;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.StartCheck;
-import io.berth.services.internal.room.Takeover;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.time.Duration;
@@ -73,7 +70,7 @@ final class PlanMachine implements Enforcer {
     this.planner = planner;
     this.reporter = reporter;
     this.plannedFirst = new PlannedFirst(handle, this::slots);
-    RoomPrecedence.of(handle).openPlansWith(job -> current != null && current.openTo(job));
+    SchedulerServices.of(handle).precedence.openPlansWith(job -> current != null && current.openTo(job));
   }
 
   private static Restriction held(String reason) {
@@ -119,13 +116,13 @@ final class PlanMachine implements Enforcer {
     Restriction restriction = byPlan(pod);
     String own = restriction.equals(NONE)
         ? null
-        : RoomPrecedence.of(handle).nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
+        : SchedulerServices.of(handle).precedence.nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
     return own == null ? restriction : new Restriction.OneNode(own);
   }
 
   /** A turn that could not renew its room during a run would lose it to the pods that are released afterwards. */
   private boolean looksAhead() {
-    return planner.isSearching() || TrialView.current(handle).assumes(Assumption.NO_PAUSES);
+    return planner.isSearching() || SchedulerServices.of(handle).held.view().assumes(Assumption.NO_PAUSES);
   }
 
   private Restriction byPlan(PodInfo pod) {
@@ -133,7 +130,7 @@ final class PlanMachine implements Enforcer {
     if (slots == null) {
       return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !looksAhead() ? BLOCKED : NONE;
     }
-    if (slots.isUnrestricted() || Pods.isProtected(pod) || TrialView.current(handle).assumes(Assumption.NO_PLANS)) {
+    if (slots.isUnrestricted() || Pods.isProtected(pod) || SchedulerServices.of(handle).held.view().assumes(Assumption.NO_PLANS)) {
       return NONE;
     }
     Step step = slots.assign(pod);
@@ -167,8 +164,8 @@ final class PlanMachine implements Enforcer {
     if (slots == null || slots.isUnrestricted() || looksAhead() || !sharesNodesWith(pod)) {
       return Set.of();
     }
-    String ownNode = HeldRoom.of(handle).ownNode(pod);
-    return RoomTracker.of(handle).leavingPods().stream().filter(leaving -> touches(leaving.nodeName()) && isGone(leaving, trial))
+    String ownNode = SchedulerServices.of(handle).held.ownNode(pod);
+    return SchedulerServices.of(handle).room.leavingPods().stream().filter(leaving -> touches(leaving.nodeName()) && isGone(leaving, trial))
         .map(PodInfo::nodeName).filter(node -> !node.equals(ownNode)).collect(Collectors.toUnmodifiableSet());
   }
 
@@ -314,7 +311,7 @@ final class PlanMachine implements Enforcer {
         }
         evictions.poll(opened.reservation(), () -> review(installed), () -> activate(installed));
       } else if (opening instanceof RoomService.Opening.Refused refused) {
-        boolean isProtected = isSubmitted && RoomTracker.of(handle).protectionIn(request).isPresent();
+        boolean isProtected = isSubmitted && SchedulerServices.of(handle).room.protectionIn(request).isPresent();
         // A discarded state is not solved again, and a failed one is after a backoff.
         end(isProtected || args.limits().reportOnly() ? PlanState.DISCARDED : PlanState.FAILED, refused.status().message());
       }
@@ -350,7 +347,7 @@ final class PlanMachine implements Enforcer {
       if (open.isEmpty()) {
         finish(installed);
       } else {
-        new Takeover(RoomTracker.of(handle)).keepWaiting(installed.reservation(),
+        SchedulerServices.of(handle).room.keepWaiting(installed.reservation(),
             () -> end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open)));
       }
     }

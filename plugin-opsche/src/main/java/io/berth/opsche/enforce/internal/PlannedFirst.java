@@ -6,6 +6,7 @@ import io.berth.framework.WaitingPod;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.StartCheck;
 import java.time.Duration;
@@ -33,7 +34,7 @@ final class PlannedFirst {
 
   PlannedFirst(Handle handle, Supplier<@Nullable Slots> activePlan) {
     this.handle = handle;
-    this.limits = CustomLimits.of(handle);
+    this.limits = SchedulerServices.of(handle).customLimits;
     this.activePlan = activePlan;
   }
 

@@ -23,10 +23,10 @@ import io.berth.opsche.plan.internal.ReplacementGpus;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.snapshot.internal.StandIns;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.PodControllers;
-import io.berth.services.internal.room.RoomTracker;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -242,7 +242,7 @@ final class Slots {
   /** Calls off an eviction, and gives up the room of the replacement. */
   void spare(Step victim) {
     spared.add(victim);
-    RoomTracker.of(handle).callOff(reservation(), victim.pod().info());
+    SchedulerServices.of(handle).room.callOff(reservation(), victim.pod().info());
     Slot slot = byStep.get(victim);
     if (slot != null) {
       vacantByWorkload.values().forEach(vacant -> vacant.remove(slot));

@@ -27,7 +27,7 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
-import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.AwayNodes;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
@@ -101,12 +101,12 @@ public final class TemporaryRefusals {
       return !NodeRemoval.undisruptedUntil(pod.info().pod()).isAfter(handle.timers().now());
     }
     NodeInfo node = requireNonNull(snapshot.node(pod.node())).info();
-    return !pin.isVictimRule() || ProtectionEnds.of(handle).collectDuring(() -> handle.room().refusalsToMove(pod.info(), node)).isEmpty();
+    return !pin.isVictimRule() || SchedulerServices.of(handle).protectionEnds.collectDuring(() -> handle.room().refusalsToMove(pod.info(), node)).isEmpty();
   }
 
   private boolean isProtectedForNow(SnapshotPod victim, Plan plan, PlanSnapshot snapshot) {
     NodeInfo node = requireNonNull(snapshot.node(victim.node())).info();
-    List<Instant> ends = ProtectionEnds.of(handle).collectDuring(() -> plan.placements()
+    List<Instant> ends = SchedulerServices.of(handle).protectionEnds.collectDuring(() -> plan.placements()
         .forEach(winner -> handle.room().victimRules(EvictionCause.PLAN_EVICTION, winner.pod().info()).mayEvict(victim.info(), node)));
     return !ends.isEmpty();
   }

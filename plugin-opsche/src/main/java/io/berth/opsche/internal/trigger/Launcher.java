@@ -14,16 +14,12 @@ import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.ports.SearchFailures;
-import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.ComingRoom;
-import io.berth.services.internal.room.HeldRoom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -80,30 +76,30 @@ final class Launcher {
     this.enforcer = enforcer;
     this.resumeAt = timers.nanoTime();
     protectionEnd = new Alarm(handle, this::protectionEnded);
-    LoopFailures.of(handle).register(LOOP);
+    SchedulerServices.of(handle).loopFailures.register(LOOP);
     afterFailure = new Alarm(handle, () -> {
       if (handle.planning().isRunning() && isUnsolved(snapshot())) {
         retryFrom(timers.now());
       }
     });
-    ProtectionEnds.of(handle).onProtection(until -> {
+    SchedulerServices.of(handle).protectionEnds.onProtection(until -> {
       if ((reading || enforcer.state() != PlanState.IDLE) && until.isBefore(timers.now().plus(FORESIGHT))) {
         retryFrom(until);
       }
     });
-    RejectionKinds.of(handle).onCustomRefusal(plugin -> {
+    SchedulerServices.of(handle).rejectionKinds.onCustomRefusal(plugin -> {
       if ((reading || enforcer.state() != PlanState.IDLE) && customRefusers.add(plugin)) {
         awaitCustomEvents();
       }
     });
-    AwaitedEvents.of(handle).onHelpfulEvent(() -> {
+    SchedulerServices.of(handle).awaitedEvents.onHelpfulEvent(() -> {
       if (!customRefusers.isEmpty() && enforcer.state() == PlanState.IDLE) {
         retryFrom(timers.now());
       } else {
         isRunOutdated |= !customRefusers.isEmpty();
       }
     });
-    HeldRoom.of(handle).onGivenUp(hold -> {
+    SchedulerServices.of(handle).held.onGivenUp(hold -> {
       // A single preemptor is in the way only while its victims terminate, and their end retries the waiting pods.
       if (metHeldRoom && !hold.isOfSinglePreemptor() && !hold.plugin().equals(SnapshotReader.PLUGIN)) {
         retryFrom(timers.now());
@@ -113,7 +109,7 @@ final class Launcher {
 
   private void awaitCustomEvents() {
     if (!customRefusers.isEmpty()) {
-      reader.pending().forEach(pod -> AwaitedEvents.of(handle).add(pod, customRefusers));
+      reader.pending().forEach(pod -> SchedulerServices.of(handle).awaitedEvents.add(pod, customRefusers));
     }
   }
 
@@ -179,7 +175,7 @@ final class Launcher {
     List<PodInfo> due = pending.stream().filter(pod -> !waiting.contains(jobOf(pod))).toList();
     reading = true;
     try {
-      return LoopFailures.of(handle).call(LOOP, () -> reader.take(timers.now(), due), this::retryAfterFailure);
+      return SchedulerServices.of(handle).loopFailures.call(LOOP, () -> reader.take(timers.now(), due), this::retryAfterFailure);
     } finally {
       reading = false;
     }
@@ -207,7 +203,7 @@ final class Launcher {
 
   void launch(PlanSnapshot snapshot, PlanObserver progress) {
     long fingerprint = snapshot.fingerprint();
-    metHeldRoom |= !HeldRoom.of(handle).isEmpty();
+    metHeldRoom |= !SchedulerServices.of(handle).held.isEmpty();
     awaitCustomEvents();
     enforcer.start(snapshot, event -> {
       switch (event.state()) {
@@ -243,7 +239,7 @@ final class Launcher {
   /** A pod whose nomination has failed is left out of the next snapshot, so the other pods need not wait. */
   private void backOff(PlanSnapshot snapshot, PlanEvent failure) {
     Stream<SnapshotPod> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream));
-    if (!failure.plan().isEmpty() || pending.allMatch(pod -> SearchFailures.of(handle).ofNomination(pod.info()) == null)) {
+    if (!failure.plan().isEmpty() || pending.allMatch(pod -> SchedulerServices.of(handle).searchFailures.ofNomination(pod.info()) == null)) {
       resumeAt = timers.nanoTime() + (firstBackoff.toNanos() << Math.min(failures++, MAX_DOUBLINGS));
     }
   }

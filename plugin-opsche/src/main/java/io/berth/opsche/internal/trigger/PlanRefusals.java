@@ -8,6 +8,7 @@ import io.berth.opsche.internal.RoomEstimate;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ComingRoom;
@@ -45,7 +46,7 @@ final class PlanRefusals {
 
   PlanRefusals(Handle handle) {
     this.handle = handle;
-    this.refusals = Refusals.of(handle);
+    this.refusals = SchedulerServices.of(handle).refusals;
   }
 
   /** Answers all jobs of a run that has found no plan. */

@@ -15,7 +15,7 @@ import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
-import io.berth.services.internal.ports.SearchFailures;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.UndecidedNodes;
@@ -79,7 +79,7 @@ final class FilterCheck {
 
   /** Replacements come first where a custom plugin may have a quota, so that a pending pod is refused instead. Gangs come last, each as one. */
   private List<Step> inOrderOfArrival() {
-    CustomLimits limits = CustomLimits.of(handle);
+    CustomLimits limits = SchedulerServices.of(handle).customLimits;
     Comparator<Step> replacementsFirst = Comparator.comparing(step -> !(step.isMove() && limits.applyTo(step.pod().info())));
     return plan.arrivals().stream().sorted(replacementsFirst.thenComparing(step -> requireNonNullElse(step.pod().gang(), ""))).toList();
   }
@@ -88,7 +88,7 @@ final class FilterCheck {
     Status gate = admit(step.pod());
     Status status = gate.isSuccess() ? devices.place(step.pod(), step.to(), trial) : gate;
     if (status.isError() && step.isPlacement()) {
-      SearchFailures.of(handle).searchFailed(step.pod().info(), status.message());
+      SchedulerServices.of(handle).searchFailures.searchFailed(step.pod().info(), status.message());
     }
     return status;
   }

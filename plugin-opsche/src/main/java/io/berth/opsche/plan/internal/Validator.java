@@ -19,13 +19,12 @@ import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.ReadyPodBudgets;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.UndecidedNodes;
-import io.berth.services.internal.room.UnreleasedPods;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +66,7 @@ public final class Validator {
   public Verdict validate(Plan plan, Goal goal, Cancellation run) {
     PlanSnapshot fresh = reader.take();
     Verdict verdict = validate(plan, goal, run, fresh);
-    return verdict instanceof Verdict.Valid valid && PlanPremises.of(handle).isForSubmission()
+    return verdict instanceof Verdict.Valid valid && SchedulerServices.of(handle).planPremises.isForSubmission()
         ? validate(valid.plan(), Goal.SUBMITTED, run, fresh)
         : verdict;
   }
@@ -149,7 +148,7 @@ public final class Validator {
     }
     List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pending.get(0));
-    return Stream.of(List.<PodInfo>of(), UnreleasedPods.of(handle).all()).distinct()
+    return Stream.of(List.<PodInfo>of(), SchedulerServices.of(handle).unreleased.all()).distinct()
         .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, TrialView.REAL.without(gone))));
   }
 

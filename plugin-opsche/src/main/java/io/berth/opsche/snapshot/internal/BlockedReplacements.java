@@ -7,7 +7,7 @@ import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.opsche.snapshot.Pin;
-import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomLimits;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,7 +29,7 @@ final class BlockedReplacements {
    * old pods run, so each refusal is checked again without the pod. If that helps, it is taken to help the workload's other pods too.
    */
   static Map<String, Pin> among(Stream<PodInfo> running, ReplacingControllers owners, Handle handle) {
-    CustomLimits limits = CustomLimits.of(handle);
+    CustomLimits limits = SchedulerServices.of(handle).customLimits;
     if (!limits.hasGates()) {
       return Map.of();
     }
@@ -46,7 +46,7 @@ final class BlockedReplacements {
       if (status.isSuccess()) {
         admittedWorkloads.add(workload);
       } else {
-        RejectionKinds.of(handle).noteRefusal(status.plugin());
+        SchedulerServices.of(handle).rejectionKinds.noteRefusal(status.plugin());
         pins.put(pod.uid(), Pin.ofBlockedReplacement(status));
       }
     }

@@ -9,6 +9,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.StoredState;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ final class MissingReplacements implements RoomListener {
   private MissingReplacements(Handle handle) {
     this.handle = handle;
     handle.room().addListener(this);
-    StoredState.of(handle).add("missingReplacements", Stored.class, this::save,
+    SchedulerServices.of(handle).storedState.add("missingReplacements", Stored.class, this::save,
         entries -> entries.forEach(entry -> podsByWorkload.put(entry.workload, Set.copyOf(entry.pods))));
   }
 
@@ -73,7 +74,7 @@ final class MissingReplacements implements RoomListener {
       podsOf(owed.keySet(), handle.snapshot().nodes())
           .forEach((workload, pods) -> podsByWorkload.put(workload, pods.stream().map(PodInfo::uid).collect(Collectors.toSet())));
       owed.clear();
-      StoredState.of(handle).changed();
+      SchedulerServices.of(handle).storedState.changed();
     }
   }
 

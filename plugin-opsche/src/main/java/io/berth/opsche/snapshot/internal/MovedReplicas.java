@@ -7,6 +7,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.ControllerRef;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class MovedReplicas implements RoomListener {
   MovedReplicas(Handle handle) {
     this.handle = handle;
     handle.room().addListener(this);
-    StoredState.of(handle).add("movedReplicas", Eviction.class, this::save, entries -> entries.forEach(this::add));
+    SchedulerServices.of(handle).storedState.add("movedReplicas", Eviction.class, this::save, entries -> entries.forEach(this::add));
   }
 
   private List<Eviction> save() {
@@ -62,7 +63,7 @@ final class MovedReplicas implements RoomListener {
       byWorkload.values().forEach(evictions -> evictions.removeIf(each -> !each.restsUntil().isAfter(now)));
       byWorkload.values().removeIf(List::isEmpty);
       add(new Eviction(ControllerRef.keyOrPod(victim.pod()), now, LeavingPods.endOfGrace(victim.pod(), now)));
-      StoredState.of(handle).changed();
+      SchedulerServices.of(handle).storedState.changed();
     }
   }
 

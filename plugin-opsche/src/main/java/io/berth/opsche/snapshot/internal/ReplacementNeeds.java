@@ -9,6 +9,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.berth.opsche.snapshot.Pin;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -59,7 +60,7 @@ final class ReplacementNeeds {
 
   /** Opens the watches. */
   ReplacementNeeds(Handle handle) {
-    premises = PlanPremises.of(handle);
+    premises = SchedulerServices.of(handle).planPremises;
     priorityClasses = new NeededKind<>(handle, PRIORITY_CLASSES);
     runtimeClasses = new NeededKind<>(handle, RUNTIME_CLASSES);
     templates = new NeededKind<>(handle, ResourceKind.RESOURCE_CLAIM_TEMPLATES);

@@ -23,17 +23,15 @@ import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ComingRoom;
-import io.berth.services.internal.room.HeldRoom;
-import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Instant;
@@ -111,7 +109,7 @@ public final class SnapshotReader {
     this.lifted = lifted.stream().map(Pin::name).collect(Collectors.toUnmodifiableSet());
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
-    failures = SearchFailures.of(handle);
+    failures = SchedulerServices.of(handle).searchFailures;
     outages = Outages.COUNTED.unlessSet(handle);
     devices = new DeviceReader(handle);
     storageByProfile = Storage.byProfile(handle);
@@ -119,7 +117,7 @@ public final class SnapshotReader {
     owners = new ReplacingControllers(handle, facts, lifted.contains(Pin.JOB));
     needs = new ReplacementNeeds(handle);
     quotaListers = ReplacementQuotas.Listers.of(handle);
-    premises = PlanPremises.of(handle);
+    premises = SchedulerServices.of(handle).planPremises;
     ComingRoom.of(handle); // validation needs its watches
   }
 
@@ -213,7 +211,7 @@ public final class SnapshotReader {
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
     attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
-    var held = new HeldNodes(HeldRoom.of(handle), RoomPrecedence.of(handle), nodes);
+    var held = new HeldNodes(SchedulerServices.of(handle).held, SchedulerServices.of(handle).precedence, nodes);
     var confined = new ConfinedNodes(NodeConfinement.of(handle), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();
     SizeByNode.Pods ofUnknownSize = SizeByNode.Pods.of(handle);
@@ -380,17 +378,17 @@ public final class SnapshotReader {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }
       if (now.isBefore(own.protectedUntil()) && !lifted.contains(Pin.NO_DISRUPTION.name())) {
-        ProtectionEnds.of(handle).reportProtection(own.protectedUntil());
+        SchedulerServices.of(handle).protectionEnds.reportProtection(own.protectedUntil());
         return Pin.NO_DISRUPTION;
       }
       Instant restsUntil = movedReplicas == null ? Instant.MIN : movedReplicas.restsUntil(pod);
       if (now.isBefore(restsUntil)) {
-        ProtectionEnds.of(handle).reportProtection(restsUntil);
+        SchedulerServices.of(handle).protectionEnds.reportProtection(restsUntil);
         return Pin.RECENTLY_MOVED;
       }
       Instant replacedFrom = orderedSets.lowerMembersAvailableAt(pod);
       if (now.isBefore(replacedFrom)) {
-        Stream.of(replacedFrom).filter(Instant.MAX::isAfter).forEach(ProtectionEnds.of(handle)::reportProtection);
+        Stream.of(replacedFrom).filter(Instant.MAX::isAfter).forEach(SchedulerServices.of(handle).protectionEnds::reportProtection);
         return Pin.ORDERED_SET;
       }
       return isUndisrupted(node) ? Pin.NO_DISRUPTION_OF_NODE : devices.pin(pod);

@@ -19,12 +19,12 @@ import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.StopSignal;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
-import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -194,7 +194,7 @@ public final class Planner {
     private final Map<String, Integer> rejections = new HashMap<>();
     private final VictimRuleAnswers refusals = new VictimRuleAnswers(validator);
     /** True if ended pods still had claims when the run began. No node shows their release. */
-    private final boolean awaitedRelease = !UnreleasedPods.of(handle).all().isEmpty();
+    private final boolean awaitedRelease = !SchedulerServices.of(handle).unreleased.all().isEmpty();
     private final Set<SnapshotPod> required;
     private final Cancellation cancellation;
     private final Runnable onSolving;

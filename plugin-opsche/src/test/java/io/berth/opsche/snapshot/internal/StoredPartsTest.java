@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.cluster.WriteOutcome;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.StateStorage;
 import io.berth.services.internal.state.StoredState;
 import io.berth.testkit.FakeCache;
@@ -50,7 +51,7 @@ final class StoredPartsTest {
     try (var out = new GZIPOutputStream(bytes)) {
       out.write(json.getBytes(UTF_8));
     }
-    StoredState state = StoredState.of(handle);
+    StoredState state = SchedulerServices.of(handle).storedState;
     state.keepIn(new StateStorage() {
       @Override
       public CompletionStage<WriteOutcome<byte[]>> read() {

@@ -9,6 +9,7 @@ import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.resize.queues.OwnerRef;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.util.HashMap;
@@ -86,7 +87,7 @@ public final class Dependents {
       }
     }
     changed = later;
-    ShortcutCheck check = ShortcutCheck.of(handle);
+    ShortcutCheck check = SchedulerServices.of(handle).shortcutCheck;
     if (check.isOn()) {
       parentsByKey.keySet().stream().filter(key -> !queues.isAssumedGone(counted(key)))
           .forEach(key -> check.expectSame("the parents of " + key, parentsByKey.get(key), () -> parentsOf(key)));

@@ -13,12 +13,11 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.HoldSamples;
 import io.berth.services.internal.room.JobRoom;
-import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.util.Collection;
@@ -69,7 +68,7 @@ public final class JobRoomInQueues {
     this.handle = handle;
     this.accounting = accounting;
     this.vacancies = vacancies;
-    this.check = ShortcutCheck.of(handle);
+    this.check = SchedulerServices.of(handle).shortcutCheck;
   }
 
   /** Sets the function that returns the hold for the lost members of a pending pod's gang. */
@@ -197,7 +196,7 @@ public final class JobRoomInQueues {
     if (holds == null) {
       return QueueUsage.ZERO;
     }
-    HoldSamples.Samples samples = holds.of(HeldRoom.of(handle).ownersOf(pod));
+    HoldSamples.Samples samples = holds.of(SchedulerServices.of(handle).held.ownersOf(pod));
     List<Object> closedRules =
         samples.foreign().stream().filter(hold -> isAgainst(hold, pod)).map(hold -> hold.audience().rules()).toList();
     QueueUsage sum = QueueUsage.ZERO;
@@ -224,7 +223,7 @@ public final class JobRoomInQueues {
   }
 
   private boolean isClosed(JobRoom hold, PodInfo pod) {
-    return RoomPrecedence.of(handle).accessTo(hold, pod) == JobRoom.Access.CLOSED;
+    return SchedulerServices.of(handle).precedence.accessTo(hold, pod) == JobRoom.Access.CLOSED;
   }
 
   /** Returns whether this is a turn of replacements, whose amounts the hold for the lost members keeps from the pod already. */

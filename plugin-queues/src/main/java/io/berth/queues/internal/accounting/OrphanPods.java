@@ -8,6 +8,7 @@ import io.berth.framework.metrics.Gauge;
 import io.berth.resize.queues.Finding;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,7 @@ final class OrphanPods {
     timers = handle.timers();
     gauge = handle.metrics().gauge("berth_orphan_pods", "Placed pods whose queue does not exist or has no root.", "queue_name");
     events = FindingReporter.withoutLog(handle, this::findings); // the queue's own finding is logged
-    state = StoredState.of(handle);
+    state = SchedulerServices.of(handle).storedState;
     state.add("lostQueues", Stored.class, this::saveLost,
         entries -> entries.forEach(entry -> graceEnds.put(entry.queue, state.atMost(GRACE, entry.until))));
     state.add("queues", String.class, () -> rooted.stream().sorted().toList(), this::restoreRooted);

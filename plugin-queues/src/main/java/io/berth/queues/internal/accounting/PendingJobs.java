@@ -5,8 +5,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.objects.internal.PodVersions;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.util.Collections;
 import java.util.HashMap;
@@ -62,7 +62,7 @@ public final class PendingJobs {
   PendingJobs(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    this.check = ShortcutCheck.of(handle);
+    this.check = SchedulerServices.of(handle).shortcutCheck;
   }
 
   private static List<PodInfo> missingCoreOf(@Nullable PodGroupState group) {
@@ -104,7 +104,7 @@ public final class PendingJobs {
     if (job != null && job.gang() != null) {
       return job.shape();
     }
-    Object admission = RoomPrecedence.of(handle).admissionOf(pod);
+    Object admission = SchedulerServices.of(handle).precedence.admissionOf(pod);
     return job == null || admission == null ? pod.uid() : List.of(job.shape(), admission);
   }
 

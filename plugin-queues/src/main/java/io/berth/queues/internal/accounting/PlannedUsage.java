@@ -22,8 +22,9 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.room.ShortcutCheck;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.math.BigDecimal;
@@ -50,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 public final class PlannedUsage {
   private final Handle handle;
   private final QueueAccounting accounting;
-  private final RoomTracker room;
+  private final RoomControl room;
+  private final HeldRoom held;
   private final JobRoomInQueues jobs;
   private final Supplier<PodsOnUnreachableNodes> lost;
   /** By key, oldest first. */
@@ -90,9 +92,10 @@ public final class PlannedUsage {
     this.accounting = accounting;
     this.jobs = jobs;
     this.lost = lost;
-    room = RoomTracker.of(handle);
+    room = SchedulerServices.of(handle).room;
+    held = SchedulerServices.of(handle).held;
     room.onPodChange(handle, pod -> podChanged(pod.key()));
-    ShortcutCheck.of(handle).addAudit(this::audit);
+    SchedulerServices.of(handle).shortcutCheck.addAudit(this::audit);
   }
 
   private void audit() {
@@ -100,7 +103,7 @@ public final class PlannedUsage {
         .toList().forEach(key -> {
           Correction fresh = Optional.ofNullable(counted(key)).map(this::correction).orElse(null);
           if (!String.valueOf(byPodKey.get(key)).equals(String.valueOf(fresh))) {
-            ShortcutCheck.of(handle).fail("the planned usage counts pod " + key + " as " + byPodKey.get(key) + " instead of " + fresh);
+            SchedulerServices.of(handle).shortcutCheck.fail("the planned usage counts pod " + key + " as " + byPodKey.get(key) + " instead of " + fresh);
           }
         });
   }
@@ -113,7 +116,7 @@ public final class PlannedUsage {
   public QueueUsage of(String queue) {
     QueueUsage correction = corrections.get(queue);
     QueueUsage usage = accounting.tree().usage(queue);
-    return correction == null ? usage : withoutEndedWinners(usage.plus(correction), queue, room.held().view());
+    return correction == null ? usage : withoutEndedWinners(usage.plus(correction), queue, held.view());
   }
 
   /** Returns the part of {@link #of} that is {@linkplain PodsOnUnreachableNodes#isDead on unreachable or deleted nodes}. */
@@ -159,7 +162,7 @@ public final class PlannedUsage {
   }
 
   private QueueUsage keptFrom(QueuePod pod, String queue) {
-    return reservedBefore(pod, queue, room.held().view()).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue));
+    return reservedBefore(pod, queue, held.view()).minus(sharedWithEarlierWinners(pod, "")).plus(jobs.keptFrom(pod, queue));
   }
 
   /** Returns the room of the winners that go before the pod in a queue. */
@@ -169,7 +172,7 @@ public final class PlannedUsage {
       return reservedFor(earlierWinners(pod).map(QueuePod::key).filter(key -> !ended.contains(key)), queue);
     }
     // A table is counted outside of the trials of its view.
-    TrialView ending = view.endedWinners().isEmpty() ? room.held().view() : view.withEnded(room.held().view().endedWinners());
+    TrialView ending = view.endedWinners().isEmpty() ? held.view() : view.withEnded(held.view().endedWinners());
     QueueUsage reserved = withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue, ending);
     return !view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) ? reserved
         : reserved.minus(reservedFor(yieldingTo(pod).map(winner -> winner.pod().key()), queue));
@@ -253,7 +256,7 @@ public final class PlannedUsage {
 
   /** Returns the room that a queue holds for winners that are not placed yet. */
   public QueueUsage reserved(String queue) {
-    return withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue, room.held().view());
+    return withoutEndedWinners(reservations.getOrDefault(queue, QueueUsage.ZERO), queue, held.view());
   }
 
   /** Returns the GPUs of {@link #reserved} for the queues that hold any room, sorted by name. */

@@ -29,6 +29,7 @@ import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.SharedGpus;
 import io.berth.resize.queues.internal.AccountingAccess;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.AllowedAlternatives;
@@ -38,7 +39,6 @@ import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.room.UnreleasedPods;
-import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
@@ -102,7 +102,7 @@ public final class SchedulerQueues implements QueueListener {
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
-    held = HeldRoom.of(handle);
+    held = SchedulerServices.of(handle).held;
     pending = new PendingJobs(handle, this);
     sizes = new ReplacementSizes(handle, this);
     dependents = new Dependents(handle, this);
@@ -117,14 +117,14 @@ public final class SchedulerQueues implements QueueListener {
     tainted = new TaintedGpus(handle, accounting, this::gpusChanged);
     outages = new NodeOutages(handle, tainted, lost::reachabilityChanged);
     starting = new StartingNodes(handle, accounting);
-    ended = UnreleasedPods.of(handle);
+    ended = SchedulerServices.of(handle).unreleased;
     orphans = new OrphanPods(handle, this);
     unusedReservations = new UnusedReservations(handle);
     publisher = new QueuePublisher(handle, accounting, queues, orphans, vacancies);
     FitCheckLink.of(handle).mayWatchOwners();
     owners = new OwnerWatches(accounting, handle::watch, warning -> LOG.warn("{}", warning));
-    StoredState.of(handle).enable();
-    AccountingAccess.get().storeJobs(accounting, StoredState.of(handle));
+    SchedulerServices.of(handle).storedState.enable();
+    AccountingAccess.get().storeJobs(accounting, SchedulerServices.of(handle).storedState);
     podWarnings = new PodWarnings(handle, accounting, owners, QueuePublisher.DELAY);
     follow(queues);
     follow(handle.informer(KaiPodGroup.KIND));
@@ -173,7 +173,7 @@ public final class SchedulerQueues implements QueueListener {
 
   /** Returns the result of a search for a waiting job, or the fallback if it throws. See {@link LoopFailures#search}. */
   public <T> T searchIn(String loop, String step, PodInfo pod, Supplier<T> work, Supplier<T> fallback) {
-    return LoopFailures.of(handle).search(loop, step, pod,
+    return SchedulerServices.of(handle).loopFailures.search(loop, step, pod,
         () -> Optional.of(pod).filter(head -> pending().podKeys().contains(head.key())).map(head -> job(head).membership().queue()),
         work, fallback);
   }

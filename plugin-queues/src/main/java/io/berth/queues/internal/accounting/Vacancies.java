@@ -13,11 +13,10 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueTree;
 import io.berth.resize.queues.QueueUsage;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.PodControllers.Replica;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.time.Instant;
 import java.util.HashMap;
@@ -75,14 +74,14 @@ public final class Vacancies {
   Vacancies(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    ShortcutCheck check = ShortcutCheck.of(handle);
+    ShortcutCheck check = SchedulerServices.of(handle).shortcutCheck;
     check.addAudit(() -> allSums.forEach(sums -> sums.audit(check, each -> "the vacancy of pod " + each.pod.key())));
   }
 
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
   public void identifyWith(Function<PodInfo, @Nullable Replica> function) {
     identity = function;
-    HeldRoom.of(handle).readOwnersWith(this::ownersOf);
+    SchedulerServices.of(handle).held.readOwnersWith(this::ownersOf);
   }
 
   /** Sets the callback for a vacancy that is added, removed, filled, reopened or moved. */
@@ -441,7 +440,7 @@ public final class Vacancies {
 
   private boolean isOnlyNominated(String uidOfHeir) {
     PodWait wait = handle.podWait(uidOfHeir);
-    return wait != null && !RoomTracker.of(handle).isPlaced(wait.pod());
+    return wait != null && !SchedulerServices.of(handle).room.isPlaced(wait.pod());
   }
 
   /** Unless it passes on all, an old pod passes on as much as its heirs have. So a replica counts with the larger of its two pods. */

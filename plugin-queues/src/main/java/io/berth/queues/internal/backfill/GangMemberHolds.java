@@ -16,6 +16,7 @@ import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.accounting.Predecessor;
 import io.berth.queues.internal.accounting.Vacancy;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.FitCheckLink;
@@ -105,7 +106,7 @@ final class GangMemberHolds {
           lost(gang, pod);
         }
       });
-      StoredState.of(handle).add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+      SchedulerServices.of(handle).storedState.add("lostMembers", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
     }
   }
 
@@ -133,7 +134,7 @@ final class GangMemberHolds {
     List<PodInfo> lost = Stream.concat(earlier == null ? Stream.empty() : earlier.lost.stream(), Stream.of(queues.withQueueLabels(pod)))
         .toList();
     long restarting = earlier != null && earlier.restarting > 0 ? earlier.restarting : restartingIn(gang, lost);
-    HeldRoom holds = HeldRoom.of(handle);
+    HeldRoom holds = SchedulerServices.of(handle).held;
     Map<String, List<AllocationResult>> devices = new TreeMap<>(earlier == null ? Map.of() : earlier.entry.devices());
     holds.devicesOf(List.of(pod))
         .forEach((node, more) -> devices.merge(node, more, (a, b) -> Stream.concat(a.stream(), b.stream()).distinct().toList()));
@@ -180,12 +181,12 @@ final class GangMemberHolds {
 
   private void hold(Loss loss) {
     Loss earlier = losses.put(loss.gang.id(), loss);
-    HeldRoom.of(handle).put(earlier == null ? null : earlier.entry, loss.entry);
+    SchedulerServices.of(handle).held.put(earlier == null ? null : earlier.entry, loss.entry);
     if (earlier == null) {
       DecisionLog.at(Level.INFO, LOG, handle.timers())
           .log("gang {} has lost pod {}, whose room is held", loss.gang.root().name(), loss.lost.get(0).key());
     }
-    StoredState.of(handle).changed();
+    SchedulerServices.of(handle).storedState.changed();
     reviewLater();
   }
 
@@ -202,8 +203,8 @@ final class GangMemberHolds {
       return;
     }
     Loss seen = losses.get(gang.id());
-    Instant firstGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.firstGone());
-    Instant lastGone = StoredState.of(handle).atMost(LONGEST_TERMINATION, stored.lastGone());
+    Instant firstGone = SchedulerServices.of(handle).storedState.atMost(LONGEST_TERMINATION, stored.firstGone());
+    Instant lastGone = SchedulerServices.of(handle).storedState.atMost(LONGEST_TERMINATION, stored.lastGone());
     Stream<PodInfo> leftSince = gang.leaving().stream()
         .filter(pod -> !pod.nodeName().isEmpty() && lost.stream().noneMatch(known -> known.uid().equals(pod.uid())))
         .filter(pod -> JobSetPods.isMember(pod) && JobSetPods.attemptOf(pod) == JobSetPods.attemptOf(lost.get(0)));
@@ -332,7 +333,7 @@ final class GangMemberHolds {
     if (!queues.heldReplicasAmong(loss.lost).isEmpty()) {
       withReplicas.add(loss.gang.id());
     } else if (withReplicas.remove(loss.gang.id())) {
-      HeldRoom.of(handle).amend(loss.entry, loss.entry.inQueues());
+      SchedulerServices.of(handle).held.amend(loss.entry, loss.entry.inQueues());
       queues.tellHeldPods(loss.entry);
     }
   }
@@ -388,9 +389,9 @@ final class GangMemberHolds {
   private void end(Loss loss, String reason) {
     losses.remove(loss.gang.id());
     withReplicas.remove(loss.gang.id());
-    StoredState.of(handle).changed();
+    SchedulerServices.of(handle).storedState.changed();
     allowance.spend(loss.gang.id(), loss.firstGone, handle.timers().now());
-    HeldRoom.of(handle).end(loss.entry, reason);
+    SchedulerServices.of(handle).held.end(loss.entry, reason);
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", loss.entry.view().job(), reason);
   }
 }

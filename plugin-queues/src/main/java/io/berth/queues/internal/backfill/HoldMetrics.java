@@ -3,7 +3,7 @@ package io.berth.queues.internal.backfill;
 import io.berth.framework.Handle;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
-import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.RoomHold;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -44,7 +44,7 @@ final class HoldMetrics {
       var metrics = new HoldMetrics(handle, queues, turns);
       List.of(RoomHold.Kind.values()).forEach(kind -> metrics.add(kind, BigDecimal.ZERO));
       metrics.publishTurns();
-      HeldRoom.of(handle).onChange(metrics::changed);
+      SchedulerServices.of(handle).held.onChange(metrics::changed);
       handle.every(AGE_INTERVAL, metrics::publishTurns);
     }
   }

@@ -10,7 +10,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.resize.queues.SharedGpus;
-import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.JobRoom;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -68,7 +68,7 @@ final class LaterPods {
         List.of(), Map.of(), new JobRoom.InQueues(List.of(), Resources.EMPTY),
         pod -> minResources.areSiblings(first, pod) || queues.priority(pod) > priority ? JobRoom.Access.OPEN : JobRoom.Access.CLOSED);
     holds.put(hold, first);
-    HeldRoom.of(handle).put(null, hold);
+    SchedulerServices.of(handle).held.put(null, hold);
   }
 
   /** Returns whether room is held for the pod's job after its start. */
@@ -80,7 +80,7 @@ final class LaterPods {
     new LinkedHashMap<>(holds).forEach((hold, first) -> {
       if (!minResources.awaitsLaterPods(first)) {
         holds.remove(hold);
-        HeldRoom.of(handle).end(hold, "they are placed, or have not come in time");
+        SchedulerServices.of(handle).held.end(hold, "they are placed, or have not come in time");
       }
     });
   }

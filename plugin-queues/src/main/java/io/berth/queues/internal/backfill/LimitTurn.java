@@ -10,13 +10,13 @@ import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.waiting.Refusal;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -242,13 +242,13 @@ final class LimitTurn {
 
   void showNotice() {
     Refusal notice = notice();
-    job.pods().forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, notice));
+    job.pods().forEach(pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, notice));
   }
 
   void end(String reason) {
     stage = Stage.OVER;
     queues.holdInQueues(requireNonNull(hold), false);
-    job.pods().forEach(pod -> Refusals.of(handle).withdraw(pod, Remedy.BACKFILL));
+    job.pods().forEach(pod -> SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.BACKFILL));
     handle.activator().activate(job.pods());
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: the limit is no longer held, because {}", job.name(), reason);
   }

@@ -14,6 +14,7 @@ import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
@@ -21,11 +22,9 @@ import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IdleAllowance;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.Evictor;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.PodControllers;
-import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -100,7 +99,7 @@ final class LostJobHolds {
     jobs.addListener((uid, before, after) -> reviewIfLost(uid));
     pods = handle.usage(pod -> pod.terminating() ? null : controllerOf(pod), pod -> Resources.EMPTY);
     pods.addListener((before, after) -> reviewIfLost(requireNonNull(after == null ? before : after).key()));
-    StoredState.of(handle).add("lostJobs", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
+    SchedulerServices.of(handle).storedState.add("lostJobs", StoredLoss.class, this::save, entries -> entries.forEach(this::restore));
   }
 
   private static @Nullable String controllerOf(PodInfo pod) {
@@ -117,7 +116,7 @@ final class LostJobHolds {
     Instant now = handle.timers().now();
     Loss loss = byController.computeIfAbsent(controller, unused -> new Loss(now, PodAges.of(handle).since(pod)));
     loss.lost.add(view.withQueueLabels(pod));
-    loss.devices.put(pod.uid(), HeldRoom.of(handle).devicesOf(pod));
+    loss.devices.put(pod.uid(), SchedulerServices.of(handle).held.devicesOf(pod));
     loss.lastGone = Collections.max(List.of(loss.lastGone, now, LeavingPods.endOfGrace(pod).orElse(now)));
     hold(controller, loss, loss.lost);
     alarm.ringBy(now);
@@ -173,7 +172,7 @@ final class LostJobHolds {
     if (hold != null) {
       queues.jobRoom().awaitsCreation(hold);
       if (loss.isOnNodes) {
-        HeldRoom.of(handle).put(wasOnNodes ? earlier : null, hold);
+        SchedulerServices.of(handle).held.put(wasOnNodes ? earlier : null, hold);
       } else {
         queues.holdInQueues(hold, true);
       }
@@ -181,9 +180,9 @@ final class LostJobHolds {
     if (earlier != null && !wasOnNodes) {
       queues.holdInQueues(earlier, false);
     } else if (earlier != null && !loss.isOnNodes) {
-      HeldRoom.of(handle).end(earlier, "the job no longer awaits a replacement");
+      SchedulerServices.of(handle).held.end(earlier, "the job no longer awaits a replacement");
     }
-    StoredState.of(handle).changed();
+    SchedulerServices.of(handle).storedState.changed();
   }
 
   /** The room of a victim is its winner's, and that of a drained pod is closed. */
@@ -219,7 +218,7 @@ final class LostJobHolds {
     var loss = new Loss(stored.firstGone(), PodAges.of(handle).since(lost.get(0)));
     loss.lost.addAll(lost);
     loss.devices.putAll(stored.devices());
-    loss.lastGone = StoredState.of(handle).atMost(GangMemberHolds.LONGEST_TERMINATION, stored.lastGone());
+    loss.lastGone = SchedulerServices.of(handle).storedState.atMost(GangMemberHolds.LONGEST_TERMINATION, stored.lastGone());
     if (byController.putIfAbsent(stored.gang(), loss) == null) {
       hold(stored.gang(), loss, lost);
       alarm.ringBy(handle.timers().now());

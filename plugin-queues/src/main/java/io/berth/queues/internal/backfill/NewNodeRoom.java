@@ -11,7 +11,7 @@ import io.berth.queues.internal.accounting.MemberPlaces;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.PodNeeds;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.TrialView;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayDeque;
@@ -68,7 +68,7 @@ final class NewNodeRoom {
     Found now = view.trial(handle, trial -> {
       List<PodInfo> placed = whole.isEmpty() ? placeAsManyAsFit(trial)
           : whole.stream().filter(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess()).toList();
-      return new Found(placed, HeldRoom.of(handle).devicesOf(placed), List.of());
+      return new Found(placed, SchedulerServices.of(handle).held.devicesOf(placed), List.of());
     });
     if (now.placed.stream().map(PodInfo::nodeName).noneMatch(newNodes::contains)) {
       return null;

@@ -20,14 +20,13 @@ import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.gangs.BrokenGangs;
 import io.berth.services.internal.gangs.IndexedGroup;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusal;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Duration;
 import java.time.Instant;
@@ -111,7 +110,7 @@ final class NewNodes {
       newUntil.put(node, handle.timers().now().plus(period));
     });
     BrokenGangs.of(handle).spareWhile((gang, overdue) -> overdue.compareTo(period) < 0 && awaitsStartingNodes(gang));
-    StoredState state = StoredState.of(handle);
+    StoredState state = SchedulerServices.of(handle).storedState;
     state.add("newNodes", Stored.class, this::save,
         entries -> entries.forEach(entry -> newUntil.put(entry.node, state.atMost(period, entry.until))));
   }
@@ -281,7 +280,7 @@ final class NewNodes {
     Kept earlier = kept.get(job.name());
     Set<String> members = job.pods().stream().map(PodInfo::uid).collect(Collectors.toSet());
     if (earlier != null && earlier.members.equals(members) && earlier.room.isSameAs(room)) {
-      HeldRoom.of(handle).amend(earlier.hold, earlier.hold.inQueues()); // it may admit other pods now
+      SchedulerServices.of(handle).held.amend(earlier.hold, earlier.hold.inQueues()); // it may admit other pods now
       return;
     }
     Stream<Instant> ends = newNodesOf(room).map(node -> requireNonNull(newUntil.get(node)));
@@ -295,12 +294,12 @@ final class NewNodes {
         accessTo(job, members)).awaitingNodesUntil(expiry);
     Refusal notice = TurnRefusals.awaitsStartingNodes(room.starting(), expiry);
     kept.put(job.name(), new Kept(job, members, room, hold, notice));
-    HeldRoom.of(handle).put(earlier == null ? null : earlier.hold, hold);
+    SchedulerServices.of(handle).held.put(earlier == null ? null : earlier.hold, hold);
     if (earlier == null) {
       DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: {}", view.job(), TurnNotice.of(view));
     }
-    StoredState.of(handle).changed();
-    notify(job, pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, notice));
+    SchedulerServices.of(handle).storedState.changed();
+    notify(job, pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, notice));
   }
 
   /** Higher priorities and the replacements of lost pods pass if they fit nowhere else. Borrowers never do: the gang would reclaim. */
@@ -321,10 +320,10 @@ final class NewNodes {
 
   private void end(Kept over, String reason) {
     kept.remove(over.job.name());
-    HeldRoom.of(handle).end(over.hold, reason);
+    SchedulerServices.of(handle).held.end(over.hold, reason);
     parts.obstacles().allChanged();
-    StoredState.of(handle).changed();
-    notify(over.job, pod -> Refusals.of(handle).withdraw(pod, Remedy.BACKFILL));
+    SchedulerServices.of(handle).storedState.changed();
+    notify(over.job, pod -> SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.BACKFILL));
     DecisionLog.at(Level.INFO, LOG, handle.timers()).log("{}: room is no longer held, because {}", over.hold.view().job(), reason);
   }
 

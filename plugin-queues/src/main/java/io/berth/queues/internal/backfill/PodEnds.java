@@ -9,10 +9,9 @@ import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.JobState;
 import io.berth.objects.internal.workloads.LongRunning;
 import io.berth.queues.internal.accounting.PodsOnUnreachableNodes;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.WatchedJobs;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.RoomTracker;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -88,8 +87,8 @@ final class PodEnds {
 
   /** Returns whether the pod has won room on the node that it names, and is not placed yet. */
   boolean isWinner(PodInfo pod) {
-    return !pod.nodeName().isEmpty() && handle.room().reservationOf(pod) != null && !RoomTracker.of(handle).isPlaced(pod)
-        && HeldRoom.of(handle).ownNode(pod).equals(pod.nodeName());
+    return !pod.nodeName().isEmpty() && handle.room().reservationOf(pod) != null && !SchedulerServices.of(handle).room.isPlaced(pod)
+        && SchedulerServices.of(handle).held.ownNode(pod).equals(pod.nodeName());
   }
 
   /** Returns a value that is equal for pending pods whose known ends are equal whenever they start. */

@@ -5,8 +5,8 @@ import io.berth.queues.internal.accounting.PodsOnUnreachableNodes;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.PodControllers;
-import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ final class ReplicaDeadlines {
       }
     }
     if (!endsOfHeld(places).equals(before)) {
-      StoredState.of(handle).changed();
+      SchedulerServices.of(handle).storedState.changed();
     }
     return places.stream().filter(each -> !now.isBefore(endOf(each)) && !awaitsWriteOff(each, now)).toList();
   }

@@ -6,9 +6,9 @@ import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
-import io.berth.services.internal.room.RoomTracker;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -134,7 +134,7 @@ final class ReplicaHeirs {
   }
 
   private boolean occupies(PodInfo heir, Vacancy place) {
-    return place.pod().nodeName().equals(heir.nodeName()) && (!RoomTracker.of(handle).isPlaced(heir) || vacancies.isGone(place));
+    return place.pod().nodeName().equals(heir.nodeName()) && (!SchedulerServices.of(handle).room.isPlaced(heir) || vacancies.isGone(place));
   }
 
   /** A leader may start on its worker's node, and the worker then needs the leader's. */

@@ -19,21 +19,18 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.Evictor;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
 import io.berth.services.internal.room.RoomHold;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.state.StoredState;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
@@ -109,14 +106,14 @@ final class ReplicaHolds {
     heirs = new ReplicaHeirs(handle, vacancies, sizes, matcher);
     queues.sizes().findWith(new ReplicaPredecessors(handle, queues, pods, matcher, sizes)::of);
     pods.addListener(this::charged);
-    HeldRoom.of(handle).onChange(this::holdChanged);
-    StoredState.of(handle).add("givenUpNodes", GivenUpNode.class,
+    SchedulerServices.of(handle).held.onChange(this::holdChanged);
+    SchedulerServices.of(handle).storedState.add("givenUpNodes", GivenUpNode.class,
         () -> vacancies.all().filter(Vacancy::holdsOnlyQuota).map(each -> new GivenUpNode(each.pod().uid())).toList(),
         givenUpNodes::addAll);
-    StoredState.of(handle).add("lostReplicas", StoredVacancy.class,
+    SchedulerServices.of(handle).storedState.add("lostReplicas", StoredVacancy.class,
         () -> vacancies.all().filter(Vacancy::isHeld).map(each -> StoredVacancy.of(each, vacancies.isGone(each))).toList(),
         entries -> entries.forEach(this::restore));
-    StoredState.of(handle).add("replicaHeirs", StoredHeir.class,
+    SchedulerServices.of(handle).storedState.add("replicaHeirs", StoredHeir.class,
         () -> vacancies.all().filter(each -> each.isHeld() && !isGone(each)).flatMap(StoredHeir::allOf).toList(), storedHeirs::addAll);
   }
 
@@ -244,7 +241,7 @@ final class ReplicaHolds {
 
   private Vacancy newVacancy(Replica replica, PodInfo pod, Membership membership, int priority) {
     QueueAmounts charge = queues.accounting().demand(QueuePod.of(pod), pod.nodeName());
-    List<AllocationResult> devices = HeldRoom.of(handle).devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
+    List<AllocationResult> devices = SchedulerServices.of(handle).held.devicesOf(List.of(pod)).getOrDefault(pod.nodeName(), List.of());
     Instant now = handle.timers().now();
     Instant due = LeavingPods.endOfGrace(pod).filter(now::isBefore).orElse(now);
     return new Vacancy(replica, pod, membership, priority, charge, devices, due, due);
@@ -261,13 +258,13 @@ final class ReplicaHolds {
   /** Has pending pods start again with the first remedy, apart from the pods that were equal to them. */
   private void retry(Set<String> keys) {
     List<PodInfo> waiting = keys.stream().flatMap(key -> Stream.ofNullable(handle.pod(key)))
-        .filter(pod -> !RoomTracker.of(handle).isPlaced(pod) && handle.room().reservationOf(pod) == null).toList();
+        .filter(pod -> !SchedulerServices.of(handle).room.isPlaced(pod) && handle.room().reservationOf(pod) == null).toList();
     for (PodInfo pod : waiting) {
       if (vacancies.awaitsPredecessor(pod)) {
         String node = requireNonNull(vacancies.claimedBy(pod)).pod().nodeName();
-        Refusals.of(handle).record(pod, Remedy.EVICTION, HeldRoomRefusals.awaitsPredecessor(node));
+        SchedulerServices.of(handle).refusals.record(pod, Remedy.EVICTION, HeldRoomRefusals.awaitsPredecessor(node));
       } else {
-        Refusals.of(handle).withdraw(pod, Remedy.EVICTION);
+        SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.EVICTION);
         RemedyOrder.of(handle).beforePlans().startOver(pod);
       }
     }
@@ -280,7 +277,7 @@ final class ReplicaHolds {
     RoomRequest.Placement first = hold.arriving().get(0);
     if (hold.kind() == RoomHold.Kind.LOST_MEMBERS && hold instanceof JobRoom job && !job.isOfVacancies()) {
       room.update(hold.arriving().stream().flatMap(place -> Stream.ofNullable(vacancies.leftBy(place.pod()))).toList());
-    } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !RoomTracker.of(handle).isPlaced(first.pod())) {
+    } else if (hold.kind() == RoomHold.Kind.REQUEST && isPending(first) && !SchedulerServices.of(handle).room.isPlaced(first.pod())) {
       requestChanged(first, inForce);
     }
   }

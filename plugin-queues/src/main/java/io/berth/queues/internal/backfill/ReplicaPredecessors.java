@@ -12,7 +12,7 @@ import io.berth.queues.internal.accounting.Predecessor;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueueResource;
-import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -95,7 +95,7 @@ final class ReplicaPredecessors {
       return null;
     }
     List<OldPod> old = Stream.concat(
-        running.stream().map(each -> new OldPod(gpusOf(each), () -> HeldRoom.of(handle).devicesOf(each))),
+        running.stream().map(each -> new OldPod(gpusOf(each), () -> SchedulerServices.of(handle).held.devicesOf(each))),
         queues.vacancies().of(replica.service()).stream().filter(place -> !place.isHeld() && Predecessor.haveSameClaims(pod, place.pod()))
             .map(place -> new OldPod(place.charge.get(QueueResource.GPU), place::devices)))
         .sorted(Comparator.comparing(OldPod::gpus).reversed()).toList();

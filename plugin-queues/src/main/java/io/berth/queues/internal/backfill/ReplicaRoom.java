@@ -9,14 +9,12 @@ import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.accounting.Vacancies;
 import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.resize.queues.QueuePod;
-import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
-import io.berth.services.internal.room.RoomRetries;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.room.UndecidedNodes;
-import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -136,7 +134,7 @@ final class ReplicaRoom {
       quotaByPart.put(part, room);
       queues.holdInQueues(room, true);
     }
-    StoredState.of(handle).changed();
+    SchedulerServices.of(handle).storedState.changed();
   }
 
   private void holdNodes(String part, List<Vacancy> all, List<Vacancy> held) {
@@ -144,19 +142,19 @@ final class ReplicaRoom {
     JobRoom earlier = byPart.get(part);
     if (earlier != null && held.isEmpty()) {
       byPart.remove(part);
-      HeldRoom.of(handle).end(earlier, whyEnded(earlier));
-      StoredState.of(handle).changed();
+      SchedulerServices.of(handle).held.end(earlier, whyEnded(earlier));
+      SchedulerServices.of(handle).storedState.changed();
     } else if (!held.isEmpty() && (earlier == null || !earlier.view().awaited().equals(pods))) {
       JobRoom room = GangMemberHolds.roomOf("a replica of " + part, pods, devicesOf(all, held), vacancies.accessTo(held))
           .forReplicasWhile(() -> true).ofVacancies(vacancies.audienceOf(held));
       byPart.put(part, room);
       if (earlier != null && earlier.view().awaited().stream().allMatch(this::staysTaken)) {
-        HeldRoom.of(handle).putWithoutRetry(earlier, room);
+        SchedulerServices.of(handle).held.putWithoutRetry(earlier, room);
         changedParts.add(part);
       } else {
-        HeldRoom.of(handle).put(earlier, room);
+        SchedulerServices.of(handle).held.put(earlier, room);
       }
-      StoredState.of(handle).changed();
+      SchedulerServices.of(handle).storedState.changed();
     }
   }
 
@@ -180,7 +178,7 @@ final class ReplicaRoom {
 
   /** An heir of the same size may still leave something free, such as a port. Only the plugins know, so the waiting pods are retried. */
   private void retryKeptOut(Set<String> parts) {
-    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(RoomRetries.of(handle)::retryKeptOut);
+    parts.stream().flatMap(part -> Stream.ofNullable(byPart.get(part))).forEach(SchedulerServices.of(handle).retries::retryKeptOut);
   }
 
   /** Returns whether an old pod's place is still held, or filled by a pod of its size. Such changes are many, and share one retry. */
@@ -230,7 +228,7 @@ final class ReplicaRoom {
 
   /** A spread constraint or an affinity may admit the pod once its siblings run. */
   private boolean mayFit(Status status) {
-    return !status.isRejected() || UndecidedNodes.isUndecided(status) || switch (RejectionKinds.of(handle).kindOf(status)) {
+    return !status.isRejected() || UndecidedNodes.isUndecided(status) || switch (SchedulerServices.of(handle).rejectionKinds.kindOf(status)) {
       case SPREAD, POD_AFFINITY, PLAN -> true;
       default -> false;
     };

@@ -16,8 +16,7 @@ import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
-import io.berth.services.internal.room.HeldRoom;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
@@ -215,7 +214,7 @@ final class SoonestRoom {
   }
 
   private Stream<PodInfo> otherWinnersOn(NodeInfo node) {
-    return RoomTracker.of(handle).placementsOn(node.name()).stream().filter(place -> !place.standIn())
+    return SchedulerServices.of(handle).room.placementsOn(node.name()).stream().filter(place -> !place.standIn())
         .map(place -> place.pod().withNodeName(node.name())).filter(pod -> ends.isWinner(pod) && !own.contains(pod.uid()));
   }
 
@@ -327,7 +326,7 @@ final class SoonestRoom {
     return view.without(departed).without(vacating).<Optional<Room>>trial(handle, trial -> {
       boolean fits = placed.stream().allMatch(pod -> trial.place(pod.withNodeName(""), pod.nodeName()).isSuccess());
       return fits
-          ? Optional.of(new Room(placed, List.copyOf(vacating), HeldRoom.of(handle).devicesOf(placed)))
+          ? Optional.of(new Room(placed, List.copyOf(vacating), SchedulerServices.of(handle).held.devicesOf(placed)))
           : Optional.empty();
     }).orElse(null);
   }

@@ -20,16 +20,13 @@ import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.AwayNodes;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.waiting.Refusal;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.time.Duration;
@@ -180,7 +177,7 @@ final class Turn {
   Runnable suppose(WaitingJob job) {
     put(job, choice);
     return () -> {
-      HeldRoom.of(handle).end(requireNonNull(entry), "the question is answered");
+      SchedulerServices.of(handle).held.end(requireNonNull(entry), "the question is answered");
       withdrawNotice();
     };
   }
@@ -362,20 +359,20 @@ final class Turn {
   private void sitOutObstacle() {
     state = State.OBSTRUCTED;
     JobRoom held = requireNonNull(entry);
-    HeldRoom.of(handle).amend(held, held.inQueues());
+    SchedulerServices.of(handle).held.amend(held, held.inQueues());
   }
 
   /** Returns whether the hold waits, because one of its nodes is {@linkplain AwayNodes away} and may return. */
   private boolean awaitsNode(boolean isHeldRoomInDoubt, Instant now) {
     boolean isAway = isHeldRoomInDoubt && choice.nodes.placed().stream().flatMap(this::latest).anyMatch(this::isNodeAway);
-    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(WaitAllowance.of(handle).forOneNode()));
+    nodeLostAt = !isAway ? null : requireNonNullElse(nodeLostAt, now.plus(SchedulerServices.of(handle).waitAllowance.forOneNode()));
     return nodeLostAt != null && now.isBefore(nodeLostAt);
   }
 
   /** A member may have started during the turn, on any node. */
   private boolean isNodeAway(PodInfo member) {
     NodeInfo node = handle.planning().currentSnapshot().node(member.nodeName());
-    return !RoomTracker.of(handle).isPlaced(member) && node != null && NodeStates.mayReturn(node.node())
+    return !SchedulerServices.of(handle).room.isPlaced(member) && node != null && NodeStates.mayReturn(node.node())
         && AwayNodes.isAway(handle, AwayNodes.statusOf(handle, member, List.of()));
   }
 
@@ -452,7 +449,7 @@ final class Turn {
     var inQueues = new JobRoom.InQueues(next.gone, next.later.values().stream().reduce(queues.toCome(job), Resources::minus));
     boolean sameNotice = earlier != null && TurnNotice.of(earlier.view()).equals(TurnNotice.of(hold));
     if (earlier != null && sameNotice && standing().equals(reviewedStanding) && uids(job.pods()).equals(members) && isHeld(next)) {
-      HeldRoom.of(handle).amend(earlier, inQueues); // the job may have moved to other queues
+      SchedulerServices.of(handle).held.amend(earlier, inQueues); // the job may have moved to other queues
       return;
     }
     choice = next;
@@ -466,11 +463,11 @@ final class Turn {
     var later = new JobRoom(PluginNames.BACKFILL, hold, next.nodes.vacating(), next.nodes.devices(), inQueues,
         accessTo(parts, job, existingPods(hold), hold.start(), olderEquals, this::standing));
     entry = later;
-    HeldRoom.of(handle).put(earlier, later);
+    SchedulerServices.of(handle).held.put(earlier, later);
     withdrawNotice();
     notified = job.pods();
     Refusal ownTurn = TurnRefusals.ownTurn(hold);
-    notified.forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, ownTurn));
+    notified.forEach(pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, ownTurn));
     if (earlier == null || pods.isEmpty()) {
       handle.activator().activate(job.pods()); // the cycle starts the job, or parts it from the equal pods that it has followed
     } else if (!sameNotice) {
@@ -484,7 +481,7 @@ final class Turn {
   }
 
   private void withdrawNotice() {
-    notified.forEach(pod -> Refusals.of(handle).withdraw(pod, Remedy.BACKFILL));
+    notified.forEach(pod -> SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.BACKFILL));
   }
 
   private boolean isHeld(Choice other) {
@@ -564,7 +561,7 @@ final class Turn {
   void end(String reason) {
     JobRoom last = requireNonNull(entry);
     parts.laterPods.takeOver(last.view());
-    HeldRoom.of(handle).end(last, reason);
+    SchedulerServices.of(handle).held.end(last, reason);
     withdrawNotice();
     if (announced) {
       queues.tellHeldPods(last);

@@ -16,6 +16,7 @@ import io.berth.queues.internal.reasons.TurnNotice;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.plugins.Backfill;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LoopFailures;
@@ -24,7 +25,6 @@ import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomHold;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.waiting.Refusal;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
@@ -127,7 +127,7 @@ final class Turns implements HeldRoom.TurnGiver {
     newNodes = args.newNodeHold().isZero() || !queues.hasQueues() ? null
         : new NewNodes(parts, waiting, pod -> turnOf(pod) != null || limitTurns.isFor(pod));
     HoldMetrics.publish(handle, queues, turns);
-    LoopFailures.of(handle).register(LOOP);
+    SchedulerServices.of(handle).loopFailures.register(LOOP);
     FitCheckLink.of(handle).setShownHolds(this::restoreForQuestion);
     pods = handle.usage(PodState::of);
     pods.addListener(this::charged);
@@ -149,11 +149,11 @@ final class Turns implements HeldRoom.TurnGiver {
     SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_SLICES,
         slices -> ObjectChanges.follow(slices, (before, after) -> isReviewUrgent |= after != null));
     RemedyOrder.of(handle).beforeEachCycle(this::reviewIfUrgent);
-    HeldRoom.of(handle).onChange((hold, inForce) -> {
+    SchedulerServices.of(handle).held.onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());
       } else if (hold.kind() != RoomHold.Kind.TURN && !inForce) {
-        hold.arriving().stream().filter(place -> !RoomTracker.of(handle).isPlaced(place.pod()))
+        hold.arriving().stream().filter(place -> !SchedulerServices.of(handle).room.isPlaced(place.pod()))
             .forEach(place -> obstacles.roomReleased(place.pod(), place.node()));
         clusterChanged();
       }
@@ -373,7 +373,7 @@ final class Turns implements HeldRoom.TurnGiver {
   }
 
   private void review() {
-    LoopFailures.of(handle).run(LOOP, this::reviewOnce, () -> reviewAt(reviewedAt.plus(LoopFailures.RETRY)));
+    SchedulerServices.of(handle).loopFailures.run(LOOP, this::reviewOnce, () -> reviewAt(reviewedAt.plus(LoopFailures.RETRY)));
   }
 
   private void reviewOnce() {

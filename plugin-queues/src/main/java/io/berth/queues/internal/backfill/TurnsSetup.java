@@ -4,10 +4,9 @@ import io.berth.framework.Handle;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.resize.plugins.Backfill;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.PodControllers;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,8 +29,8 @@ public final class TurnsSetup {
   private TurnsSetup(Handle first) {
     handle = first;
     PodControllers.of(first); // its kinds are watched only if a factory asks for them
-    RejectionKinds.of(first).addSource(new HoldRejections(PluginNames.BACKFILL, RejectionKind.PRECEDENCE));
-    HeldRoom.of(first).createTurnGiverWith(() -> new Turns(handle, args, withHolds, withTurns));
+    SchedulerServices.of(first).rejectionKinds.addSource(new HoldRejections(PluginNames.BACKFILL, RejectionKind.PRECEDENCE));
+    SchedulerServices.of(first).held.createTurnGiverWith(() -> new Turns(handle, args, withHolds, withTurns));
   }
 
   /** Returns the instance of the handle's scheduler. */

@@ -16,10 +16,10 @@ import io.berth.queues.internal.accounting.Vacancy;
 import io.berth.queues.internal.limits.Remedies;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.room.PodControllers.Replica;
-import io.berth.services.internal.room.ShortcutCheck;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +92,7 @@ final class VacancyMatcher {
     retried = new Batch(handle, Duration.ZERO, this::takeRetriedPods, retry);
     vacancies.onChange(place -> services.computeIfAbsent(place.replica.service(), unused -> new Service()).changedPlaces.add(place));
     vacancies.identifyWith(this::replicaUnlessSurplus);
-    ShortcutCheck.of(handle).addAudit(() -> services.forEach(this::audit));
+    SchedulerServices.of(handle).shortcutCheck.addAudit(() -> services.forEach(this::audit));
   }
 
   @Nullable Replica replicaUnlessSurplus(PodInfo pod) {
@@ -313,11 +313,11 @@ final class VacancyMatcher {
         boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && further.contains(place);
         Vacancy.State expected = isFurther ? Vacancy.State.AWAITS_OTHER_SIZE : fresh.stateOf(place);
         if (place.state() != expected) {
-          ShortcutCheck.of(handle).fail("the vacancy of pod " + place.pod().key() + " is " + place.state() + " instead of " + expected);
+          SchedulerServices.of(handle).shortcutCheck.fail("the vacancy of pod " + place.pod().key() + " is " + place.state() + " instead of " + expected);
         }
       }
       if (sizes.isMiscounted(position.newest)) {
-        ShortcutCheck.of(handle).fail("the sum of the pods of " + replica.service() + " is outdated");
+        SchedulerServices.of(handle).shortcutCheck.fail("the sum of the pods of " + replica.service() + " is outdated");
       }
     });
   }

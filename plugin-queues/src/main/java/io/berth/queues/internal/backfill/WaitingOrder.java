@@ -7,10 +7,10 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
@@ -204,8 +204,8 @@ final class WaitingOrder {
       if (waiter.equals(byUid.get(waiter.pod.uid()))) {
         enterLane(waiter);
       }
-      if (pause.hasChanged && pause.reason.refusal().hasSameCause(Refusals.of(handle).answer(waiter.pod, Remedy.BACKFILL))) {
-        Refusals.of(handle).withdraw(waiter.pod, Remedy.BACKFILL);
+      if (pause.hasChanged && pause.reason.refusal().hasSameCause(SchedulerServices.of(handle).refusals.answer(waiter.pod, Remedy.BACKFILL))) {
+        SchedulerServices.of(handle).refusals.withdraw(waiter.pod, Remedy.BACKFILL);
       }
     }
   }
@@ -286,7 +286,7 @@ final class WaitingOrder {
     job.pods().stream().flatMap(pod -> Stream.ofNullable(byUid.get(pod.uid())))
         .forEach(
             waiter -> pause(waiter, reason.forLane() ? waiter.lane : kin(waiter.pod), new Pause(reason, earliestEnd, endOfPause(waiter))));
-    job.pods().forEach(pod -> Refusals.of(handle).record(pod, Remedy.BACKFILL, reason.refusal()));
+    job.pods().forEach(pod -> SchedulerServices.of(handle).refusals.record(pod, Remedy.BACKFILL, reason.refusal()));
   }
 
   private Instant endOfPause(Waiter waiter) {

@@ -19,14 +19,13 @@ import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.accounting.ObjectChanges;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.resize.queues.QueueListener;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.EnginePlanning;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
@@ -84,7 +83,7 @@ public final class EmptyCluster {
 
   private EmptyCluster(Handle handle) {
     this.handle = handle;
-    this.check = ShortcutCheck.of(handle);
+    this.check = SchedulerServices.of(handle).shortcutCheck;
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), EmptyCluster::filteredFields,
         eachVersion(node -> nodeChanged(node.getMetadata().getName())));
     handle.usage(pod -> !pod.nodeName().isEmpty() && comesBack(pod) ? pod.nodeName() : null).addListener((before, after) -> {
@@ -363,7 +362,7 @@ public final class EmptyCluster {
     Collection<Status> statuses = EMPTY.trial(handle, trial -> trial
         .fits(PodInfo.of(copy, handle.effectiveRequests()), trial.snapshot().nodes().stream().map(NodeInfo::name).toList()).values());
     return statuses.stream().allMatch(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE)
-        && statuses.stream().map(RejectionKinds.of(handle)::kindOf).anyMatch(RejectionKind.POD_AFFINITY::equals);
+        && statuses.stream().map(SchedulerServices.of(handle).rejectionKinds::kindOf).anyMatch(RejectionKind.POD_AFFINITY::equals);
   }
 
   /** Returns the cordoned nodes on which a pending pod would fit as they are, without that cordon. This answer is not kept. */
@@ -382,7 +381,7 @@ public final class EmptyCluster {
 
   /** A pod that is reserved has a node, although its object may not show it. */
   private boolean canTry(PodInfo pod) {
-    return EnginePlanning.canBeginTrial(handle) && !RoomTracker.of(handle).isPlaced(pod);
+    return EnginePlanning.canBeginTrial(handle) && !SchedulerServices.of(handle).room.isPlaced(pod);
   }
 
   private <T> T inTrial(Function<EmptyTrial, T> question) {

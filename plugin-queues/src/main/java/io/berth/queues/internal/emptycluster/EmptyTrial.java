@@ -10,6 +10,7 @@ import io.berth.framework.planning.Trial;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.selector.NodeTaint;
 import io.berth.objects.internal.nodes.NodeStates;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -52,7 +53,7 @@ final class EmptyTrial {
     this.stays = stays;
     this.handle = handle;
     this.trial = trial;
-    kinds = RejectionKinds.of(handle);
+    kinds = SchedulerServices.of(handle).rejectionKinds;
     nodes = trial.snapshot().nodes();
   }
 

@@ -3,6 +3,7 @@ package io.berth.queues.internal.formats;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ public final class GrouperWaits {
   public GrouperWaits(Handle handle, Consumer<String> onEnd) {
     this.handle = handle;
     this.onEnd = onEnd;
-    pendingTimers = PendingPluginTimers.of(handle);
+    pendingTimers = SchedulerServices.of(handle).pendingTimers;
   }
 
   /** Returns whether the pod still waits. If so, its group key is reported when the wait ends. */

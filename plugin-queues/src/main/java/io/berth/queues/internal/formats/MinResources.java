@@ -21,7 +21,7 @@ import io.berth.framework.resource.ResourcesBuilder;
 import io.berth.framework.usage.Charge;
 import io.berth.framework.usage.Usage;
 import io.berth.queues.internal.accounting.Batch;
-import io.berth.services.internal.room.RoomPrecedence;
+import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.math.BigDecimal;
@@ -321,7 +321,7 @@ public final class MinResources {
           return PreFilterDecision.SKIP;
         }
         retryAfterRelease(pod, start);
-        RoomPrecedence.of(handle).jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
+        SchedulerServices.of(handle).precedence.jobsAgainst(pod).forEach(hold -> hold.retryLater(pod));
         String needs = format(name, needed.getExact(name)) + " " + name + (start.toCome.get(name) > 0 ? " for its minResources" : "");
         String beside = kept.get(name) > 0 ? " beside " + format(name, kept.getExact(name)) + " kept for groups that have started" : "";
         String left = format(name, free.subtract(kept.getExact(name)).max(BigInteger.ZERO));

@@ -8,6 +8,7 @@ import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.framework.resource.ResourcesBuilder;
 import io.berth.queues.internal.accounting.NodeNeeds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomPrecedence;
@@ -34,7 +35,7 @@ final class UsableNodes {
 
   /** Chooses the nodes for a group with these existing pods. */
   UsableNodes(Handle handle, Snapshot snapshot, List<PodInfo> pods, Resources needed) {
-    precedence = RoomPrecedence.of(handle);
+    precedence = SchedulerServices.of(handle).precedence;
     first = pods.get(0);
     NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
     List<NodeNeeds> needs = pods.stream().map(NodeNeeds::of).distinct().toList();

@@ -17,6 +17,7 @@ import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomPrecedence;
@@ -79,8 +80,8 @@ public final class Gangs {
     this.handle = handle;
     this.queues = queues;
     minResources = MinResources.of(handle);
-    held = HeldRoom.of(handle);
-    precedence = RoomPrecedence.of(handle);
+    held = SchedulerServices.of(handle).held;
+    precedence = SchedulerServices.of(handle).precedence;
     shortcuts = held.shortcutCheck();
   }
 

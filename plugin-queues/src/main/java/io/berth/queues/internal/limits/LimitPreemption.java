@@ -31,11 +31,9 @@ import io.berth.resize.queues.PodJob;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.room.HeldRoom;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -84,7 +82,7 @@ public final class LimitPreemption implements QueueListener {
     this.remedies = remedies;
     newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
     ticker = new Ticker(handle, "limit_preemption", this::searchAgain);
-    HeldRoom.of(handle).onGivenUp(hold -> changed());
+    SchedulerServices.of(handle).held.onGivenUp(hold -> changed());
     RemedyOrder.of(handle).beforeEachAttempt(this::noteCeilings);
   }
 
@@ -216,7 +214,7 @@ public final class LimitPreemption implements QueueListener {
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
     Optional<Refusal> ofEqualJob = refused.get(shape);
     if (ofEqualJob != null && ofEqualJob.isEmpty()) {
-      ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));
+      SchedulerServices.of(handle).shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
       return;
     }
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible) {
@@ -227,7 +225,7 @@ public final class LimitPreemption implements QueueListener {
     }
     remedies.searchBegins(pod);
     if (ofEqualJob != null && remedies.nodeWaits().hasTimeFor(pod, ofEqualJob.orElseThrow())) {
-      ShortcutCheck.of(handle).run(() -> checkStillRefused(job, pod, steps));
+      SchedulerServices.of(handle).shortcutCheck.run(() -> checkStillRefused(job, pod, steps));
       remedies.waitAtLimit(pod, ofEqualJob.orElseThrow());
       return;
     }
@@ -300,7 +298,7 @@ public final class LimitPreemption implements QueueListener {
     if (!hasMissedChange && search(job, pod, steps,
         found -> StartCheck.wouldStart(handle, found.placed(), TrialView.PREEMPTING.without(found.victims())).isSuccess(),
         objection -> {})) {
-      ShortcutCheck.of(handle).fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
+      SchedulerServices.of(handle).shortcutCheck.fail(job.name() + " has the refusal of an equal job at a limit, but it finds victims");
     }
   }
 
@@ -326,7 +324,7 @@ public final class LimitPreemption implements QueueListener {
       if (StartCheck.wouldStartAfterLeaving(handle, found.placed(), view.without(queues.ended().all()), leaving -> {}).isSuccess()) {
         break;
       }
-      RoomTracker.of(handle).revoke(lower, "pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
+      SchedulerServices.of(handle).room.revoke(lower, "pod " + lowest.key() + " has a higher priority, and needs the room in the queue");
     }
     return true;
   }

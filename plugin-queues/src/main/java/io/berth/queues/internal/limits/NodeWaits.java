@@ -24,6 +24,7 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.BrokenGangs;
 import io.berth.services.internal.room.WaitAllowance;
 import io.berth.services.internal.victims.EvictionHarm;
@@ -70,7 +71,7 @@ public final class NodeWaits {
   NodeWaits(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    this.allowance = WaitAllowance.of(handle);
+    this.allowance = SchedulerServices.of(handle).waitAllowance;
     this.podGroups = handle.lister(KaiPodGroup.KIND);
   }
 

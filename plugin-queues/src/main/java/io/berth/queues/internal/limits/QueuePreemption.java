@@ -25,12 +25,10 @@ import io.berth.queues.internal.search.VictimRule;
 import io.berth.queues.internal.search.VictimSearch;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.queues.NodePools;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.ports.QueueVictims;
-import io.berth.services.internal.room.RoomRetries;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.TrialView;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -54,7 +52,7 @@ public final class QueuePreemption implements QueueVictims.Search {
 
   /** Returns the running pods of the member's queue that it may preempt now, or by the horizon. */
   public static List<PodInfo> possibleVictims(PodInfo member, Instant horizon, Handle handle, RefusingPlugins refusers, StepBudget steps) {
-    VictimRules rules = RoomTracker.of(handle).victimRulesAt(horizon, EvictionCause.PREEMPTION, member);
+    VictimRules rules = SchedulerServices.of(handle).room.victimRulesAt(horizon, EvictionCause.PREEMPTION, member);
     Snapshot snapshot = handle.planning().currentSnapshot();
     int priority = rules.rankOf(member).priority();
     List<PodInfo> possible = SchedulerQueues.of(handle).ranks().lowerInQueueOf(member).stream().filter(pod -> {
@@ -146,7 +144,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     var trials = new PlanningTrials(inventory, job, TrialView.PREEMPTING, leaving, new RefusingPlugins(handle), steps);
     Optional<Choice> found = search(inventory, job, possible, trials, steps);
     if (found.isEmpty()) {
-      RoomRetries.of(handle).retryAfterFirmHolds(job.head());
+      SchedulerServices.of(handle).retries.retryAfterFirmHolds(job.head());
     }
     return found.map(choice -> {
       Set<String> nodes = choice.placed().stream().map(PodInfo::nodeName).collect(Collectors.toSet());
@@ -169,7 +167,7 @@ public final class QueuePreemption implements QueueVictims.Search {
     VictimSearch.Result result = VictimSearch.find(inventory, job, inventory.unitsWithin(possible), VictimRule.PREEMPTION, trials, steps);
     if (result.gaveUp() && !handle.planning().isInTrial()) {
       queues.publisher().searchGaveUp(EvictionCause.PREEMPTION);
-      job.pods().forEach(member -> Refusals.of(handle).record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
+      job.pods().forEach(member -> SchedulerServices.of(handle).refusals.record(member, Remedy.PREEMPTION, PreemptionRefusals.GAVE_UP));
     }
     if (result.choice() == null) {
       retryAtEventsOf(trials.refusers(), job.pods());

@@ -34,16 +34,15 @@ import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueVictims;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -125,7 +124,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   Remedies(Handle handle, SchedulerQueues queues) {
     this.handle = handle;
     this.queues = queues;
-    this.refusals = Refusals.of(handle);
+    this.refusals = SchedulerServices.of(handle).refusals;
     preemption = new QueuePreemption(handle, queues);
     nodeWaits = new NodeWaits(handle, queues);
     QueueVictims.of(handle).provide(preemption);
@@ -340,7 +339,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
             List.of(queues.pending().shapeOf(pod), CheaperVictims.of(pod, queues, handle), nodeWaits.mayWait(pod),
                 nodeWaits.endOfProvisioning(pod)),
             shapeAndAge -> Optional.ofNullable(objectionToPreemption(job, pod, steps))).orElse(null);
-    ShortcutCheck.of(handle).expectSame("that nothing objects to the preemption of an equal pod", objection == null,
+    SchedulerServices.of(handle).shortcutCheck.expectSame("that nothing objects to the preemption of an equal pod", objection == null,
         () -> objectionToPreemption(job, pod, StepBudget.ofTask(queues)) == null);
     if (objection == null) {
       cleared.add(key);
@@ -473,7 +472,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     if (known == null || Refusal.DECIDING_FIRST.compare(refusal, known) < 0) {
       membersOfJob(pod).forEach(member -> refusals.record(member, Remedy.PREEMPTION, refusal));
     }
-    ProtectionEnds.of(handle).reportProtection(time);
+    SchedulerServices.of(handle).protectionEnds.reportProtection(time);
     startOverAt(time, pod);
   }
 
@@ -526,7 +525,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     }
     refusals.ask(first, Remedy.PREEMPTION_CHECK);
     checkLater(first); // holds that room, so that no other job counts on it
-    leavingSoon(handle).forEach(pod -> ProtectionEnds.of(handle).reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
+    leavingSoon(handle).forEach(pod -> SchedulerServices.of(handle).protectionEnds.reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
     return "room for it is already coming free";
   }
 

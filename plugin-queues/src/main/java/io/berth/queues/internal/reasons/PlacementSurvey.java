@@ -24,15 +24,14 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.ports.SizeByNode;
-import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.RoomPrecedence;
-import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
 import io.berth.services.internal.waiting.Refusals;
@@ -107,11 +106,11 @@ public final class PlacementSurvey implements Refusals.Survey {
 
   private PlacementSurvey(Handle handle) {
     this.handle = handle;
-    kinds = RejectionKinds.of(handle);
-    refusals = Refusals.of(handle);
+    kinds = SchedulerServices.of(handle).rejectionKinds;
+    refusals = SchedulerServices.of(handle).refusals;
     refusals.setSurvey(this);
     emptyCluster = EmptyCluster.of(handle);
-    amounts = new NodeAmounts(null, emptyCluster, ShortcutCheck.of(handle));
+    amounts = new NodeAmounts(null, emptyCluster, SchedulerServices.of(handle).shortcutCheck);
     var review = new Batch(handle, Duration.ofSeconds(1), unused -> reviewHopelessPods());
     emptyCluster.onChange(() -> {
       if (!ofHopeless.isEmpty()) {
@@ -119,12 +118,12 @@ public final class PlacementSurvey implements Refusals.Survey {
         review.addAll();
       }
     });
-    HeldRoom.of(handle).onChange(this::holdChanged);
+    SchedulerServices.of(handle).held.onChange(this::holdChanged);
   }
 
   /** Has the waits of the profile's pods explained, and returns the survey of its scheduler. */
   public static PlacementSurvey enableFor(Handle profile) {
-    Refusals.of(profile).enableFor(profile.profileName());
+    SchedulerServices.of(profile).refusals.enableFor(profile.profileName());
     return profile.shared(PlacementSurvey.class, () -> new PlacementSurvey(profile));
   }
 
@@ -132,7 +131,7 @@ public final class PlacementSurvey implements Refusals.Survey {
       Function<PodInfo, @Nullable Block> lastingBlocks, Function<PodInfo, Optional<EvictionOutlook.Searches>> searches) {
     if (queues == null) {
       queues = all;
-      amounts = new NodeAmounts(all, emptyCluster, ShortcutCheck.of(handle));
+      amounts = new NodeAmounts(all, emptyCluster, SchedulerServices.of(handle).shortcutCheck);
       blockInQueue = blocks;
       blockForEver = lastingBlocks;
       outlook = new EvictionOutlook(handle, searches);
@@ -323,7 +322,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     boolean isUnmet = unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
         unused -> isMetNeitherByGangNorByCluster(pod, gang));
     if (snapshot.nodes().size() < LARGE_CLUSTER) { // a larger one keeps the answer for a second on purpose
-      ShortcutCheck.of(handle).expectSame("that a pod's affinity is unmet", isUnmet, () -> isMetNeitherByGangNorByCluster(pod, gang));
+      SchedulerServices.of(handle).shortcutCheck.expectSame("that a pod's affinity is unmet", isUnmet, () -> isMetNeitherByGangNorByCluster(pod, gang));
     }
     return isUnmet;
   }
@@ -423,7 +422,7 @@ public final class PlacementSurvey implements Refusals.Survey {
   }
 
   private Optional<Refusal> holdOn(String node, PodInfo pod) {
-    RoomPrecedence precedence = RoomPrecedence.of(handle);
+    RoomPrecedence precedence = SchedulerServices.of(handle).precedence;
     Stream<PodInfo> nominated = handle.nominator().nominatedPodsForNode(node).stream()
         .filter(other -> other.priority() >= pod.priority() && !other.uid().equals(pod.uid()));
     return precedence.requestsOn(node, pod, false).stream().findFirst()

@@ -16,13 +16,12 @@ import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.PeriodicRetries;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.PodControllers;
-import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
@@ -80,7 +79,7 @@ public final class Backlog implements Remedies.Reclaiming {
     this.queues = queues;
     this.handle = handle;
     this.followers = Followers.of(handle);
-    this.refusals = Refusals.of(handle);
+    this.refusals = SchedulerServices.of(handle).refusals;
     this.standing = new StandingRefusals(shared);
     refusals.renewFiguresWith((pod, answer) -> isLong() ? standing.withLatestFigures(pod, answer) : answer);
   }
@@ -122,7 +121,7 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean mayEvict = shared.hasPlaceholders() || shared.limits.remedies().hasVictims(pod);
     boolean mayAwaitRoom = !queues.ended().all().isEmpty() || (!queues.savesWork() && !queues.planned().leaving().isEmpty());
     boolean hasNode = pod.resizeDeferred() || !pod.nominatedNodeName().isEmpty();
-    return mayEvict || mayAwaitRoom || hasNode || pod.isSystemCritical() || RejectionKinds.of(handle).hasOtherRemedies(pod)
+    return mayEvict || mayAwaitRoom || hasNode || pod.isSystemCritical() || SchedulerServices.of(handle).rejectionKinds.hasOtherRemedies(pod)
         || PodControllers.of(handle).isSurge(pod);
   }
 
@@ -270,7 +269,7 @@ public final class Backlog implements Remedies.Reclaiming {
       }
     }
     if (!standing.awaitsRelease()) {
-      ShortcutCheck.of(handle).run(this::checkStandingRefusals);
+      SchedulerServices.of(handle).shortcutCheck.run(this::checkStandingRefusals);
     }
     return open;
   }

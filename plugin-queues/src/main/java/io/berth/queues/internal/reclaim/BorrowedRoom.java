@@ -6,7 +6,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.PluginNames;
 import io.berth.queues.internal.limits.Gangs;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.TrialView;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,7 +74,7 @@ record BorrowedRoom(List<Reservation> requests) {
     return needed;
   }
 
-  void giveUpFor(String queue, RoomTracker room) {
+  void giveUpFor(String queue, RoomControl room) {
     requests.forEach(request -> room.revoke(request, "queue " + queue + " needs the room within its quota"));
   }
 }

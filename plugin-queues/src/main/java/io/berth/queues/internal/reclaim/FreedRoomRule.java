@@ -19,6 +19,7 @@ import io.berth.queues.internal.accounting.PendingJob;
 import io.berth.queues.internal.accounting.PlannedUsage;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.Followers;
@@ -72,11 +73,11 @@ final class FreedRoomRule implements NeedlessCycles.Rule {
     this.handle = handle;
     this.shared = shared;
     this.queues = shared.queues;
-    kinds = RejectionKinds.of(handle);
+    kinds = SchedulerServices.of(handle).rejectionKinds;
     deviceClasses = DeviceClassResolver.of(handle);
-    held = HeldRoom.of(handle);
-    precedence = RoomPrecedence.of(handle);
-    retries = RoomRetries.of(handle);
+    held = SchedulerServices.of(handle).held;
+    precedence = SchedulerServices.of(handle).precedence;
+    retries = SchedulerServices.of(handle).retries;
     check = held.shortcutCheck();
     ObjectChanges.follow(handle.informer(ResourceKind.RESOURCE_SLICES),
         (before, after) -> sharedSlices += (isShared(after) ? 1 : 0) - (isShared(before) ? 1 : 0));

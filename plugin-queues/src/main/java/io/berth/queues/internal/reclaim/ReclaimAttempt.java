@@ -30,10 +30,8 @@ import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAmounts;
-import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.ServerPacking;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
@@ -195,7 +193,7 @@ final class ReclaimAttempt {
     QueueAmounts freed = FreedQuota.atMost(job, own, givers.inventory.snapshot(), queues);
     Outcome outcome = search(mixed, own, freed);
     if (outcome instanceof Refused) {
-      ShortcutCheck.of(job.handle()).run(() -> checkBound(mixed, own, freed));
+      SchedulerServices.of(job.handle()).shortcutCheck.run(() -> checkBound(mixed, own, freed));
     }
     return outcome;
   }
@@ -205,7 +203,7 @@ final class ReclaimAttempt {
     var unbounded = new ReclaimAttempt(shared, givers, starting, job, new Lifted(lifted.horizon, true), StepBudget.ofTask(queues));
     if (!freed.equals(all) && job.core().stream().allMatch(member -> refusalOf(member) == null)
         && unbounded.search(mixed, own, all) instanceof Found) {
-      ShortcutCheck.of(job.handle())
+      SchedulerServices.of(job.handle()).shortcutCheck
           .fail("pod " + job.head().key() + " is taken to free at most " + freed + ", but it can reclaim with more");
     }
   }
@@ -369,7 +367,7 @@ final class ReclaimAttempt {
 
   /** A borrower would lose its room for nothing, in each round, if the limits on evictions then refused the request. */
   private boolean isWithinLimits(Choice choice) {
-    return RoomTracker.of(job.handle()).allowsEvictions(shared.args.limits(), choice.victims().size());
+    return SchedulerServices.of(job.handle()).room.allowsEvictions(shared.args.limits(), choice.victims().size());
   }
 
   /** Searches among these units, and then also among those whose earned protection may yield. */
@@ -424,7 +422,7 @@ final class ReclaimAttempt {
     Handle handle = job.handle();
     if (!handle.planning().isInTrial()) {
       shared.ticker.requestAt(end);
-      ProtectionEnds.of(handle).reportProtection(end);
+      SchedulerServices.of(handle).protectionEnds.reportProtection(end);
     }
   }
 

@@ -18,10 +18,10 @@ import io.berth.resize.fairshare.QueueRank;
 import io.berth.resize.fairshare.QueueShare;
 import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueAmounts;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.room.LeavingPods;
-import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
@@ -174,7 +174,7 @@ final class ReclaimRound {
   void checkAllAreRefused(List<AskingJob> jobs) {
     for (AskingJob job : jobs) {
       if (newAttempt(job).searchAllOffers() instanceof ReclaimAttempt.Found) {
-        ShortcutCheck.of(handle).fail("the refusal of pod " + job.head().key() + " stands, but it can reclaim");
+        SchedulerServices.of(handle).shortcutCheck.fail("the refusal of pod " + job.head().key() + " stands, but it can reclaim");
       }
     }
   }
@@ -199,7 +199,7 @@ final class ReclaimRound {
     Question question = job.isSingle() && attempt.mayBeShared() ? questionOf(job) : null;
     RefusedAttempt known = refusedAttempts.get(question);
     if (known != null) {
-      ShortcutCheck.of(handle).expectSame("that an equal pod's reclaim is refused", true,
+      SchedulerServices.of(handle).shortcutCheck.expectSame("that an equal pod's reclaim is refused", true,
           () -> attempt.searchAllOffers() instanceof ReclaimAttempt.Refused);
       known.attempt.retryAtEventsOfRefusers(job);
       return known.outcome;

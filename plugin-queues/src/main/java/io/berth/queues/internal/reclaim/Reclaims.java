@@ -24,8 +24,7 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.ports.ProtectionEnds;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -97,13 +96,13 @@ public final class Reclaims {
       return objection;
     }
     if (!handle.planning().isInTrial()) { // a fit check only rehearses its request
-      borrowed.giveUpFor(reclaims.get(0).queue(), RoomTracker.of(handle));
+      borrowed.giveUpFor(reclaims.get(0).queue(), SchedulerServices.of(handle).room);
     }
     RoomService.Opening opening = handle.room().open(request.build(), new Reporter(reclaims, handle));
     if (opening instanceof RoomService.Opening.Refused refused) {
       Optional.ofNullable(refused.retryAt()).ifPresent(time -> {
         shared.ticker.requestAt(time);
-        ProtectionEnds.of(handle).reportProtection(time);
+        SchedulerServices.of(handle).protectionEnds.reportProtection(time);
       });
       return ReclaimRefusals.of(refused);
     }

@@ -32,16 +32,13 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.SharedGpus;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ReclaimablePods;
 import io.berth.services.internal.room.FurtherLosses;
-import io.berth.services.internal.room.HeldRoom;
-import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.room.WaitAllowance;
-import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusal;
 import io.fabric8.kubernetes.api.model.Node;
 import java.math.BigDecimal;
@@ -119,17 +116,17 @@ public final class SharedFairShare implements QueueListener {
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
     nodeLosses = new NodeLosses(handle, profiles.keySet());
-    replaced = new ReplacedPods(PodAges.of(handle)::since, StoredState.of(handle)::changed);
+    replaced = new ReplacedPods(PodAges.of(handle)::since, SchedulerServices.of(handle).storedState::changed);
     if (args.savesWork()) {
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
       queues.saveWork();
-      WaitAllowance.of(handle).allowAllForOneNode();
+      SchedulerServices.of(handle).waitAllowance.allowAllForOneNode();
       PodGroupIndex groups = PodGroupIndex.of(handle);
       FurtherLosses losses = FurtherLosses.follow(handle);
       groups.onMemberLost((gang, member) -> losses.memberLost(gang, () -> groups.current(gang)));
       NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
     }
-    shares = new Shares(queues, args, handle.timers().now(), StoredState.of(handle)::changed);
+    shares = new Shares(queues, args, handle.timers().now(), SchedulerServices.of(handle).storedState::changed);
     ticker = new Ticker(handle, ReclaimRound.LOOP, this::tick);
     newPods = new NewPods(handle, ticker, () -> {
       findHopelessPods();
@@ -138,7 +135,7 @@ public final class SharedFairShare implements QueueListener {
     hopeless = args.savesWork() ? new HopelessPods(handle, queues, ticker::request) : null;
     metrics = new FairShareMetrics(handle.metrics());
     reclaims = new Reclaims(this, queues, metrics);
-    RoomTracker.of(handle).onVictimChange(pod -> ticker.request());
+    SchedulerServices.of(handle).room.onVictimChange(pod -> ticker.request());
     handle.room().addListener(new RoomListener() {
       @Override
       public void brakeReleased(String workload) {
@@ -156,7 +153,7 @@ public final class SharedFairShare implements QueueListener {
     }
     queues.subscribe(this);
     queues.ended().onRelease(ticker::request);
-    HeldRoom.of(handle).onGivenUp(hold -> ticker.request());
+    SchedulerServices.of(handle).held.onGivenUp(hold -> ticker.request());
     limits.blocked().rationPerLeaf(ticker::request);
     queues.planned().onChange(this::rankAgain);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, dividing(this::nodeChanged));
@@ -174,7 +171,7 @@ public final class SharedFairShare implements QueueListener {
         before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue())));
     states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod), queues.isPlaceholder(pod)));
     states.addListener(this::charged);
-    new StoredFairShare(this, handle).addTo(StoredState.of(handle));
+    new StoredFairShare(this, handle).addTo(SchedulerServices.of(handle).storedState);
   }
 
   /** Returns a callback that also requests a division. */
@@ -420,7 +417,7 @@ public final class SharedFairShare implements QueueListener {
     Instant now = handle.timers().now();
     reclaims.forgetEndedVictims();
     // A pod that overruns its grace period counts as staying.
-    queues.planned().leaving().forEach(pod -> ticker.requestAt(RoomTracker.of(handle).hangsAt(pod)));
+    queues.planned().leaving().forEach(pod -> ticker.requestAt(SchedulerServices.of(handle).room.hangsAt(pod)));
     findHopelessPods();
     boolean hasJustDivided = newPods.endWait();
     if (!hasJustDivided) {

@@ -7,9 +7,9 @@ import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.Evictor;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.state.StoredState;
 import java.util.Comparator;
 import java.util.List;
@@ -46,7 +46,7 @@ final class StoredFairShare {
   private void restorePasts(List<ReplacedPods.StoredPast> stored) {
     List<ReplacedPods.StoredPast> pasts = stored.stream().filter(entry -> entry.isPlausibleAt(handle.timers().now())).toList();
     List<PodInfo> pods = shared.stayingPods();
-    List<PodInfo> victims = RoomTracker.of(handle).leavingPods().stream()
+    List<PodInfo> victims = SchedulerServices.of(handle).room.leavingPods().stream()
         .filter(pod -> Evictor.isMarked(pod) || shared.keepsAgeAfterNodeLoss(pod)).toList();
     shared.replaced.restorePasts(pasts, pods, victims, handle.timers().now());
     PodAges.of(handle).changed(pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)

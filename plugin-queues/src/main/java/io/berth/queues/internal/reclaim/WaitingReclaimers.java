@@ -8,7 +8,7 @@ import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.queues.internal.search.StepBudget;
 import io.berth.resize.queues.Membership;
 import io.berth.resize.queues.QueuePod;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.waiting.Refusal;
@@ -98,7 +98,7 @@ public final class WaitingReclaimers implements Remedies.Reclaimers {
       Predicate<PodInfo> among, StepBudget steps) {
     List<PodInfo> owners = !mayObjectTo(job.get(0)) ? List.of()
         : byQueue.values().stream().flatMap(pods -> pods.values().stream()).filter(among)
-            .filter(pod -> !shared.backlog.awaitsRoom(pod) && !RoomTracker.of(handle).isPlaced(pod)).toList();
+            .filter(pod -> !shared.backlog.awaitsRoom(pod) && !SchedulerServices.of(handle).room.isPlaced(pod)).toList();
     if (owners.isEmpty()) {
       return Optional.empty();
     }

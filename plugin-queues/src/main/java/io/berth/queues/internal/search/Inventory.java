@@ -20,11 +20,10 @@ import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.fairshare.QuotaStanding;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.Groups;
-import io.berth.services.internal.room.RoomPrecedence;
-import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.victims.EvictionHarm;
 import io.berth.services.internal.victims.VictimPrice;
 import io.berth.services.internal.victims.VictimUnit;
@@ -224,14 +223,14 @@ public final class Inventory {
   /** Returns the room of a request's winners that have no node yet. */
   List<PodRoom> roomOfWinners(Reservation reservation) {
     return winners.computeIfAbsent(reservation, unused -> reservation.placements().stream()
-        .map(this::asItIsNow).filter(RoomPrecedence.of(handle)::needsItsRoom)
+        .map(this::asItIsNow).filter(SchedulerServices.of(handle).precedence::needsItsRoom)
         .filter(pod -> !isOnItsNode(pod) && Stream.ofNullable(queues.counted(pod)).noneMatch(QueuePod::placed))
         .map(this::roomOfWinner).toList());
   }
 
   /** An overbooked winner may hold no devices, so the table counts none. Free room is an upper bound, which the trials confirm. */
   private PodRoom roomOfWinner(PodInfo winner) {
-    return RoomTracker.of(handle).isOverbooked(winner) ? new PodRoom(winner, List.of()) : roomOf(winner);
+    return SchedulerServices.of(handle).room.isOverbooked(winner) ? new PodRoom(winner, List.of()) : roomOf(winner);
   }
 
   /** A pending pod can be resized after it has won its room. */

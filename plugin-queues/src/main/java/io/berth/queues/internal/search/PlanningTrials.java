@@ -12,8 +12,8 @@ import io.berth.framework.planning.Planning;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.room.StartCheck;
@@ -93,7 +93,7 @@ public final class PlanningTrials implements Trials {
   @Override
   public boolean leavesRoomOf(PodInfo winner) {
     boolean yields = view.assumes(Assumption.LOWER_PREEMPTORS_YIELD) && !handle.room().isHeldAgainst(winner, highest);
-    List<PodInfo> goneInHost = TrialView.current(handle).gone(); // a search may run inside another trial
+    List<PodInfo> goneInHost = SchedulerServices.of(handle).held.view().gone(); // a search may run inside another trial
     boolean hasEnded = Stream.concat(view.endedWinners().stream(), goneInHost.stream()).anyMatch(ended -> ended.uid().equals(winner.uid()));
     return !highest.isSystemCritical() && !yields && !hasEnded;
   }
@@ -121,7 +121,7 @@ public final class PlanningTrials implements Trials {
     Map<String, Status> byNode = earlier.isEmpty() ? statusesOf(member) : statusesIn(earlier.startedIn(view), member);
     byNode.forEach((node, status) -> {
       if (UndecidedNodes.isUndecided(status)) { // the statuses may be older than the search
-        UndecidedNodes.of(handle).record(node, status);
+        SchedulerServices.of(handle).undecidedNodes.record(node, status);
       }
     });
     byNode.values().forEach(refusers::addFilter);
@@ -131,7 +131,7 @@ public final class PlanningTrials implements Trials {
   /** On a pod's nominated node, DRA counts only on victims of lower priority. A reclaim may also evict the others. */
   private boolean mayYieldToEvictions(Status status, PodInfo member, String node) {
     return status.code() != Code.UNSCHEDULABLE_AND_UNRESOLVABLE
-        || (RejectionKinds.of(handle).kindOf(status) == RejectionKind.DEVICES
+        || (SchedulerServices.of(handle).rejectionKinds.kindOf(status) == RejectionKind.DEVICES
             && node.equals(handle.nominator().nominatedNode(member.uid())));
   }
 
@@ -222,7 +222,7 @@ public final class PlanningTrials implements Trials {
   }
 
   private boolean mayDependOnOtherNodes(Status rejection) {
-    RejectionKind kind = RejectionKinds.of(handle).kindOf(rejection);
+    RejectionKind kind = SchedulerServices.of(handle).rejectionKinds.kindOf(rejection);
     return kind == RejectionKind.DEVICES ? queues.accounting().gpusOf(GpuPool.NO_NODE).signum() > 0 : !kind.isAboutOneNode();
   }
 

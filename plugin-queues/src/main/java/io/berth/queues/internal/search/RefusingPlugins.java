@@ -5,9 +5,9 @@ import io.berth.framework.Status;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.accounting.PluginNames;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.room.AwaitedEvents;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +32,7 @@ public final class RefusingPlugins {
 
   public RefusingPlugins(Handle handle) {
     this.handle = handle;
-    kinds = RejectionKinds.of(handle);
+    kinds = SchedulerServices.of(handle).rejectionKinds;
   }
 
   /** Notes a node's status with all pods in place. */
@@ -77,7 +77,7 @@ public final class RefusingPlugins {
   /** Has the job retried at the next event for which one of these plugins would requeue it. A search in a trial leaves no such trace. */
   public void retryAtTheirEvents(List<PodInfo> job) {
     if (!plugins.isEmpty() && !handle.planning().isInTrial()) {
-      job.forEach(pod -> AwaitedEvents.of(handle).add(pod, plugins));
+      job.forEach(pod -> SchedulerServices.of(handle).awaitedEvents.add(pod, plugins));
     }
   }
 

@@ -7,7 +7,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.selector.NodeTaint;
-import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.SpreadWinners;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -55,7 +55,7 @@ final class SpreadLimit {
 
   /** Returns the member's constraints that count the member itself. Any other is the same for all places, and is left to the trials. */
   static List<SpreadConstraint> constraintsOf(PodInfo member, Handle handle) {
-    return member.resizeDeferred() || RejectionKinds.of(handle).spreadPluginOf(member).isEmpty() ? List.of()
+    return member.resizeDeferred() || SchedulerServices.of(handle).rejectionKinds.spreadPluginOf(member).isEmpty() ? List.of()
         : SpreadWinners.hardConstraints(member).filter(constraint -> constraint.mergedSelector().matches(member.labels())).toList();
   }
 

@@ -9,9 +9,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.formats.MinResources;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.RunningSearch;
 import io.berth.services.internal.room.ShortcutCheck;
-import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.victims.VictimPrice;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -101,7 +101,7 @@ public final class VictimSearch {
       search.logCandidates(units);
       Choice choice = search.run();
       search.logResult(choice);
-      ShortcutCheck check = ShortcutCheck.of(inventory.handle);
+      ShortcutCheck check = SchedulerServices.of(inventory.handle).shortcutCheck;
       if (check.isOn()) {
         check.audit();
         StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
@@ -110,7 +110,7 @@ public final class VictimSearch {
       }
       return new Result(choice, choice == null && search.gaveUp);
     });
-    Result result = UndecidedNodes.of(inventory.handle)
+    Result result = SchedulerServices.of(inventory.handle).undecidedNodes
         .avoidedBy(once, found -> found.choice != null && (found.choice.victims().isEmpty() || trials.needsVictims()));
     return result != null ? result : new Result(null, true);
   }

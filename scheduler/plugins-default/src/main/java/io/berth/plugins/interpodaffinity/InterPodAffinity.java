@@ -27,9 +27,9 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.WeightedAffinityTerm;
 import io.berth.plugins.internal.index.Clause;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.ports.NamespaceLabels;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -80,7 +80,7 @@ public final class InterPodAffinity
     this.handle = handle;
     this.args = args;
     namespaces = new Namespaces(handle);
-    NamespaceLabels.of(handle).readFrom(namespaces::labelsOf);
+    SchedulerServices.of(handle).clusterLabels.readNamespacesFrom(namespaces::labelsOf);
     this.index = index;
   }
 

@@ -26,10 +26,10 @@ import io.berth.framework.podgroup.PlacementScorePlugin;
 import io.berth.framework.podgroup.PodGroupInfo;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.objects.internal.devices.DeviceClassResolver;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.DefaultScore;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.ports.SizeByNode;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ public final class NodeResourcesFit
     DeviceClassResolver classes = DeviceClassResolver.of(handle);
     requests = new FitRequests(args.ignoredResources(), args.ignoredResourceGroups(), classes);
     if (!args.ignoredResources().isEmpty() || !args.ignoredResourceGroups().isEmpty()) {
-      RejectionKinds.of(handle).noteIgnoredResources(handle.profileName());
+      SchedulerServices.of(handle).rejectionKinds.noteIgnoredResources(handle.profileName());
     }
     scorer = AllocationScorer.of(args.scoringStrategy(), classes);
     defaultStrategy = args.scoringStrategy().equals(ScoringStrategy.DEFAULT);

@@ -17,6 +17,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.MemoryStorage;
 import io.berth.services.internal.state.StateStorage;
 import io.berth.services.internal.state.StoredState;
@@ -113,7 +114,7 @@ class EvictionLimitsTest {
     Duration elapsed = Duration.between(FakeTimers.START, bench.handle.time().now());
     bench = new RoomBench();
     bench.handle.time().advance(elapsed);
-    StoredState state = StoredState.of(bench.handle);
+    StoredState state = SchedulerServices.of(bench.handle).storedState;
     state.enable();
     state.keepIn(storage);
     state.read(state::restore);

@@ -13,7 +13,7 @@ import io.berth.scheduler.internal.queue.SchedulingQueue;
 import io.berth.scheduler.internal.runtime.PreBindPods;
 import io.berth.scheduler.internal.runtime.SchedulingThread;
 import io.berth.scheduler.internal.runtime.WaitingPods;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomEvents;
 import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -54,7 +54,7 @@ public record CycleContext(
     Duration preBindTimeout,
     BlockedPods holds,
     Refusals refusals,
-    RoomTracker room,
+    RoomEvents room,
     GroupEvents groupEvents,
     SchedulingThread thread,
     Timers timers,

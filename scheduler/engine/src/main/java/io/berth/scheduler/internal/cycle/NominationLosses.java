@@ -7,7 +7,7 @@ import io.berth.scheduler.internal.events.PodReactions;
 import io.berth.scheduler.internal.events.PodStore;
 import io.berth.scheduler.internal.queue.NominationLossListener;
 import io.berth.scheduler.internal.runtime.ProfileRunner;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomEvents;
 import java.util.Map;
 
 /**
@@ -22,11 +22,11 @@ public final class NominationLosses implements NominationLossListener {
   private final SchedulerCache cache;
   private final PodStore pods;
   private final PodReactions reactions;
-  private final RoomTracker room;
+  private final RoomEvents room;
 
   /** Tells the plugins of these profiles. */
   public NominationLosses(
-      Map<String, ProfileRunner> profiles, SchedulerCache cache, PodStore pods, PodReactions reactions, RoomTracker room) {
+      Map<String, ProfileRunner> profiles, SchedulerCache cache, PodStore pods, PodReactions reactions, RoomEvents room) {
     this.room = room;
     this.profiles = profiles;
     this.cache = cache;

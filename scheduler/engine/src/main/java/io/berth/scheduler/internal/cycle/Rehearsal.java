@@ -26,7 +26,7 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.JointAllocator;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomEvents;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -61,7 +61,7 @@ public final class Rehearsal {
   private final boolean preempts;
   private final NodeFinder finder;
   private final NodePicker picker;
-  private final RoomTracker room;
+  private final RoomEvents room;
   private final Set<String> asked = new HashSet<>();
   private final Map<String, Outcome> outcomes = new HashMap<>();
   private int placements;

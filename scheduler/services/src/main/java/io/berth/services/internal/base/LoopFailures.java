@@ -1,6 +1,5 @@
 package io.berth.services.internal.base;
 
-import io.berth.framework.Handle;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.framework.model.PodInfo;
@@ -53,11 +52,6 @@ public final class LoopFailures {
 
   public LoopFailures(SchedulerMetrics metrics) {
     this.metrics = metrics;
-  }
-
-  /** Returns those of the handle's scheduler. */
-  public static LoopFailures of(Handle handle) {
-    return handle.shared(LoopFailures.class, () -> new LoopFailures(handle.metrics()));
   }
 
   /**

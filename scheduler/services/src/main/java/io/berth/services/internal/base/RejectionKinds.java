@@ -1,7 +1,6 @@
 package io.berth.services.internal.base;
 
 import io.berth.framework.FilterPlugin;
-import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PostFilterPlugin;
 import io.berth.framework.PreFilterPlugin;
@@ -31,13 +30,6 @@ public final class RejectionKinds {
   private final Set<String> profilesIgnoringResources = new HashSet<>();
   private final Set<String> customPlugins = new HashSet<>();
   private final List<Consumer<String>> refusalListeners = new ArrayList<>();
-
-  private RejectionKinds() {}
-
-  /** Returns those of the handle's scheduler. */
-  public static RejectionKinds of(Handle handle) {
-    return handle.shared(RejectionKinds.class, RejectionKinds::new);
-  }
 
   /** Must be called by the engine with all plugins of a profile, and with those that run at Filter. */
   public void addProfile(String profile, List<? extends Plugin> all, List<FilterPlugin> filters) {

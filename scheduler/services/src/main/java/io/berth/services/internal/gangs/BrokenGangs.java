@@ -14,7 +14,6 @@ import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.RoomTracker;
-import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -57,6 +56,7 @@ public final class BrokenGangs {
   private static final String KAI_SOURCE = "KaiPodGroups";
 
   private final Handle handle;
+  private final RoomTracker room;
   private final GroupWarnings warnings;
   private final Gauge count;
   private final WatchedJobs jobs;
@@ -87,6 +87,7 @@ public final class BrokenGangs {
 
   private BrokenGangs(Handle handle) {
     this.handle = handle;
+    this.room = RoomTracker.of(handle);
     this.warnings = new GroupWarnings(handle);
     this.jobs = WatchedJobs.of(handle);
     this.count = handle.metrics().gauge("berth_broken_gangs", "Gangs that have running members and are below their minimum.");
@@ -111,7 +112,7 @@ public final class BrokenGangs {
   public void follow(PodGroupIndex index) {
     if (groups == null) {
       index.onMembersChanged(this::changed);
-      StoredState.of(handle).add("grownGangs", GrownGang.class, () -> List.copyOf(grown.values()), all -> all.forEach(this::restore));
+      room.parts().storedState().add("grownGangs", GrownGang.class, () -> List.copyOf(grown.values()), all -> all.forEach(this::restore));
     }
     groups = index;
     count.set(broken.size());
@@ -128,7 +129,7 @@ public final class BrokenGangs {
   private void noteGrowth(IndexedGroup gang) {
     GrownGang latest = gang.hasOutgrownItsMembers() ? new GrownGang(gang.id(), gang.root().count(gang::placedIn)) : null;
     if (!Objects.equals(latest, latest == null ? grown.remove(gang.id()) : grown.put(gang.id(), latest))) {
-      StoredState.of(handle).changed();
+      room.parts().storedState().changed();
     }
   }
 
@@ -235,7 +236,7 @@ public final class BrokenGangs {
   }
 
   private Stream<Instant> endsOfTimedWaits(IndexedGroup gang) {
-    Refusals refusals = Refusals.of(handle);
+    Refusals refusals = room.parts().refusals();
     return gang.pending().stream().flatMap(pod -> refusals.lastAnswers(pod, Remedy.RECLAIM, Remedy.PREEMPTION).stream())
         .filter(refusal -> refusal.kind().isTimed()).flatMap(refusal -> Stream.ofNullable(refusal.until()));
   }
@@ -247,7 +248,7 @@ public final class BrokenGangs {
   /** The pod is not tried again before its pause is over, nor before the watch has had time to show an accepted deletion. */
   private void evict(PodInfo pod, String message, Runnable retry) {
     evicting.add(pod.uid());
-    var unused = RoomTracker.of(handle).evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
+    var unused = room.evict(handle, PodGroupSource.GANG_SCHEDULING, pod, null, message)
         .thenAccept(refusal -> after(refusal.orElse(Duration.ZERO).plus(RETRY), () -> {
           evicting.remove(pod.uid());
           refusal.ifPresent(pause -> retry.run());

@@ -28,7 +28,7 @@ import io.berth.objects.internal.workloads.RayPods;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.room.Evictor;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.room.RoomControl;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Instant;
@@ -153,7 +153,7 @@ public final class PodGroupIndex implements PodGroups {
   }
 
   /** Counts victims as leaving from the moment of their request. A member that relied on them would be left without its gang. */
-  public void follow(RoomTracker room) {
+  public void follow(RoomControl room) {
     isVictim = room::isVictim;
     room.onVictimChange(this::podChanged);
   }

@@ -1,6 +1,5 @@
 package io.berth.services.internal.ports;
 
-import io.berth.framework.Handle;
 import java.time.Instant;
 
 /**
@@ -9,13 +8,6 @@ import java.time.Instant;
  */
 public final class PendingPluginTimers {
   private Instant lastEnd = Instant.MIN;
-
-  private PendingPluginTimers() {}
-
-  /** Returns the waits of the handle's scheduler. */
-  public static PendingPluginTimers of(Handle handle) {
-    return handle.shared(PendingPluginTimers.class, PendingPluginTimers::new);
-  }
 
   /** Records a timer that ends at this time. */
   public void add(Instant end) {

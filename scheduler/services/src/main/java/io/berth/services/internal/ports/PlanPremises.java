@@ -1,19 +1,10 @@
 package io.berth.services.internal.ports;
 
-import io.berth.framework.Handle;
-
 /** The ways in which the plans for a saved cluster differ from those of a running scheduler. Set them before the first snapshot. */
 public final class PlanPremises {
   private boolean mayLackKinds;
   private boolean forSubmission;
   private boolean replacementsPreempt;
-
-  private PlanPremises() {}
-
-  /** Returns the instance of the handle's scheduler. */
-  public static PlanPremises of(Handle handle) {
-    return handle.shared(PlanPremises.class, PlanPremises::new);
-  }
 
   /** Notes that the cluster comes from a file, which may have left out each kind of which it has no object. */
   public void readFromFile() {

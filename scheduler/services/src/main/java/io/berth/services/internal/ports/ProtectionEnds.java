@@ -1,6 +1,5 @@
 package io.berth.services.internal.ports;
 
-import io.berth.framework.Handle;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,13 +8,6 @@ import java.util.function.Consumer;
 /** Passes the times at which running pods lose a protection to the planner, which then tries again. */
 public final class ProtectionEnds {
   private Consumer<Instant> onProtection = until -> {};
-
-  private ProtectionEnds() {}
-
-  /** Returns the instance of the handle's scheduler. */
-  public static ProtectionEnds of(Handle handle) {
-    return handle.shared(ProtectionEnds.class, ProtectionEnds::new);
-  }
 
   /** Sets the planner's listener. */
   public void onProtection(Consumer<Instant> value) {

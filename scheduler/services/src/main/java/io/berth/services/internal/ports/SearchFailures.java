@@ -1,6 +1,5 @@
 package io.berth.services.internal.ports;
 
-import io.berth.framework.Handle;
 import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.BoundedMaps;
@@ -22,13 +21,8 @@ public final class SearchFailures {
 
   private record Entry(String message, boolean inNomination, Instant until) {}
 
-  private SearchFailures(Timers timers) {
+  public SearchFailures(Timers timers) {
     this.timers = timers;
-  }
-
-  /** Returns those of the handle's scheduler. */
-  public static SearchFailures of(Handle handle) {
-    return handle.shared(SearchFailures.class, () -> new SearchFailures(handle.timers()));
   }
 
   /** Records that a rule or a trial has failed for the pod. The message names the plugin. */

@@ -23,15 +23,10 @@ public final class AwaitedEvents {
   private final Map<String, Set<String>> uidsByPlugin = new HashMap<>();
   private final List<Runnable> listeners = new ArrayList<>();
 
-  /** Returns the instance of the handle's scheduler. */
-  public static AwaitedEvents of(Handle handle) {
-    return handle.shared(AwaitedEvents.class, AwaitedEvents::new);
-  }
-
   /** Has the pods retried at the events of the plugin that has asked for these rules, if its own rules have refused. */
-  public static void awaitOwnRules(Handle handle, VictimRules rules, List<PodInfo> pods) {
+  public void awaitOwnRules(Handle handle, VictimRules rules, List<PodInfo> pods) {
     if (rules instanceof PluginRules asked && asked.hasCallerRefused() && !handle.planning().isInTrial()) {
-      pods.forEach(pod -> of(handle).add(pod, List.of(asked.caller())));
+      pods.forEach(pod -> add(pod, List.of(asked.caller())));
     }
   }
 

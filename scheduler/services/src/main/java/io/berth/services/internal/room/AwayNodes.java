@@ -9,7 +9,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.room.WaitAllowance.Cause;
 import java.time.Instant;
@@ -53,7 +52,7 @@ public final class AwayNodes {
     this.room = room;
     this.reservation = reservation;
     this.handle = handle;
-    this.allowance = WaitAllowance.of(handle);
+    this.allowance = room.waitAllowance();
   }
 
   /** Returns the pod's status on the node that it names, if that were empty. Devices in use, on any node, would make it look unsuitable. */
@@ -71,7 +70,7 @@ public final class AwayNodes {
 
   /** An allocated claim keeps its devices in an empty cluster, and a named one may be allocated on another node. */
   private static boolean mayBeTiedElsewhere(Handle handle, PodInfo pod, Status status) {
-    return isAway(handle, status) && RejectionKinds.of(handle).kindOf(status) == RejectionKind.DEVICES
+    return isAway(handle, status) && RoomTracker.of(handle).parts().rejectionKinds().kindOf(status) == RejectionKind.DEVICES
         && Stream.ofNullable(pod.pod().getSpec().getResourceClaims()).flatMap(List::stream)
             .anyMatch(claim -> claim.getResourceClaimName() != null);
   }
@@ -85,7 +84,7 @@ public final class AwayNodes {
     List<PodInfo> winners = room.placementsOn(placed.nodeName()).stream().map(winner -> winner.pod().withNodeName(winner.node())).toList();
     TrialView released = view.without(room.leavingPods()).without(room.unreleased().includingOverdue());
     Status status = fitsIn(released.without(winners), handle, placed);
-    return !isAway(handle, status) && RejectionKinds.of(handle).kindOf(status) != RejectionKind.DEVICES;
+    return !isAway(handle, status) && room.parts().rejectionKinds().kindOf(status) != RejectionKind.DEVICES;
   }
 
   private static Status fitsIn(TrialView view, Handle handle, PodInfo placed) {
@@ -94,7 +93,7 @@ public final class AwayNodes {
 
   /** Returns whether a node with this status is away. */
   public static boolean isAway(Handle handle, Status status) {
-    return status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !NOT_ABOUT_THE_NODE.contains(RejectionKinds.of(handle).kindOf(status));
+    return status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !NOT_ABOUT_THE_NODE.contains(RoomTracker.of(handle).parts().rejectionKinds().kindOf(status));
   }
 
   void nodeChanged(OpenReservation.Slot slot) {

@@ -43,6 +43,7 @@ public final class ComingRoom {
   private static final int REMEMBERED = 10_000;
 
   private final Handle handle;
+  private final RoomTracker room;
   private final PodControllers controllers;
   private final WatchedJobs jobs;
   private final SharedForecast ofPreemptors;
@@ -70,9 +71,10 @@ public final class ComingRoom {
 
   private ComingRoom(Handle handle) {
     this.handle = handle;
+    this.room = RoomTracker.of(handle);
     this.controllers = PodControllers.of(handle);
     this.jobs = WatchedJobs.of(handle);
-    this.ofPreemptors = new SharedForecast(handle);
+    this.ofPreemptors = new SharedForecast(handle, room);
   }
 
   /** Returns the instance of the handle's scheduler. The first call opens watches, so make it while plugins are created. */
@@ -123,7 +125,7 @@ public final class ComingRoom {
    * @param asked the pending pods for which the victims were chosen, each with its node
    */
   public List<Wait> insteadOfPlan(List<PodInfo> victims, List<PodInfo> asked) {
-    return forecast(victims, asked, gone -> new RoomForecast(handle, gone, comingBackAmong(gone), asked, Map.of()).run());
+    return forecast(victims, asked, gone -> new RoomForecast(handle, room, gone, comingBackAmong(gone), asked, Map.of()).run());
   }
 
   /** Returns the same for one preemptor, which names its node. */
@@ -142,7 +144,7 @@ public final class ComingRoom {
     Instant now = handle.timers().now();
     Instant deadline = lastEndOfGrace(victims, now).plus(ACCEPTED_DELAY);
     List<PodInfo> leaving = leavingBy(handle, deadline);
-    List<PodInfo> gone = Stream.concat(leaving.stream(), UnreleasedPods.of(handle).all().stream()).toList();
+    List<PodInfo> gone = Stream.concat(leaving.stream(), room.unreleased().all().stream()).toList();
     List<Wait> waits = gone.isEmpty() ? List.of() : seatsWithout.apply(gone).stream().map(job -> waitOf(job, gone, now)).toList();
     Set<String> waiting = waits.stream().flatMap(wait -> wait.placed.stream()).map(PodInfo::uid).collect(Collectors.toSet());
     asked.stream().map(PodInfo::uid).filter(uid -> !waiting.contains(uid)).forEach(byUid::remove);
@@ -184,7 +186,6 @@ public final class ComingRoom {
 
   /** Returns when the first of the remaining pods will cease to be awaited, or {@link Instant#MIN} if none remains. */
   public Instant givesUpAt(Wait wait) {
-    RoomTracker room = RoomTracker.of(handle);
     return wait.awaited.stream().map(pod -> {
       PodInfo latest = LivePods.latest(handle, pod);
       return latest == null ? room.unreleased().deadlineOf(pod) : room.isLeaving(latest) ? room.hangsAt(latest) : Instant.MIN;

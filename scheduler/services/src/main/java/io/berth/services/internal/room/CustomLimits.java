@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.berth.framework.CycleState;
 import io.berth.framework.FilterPlugin;
-import io.berth.framework.Handle;
 import io.berth.framework.Plugin;
 import io.berth.framework.PreEnqueuePlugin;
 import io.berth.framework.PreFilterDecision;
@@ -39,13 +38,6 @@ public final class CustomLimits {
   private final Set<ResourceKind<?>> kinds = new LinkedHashSet<>();
 
   private record Plugins(List<PreEnqueuePlugin> preEnqueue, List<PreFilterPlugin> preFilter, List<FilterPlugin> filter) {}
-
-  private CustomLimits() {}
-
-  /** Returns those of the handle's scheduler. A handle without an engine has none. */
-  public static CustomLimits of(Handle handle) {
-    return handle.shared(CustomLimits.class, CustomLimits::new);
-  }
 
   /** Takes the custom plugins from those that a profile runs at the three points. */
   public void addProfile(String name, List<PreEnqueuePlugin> preEnqueue, List<PreFilterPlugin> preFilter, List<FilterPlugin> filter) {

@@ -11,7 +11,6 @@ import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.base.RejectionKinds;
 import java.util.Collection;
 import java.util.List;
 
@@ -35,7 +34,7 @@ public final class CustomReleases {
 
   /** Returns whether the rejection may be about the plugin's resource: it is the plugin's own, or the plugin leaves Filter to another. */
   public static boolean mayHaveCaused(Handle handle, VictimExtensions plugin, Status rejection) {
-    return plugin.name().equals(rejection.plugin()) || (!filters(plugin) && RejectionKinds.of(handle).isCustom(rejection.plugin()));
+    return plugin.name().equals(rejection.plugin()) || (!filters(plugin) && RoomTracker.of(handle).parts().rejectionKinds().isCustom(rejection.plugin()));
   }
 
   /**
@@ -68,7 +67,7 @@ public final class CustomReleases {
     if (rejection.code() != Code.UNSCHEDULABLE) {
       return mayHaveCaused(handle, plugin, rejection);
     }
-    RejectionKind kind = RejectionKinds.of(handle).kindOf(rejection);
+    RejectionKind kind = RoomTracker.of(handle).parts().rejectionKinds().kindOf(rejection);
     return kind == RejectionKind.UNKNOWN || kind == RejectionKind.DEVICES || kind == RejectionKind.VOLUMES;
   }
 

@@ -6,7 +6,7 @@ import io.berth.framework.model.AffinityTerm;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
-import io.berth.services.internal.ports.NamespaceLabels;
+import io.berth.services.internal.ports.ClusterLabels;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The topology domains that one pod must not enter, because it could keep the pods of a hold off their nodes. Valid for one cycle. */
 public final class HeldDomains {
   private final RoomTracker room;
-  private final NamespaceLabels namespaces;
+  private final ClusterLabels namespaces;
   private final PodInfo pod;
   private final Snapshot snapshot;
   private final Map<String, Map<String, RoomHold>> byKeyAndValue = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ public final class HeldDomains {
   public HeldDomains(HeldRoom held, PodInfo pod, Snapshot snapshot, Predicate<String> ignored) {
     RoomPrecedence precedence = held.room.precedence();
     this.room = held.room;
-    this.namespaces = NamespaceLabels.of(room.handle());
+    this.namespaces = room.parts().clusterLabels();
     this.pod = pod;
     this.snapshot = snapshot;
     List<JobRoom> jobs = closingAmong(precedence.jobsClosingDomainsTo(pod));
@@ -153,6 +153,6 @@ public final class HeldDomains {
   }
 
   private boolean matches(AffinityTerm term, PodInfo pod) {
-    return term.matches(pod, namespaces.get(pod.namespace()));
+    return term.matches(pod, namespaces.ofNamespace(pod.namespace()));
   }
 }

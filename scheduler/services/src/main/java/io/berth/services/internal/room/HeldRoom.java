@@ -2,7 +2,6 @@ package io.berth.services.internal.room;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -80,11 +79,6 @@ public final class HeldRoom {
 
   HeldRoom(RoomTracker room) {
     this.room = room;
-  }
-
-  /** Returns the store of the handle's scheduler. */
-  public static HeldRoom of(Handle handle) {
-    return RoomTracker.of(handle).held();
   }
 
   /** Adds a callback for each hold that begins, changes or ends, and whether it is in force afterwards. */

@@ -130,7 +130,7 @@ final class KeptPlaces {
   }
 
   private boolean mayYetWin(PodInfo member) {
-    Refusals refusals = Refusals.of(handle);
+    Refusals refusals = room.parts().refusals();
     return refusals.awaitsAnswer(member) || RemedyOrder.of(handle).beforePlans().haveYetToRefuse(member)
         || refusals.lastAnswers(member, Remedy.RECLAIM, Remedy.PREEMPTION, Remedy.PREEMPTION_CHECK).stream()
             .anyMatch(refusal -> refusal.until() != null && refusal.until().isBefore(expiry));

@@ -7,7 +7,6 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.QueueVictims;
 import java.util.Comparator;
@@ -53,7 +52,7 @@ public final class NomineeOrder {
 
   /** Adds the devices of an ignored nominee to the state of the pod's cycle. */
   public void countDevicesOf(PodInfo ignored, CycleState state, PodInfo pod, NodeInfo node) {
-    RejectionKinds.of(room.handle()).devicePluginOf(pod).map(PreFilterPlugin::preFilterExtensions)
+    room.parts().rejectionKinds().devicePluginOf(pod).map(PreFilterPlugin::preFilterExtensions)
         .ifPresent(devices -> devices.addPod(state, pod, ignored, node));
   }
 

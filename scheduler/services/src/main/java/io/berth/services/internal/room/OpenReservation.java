@@ -13,7 +13,6 @@ import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.ports.QueueVictims;
-import io.berth.services.internal.ports.SearchFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -365,7 +364,7 @@ final class OpenReservation implements Reservation {
     slot.pinned = managedBy != ManagedBy.POD && status.isSuccess();
     slot.wasAssumed = false;
     if (status.isError()) {
-      SearchFailures.of(handle).nominationFailed(pod, status.message());
+      room.parts().searchFailures().nominationFailed(pod, status.message());
     }
     return status;
   }

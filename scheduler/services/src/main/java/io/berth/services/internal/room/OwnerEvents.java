@@ -13,7 +13,6 @@ import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.base.GroupWarnings;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
-import io.berth.services.internal.waiting.Refusals;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.WeakHashMap;
@@ -32,7 +31,7 @@ public final class OwnerEvents implements RoomListener {
   @Override
   public void evicted(Reservation reservation, RoomRequest.Victim victim) {
     RoomRequest request = reservation.request();
-    boolean isReported = !request.cause().isPreemption() || Refusals.of(room.handle()).isEnabledFor(request.placements().get(0).pod());
+    boolean isReported = !request.cause().isPreemption() || room.parts().refusals().isEnabledFor(request.placements().get(0).pod());
     if (!isReported || OwnerReferences.controllerOf(victim.pod().pod()) == null) {
       return;
     }
@@ -69,7 +68,7 @@ public final class OwnerEvents implements RoomListener {
   private String winner(RoomRequest request, PodInfo victim) {
     PodInfo pod = request.placements().stream().filter(place -> !place.standIn() && place.node().equals(victim.nodeName())).findFirst()
         .orElse(request.placements().get(0)).pod();
-    String queue = Refusals.of(room.handle()).survey().queueOf(pod);
+    String queue = room.parts().refusals().survey().queueOf(pod);
     return (pod.namespace().equals(victim.namespace()) ? "pod " + pod.name() : "a pod in another namespace")
         + (queue.isEmpty() ? "" : " of queue " + queue);
   }

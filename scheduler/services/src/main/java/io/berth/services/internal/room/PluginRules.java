@@ -16,8 +16,6 @@ import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.OpenReservation.Slot;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,7 +66,7 @@ final class PluginRules implements VictimRules {
     this.probed = plugins.stream().filter(BuiltInPlugin::isCustom).toList();
     this.probedGroups = new Groups(room.handle(), probed);
     this.groups = new Groups(room.handle(), plugins);
-    this.signatures = SignatureCheck.of(room.handle());
+    this.signatures = room.signatureCheck;
     this.check = room.held().shortcutCheck();
     for (PreemptionExtensions plugin : plugins) {
       VictimEligibility victims = PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> victimsOf(plugin, horizon),
@@ -86,7 +84,7 @@ final class PluginRules implements VictimRules {
     for (PreemptionExtensions plugin : plugins) {
       if (refusals.addAll(PluginExceptions.get(plugin.name(), EVICTION_RULE, () -> plugin.refusalsToMove(pod, node),
           failure -> List.of(refusal(failure))))) {
-        RejectionKinds.of(room.handle()).noteRefusal(plugin.name());
+        room.parts().rejectionKinds().noteRefusal(plugin.name());
       }
     }
     var groups = new Groups(room.handle(), plugins);
@@ -123,7 +121,7 @@ final class PluginRules implements VictimRules {
   }
 
   private PreemptionEligibility.NotEligible failed(PluginExceptions.Failure failure) {
-    SearchFailures.of(room.handle()).searchFailed(preemptor, failure.message());
+    room.parts().searchFailures().searchFailed(preemptor, failure.message());
     return refusal(failure);
   }
 
@@ -239,7 +237,7 @@ final class PluginRules implements VictimRules {
 
   private PreemptionEligibility noted(PreemptionExtensions plugin, PreemptionEligibility.NotEligible refusal) {
     if (!probed.isEmpty()) {
-      RejectionKinds.of(room.handle()).noteRefusal(plugin.name());
+      room.parts().rejectionKinds().noteRefusal(plugin.name());
     }
     if (plugin.name().equals(caller)) {
       hasCallerRefused = true;

@@ -53,6 +53,7 @@ final class RoomForecast {
   private static final int MAX_SHIFTS = 32;
 
   private final Handle handle;
+  private final RoomTracker room;
   private final List<PodInfo> gone;
   private final List<PodInfo> comingBack;
   /** The node of each pod that was asked about, by UID. */
@@ -87,13 +88,14 @@ final class RoomForecast {
   }
 
   /** {@code earlier} has the {@link #outcomes} to begin with. Each pod tries its node there first, and a rival without one is left out. */
-  RoomForecast(Handle handle, List<PodInfo> gone, List<PodInfo> comingBack, List<PodInfo> askedAbout, Map<String, PodInfo> earlier) {
+  RoomForecast(Handle handle, RoomTracker room, List<PodInfo> gone, List<PodInfo> comingBack, List<PodInfo> askedAbout, Map<String, PodInfo> earlier) {
     this.handle = handle;
+    this.room = room;
     this.gone = gone;
     this.comingBack = comingBack;
     this.earlier = earlier;
     askedAbout.forEach(pod -> asked.put(pod.uid(), pod.nodeName()));
-    spare = new SpareResources(handle, asked.keySet());
+    spare = new SpareResources(room, asked.keySet());
     lowestPriority = askedAbout.stream().mapToInt(PodInfo::priority).min().orElse(Integer.MAX_VALUE);
     freedNodes = gone.stream().map(PodInfo::nodeName).distinct().toList();
   }
@@ -124,7 +126,7 @@ final class RoomForecast {
 
   private List<Job> inOrder() {
     Map<Object, List<PodInfo>> waiting = new LinkedHashMap<>();
-    handle.podWaits().stream().filter(wait -> asked.containsKey(wait.pod().uid()) || competes(handle, wait)).map(PodWait::pod)
+    handle.podWaits().stream().filter(wait -> asked.containsKey(wait.pod().uid()) || competes(room, wait)).map(PodWait::pod)
         .forEach(pod -> waiting.computeIfAbsent(GangLookup.jobKeyOf(handle.podGroups(), pod), job -> new ArrayList<>()).add(pod));
     Stream<Job> returns = comingBack.stream().map(pod -> new Job(Role.COMING_BACK, List.of(pod.withNodeName("")), null, pod.nodeName()));
     Map<Job, Instant> ages = new LinkedHashMap<>();
@@ -135,9 +137,9 @@ final class RoomForecast {
         .sorted(highestFirst.thenComparing(job -> requireNonNull(ages.get(job))).thenComparing(job -> job.head().key())).toList();
   }
 
-  static boolean competes(Handle handle, PodWait wait) {
+  static boolean competes(RoomTracker room, PodWait wait) {
     PodInfo pod = wait.pod();
-    return !wait.isHeld() && pod.nodeName().isEmpty() && !pod.terminating() && HeldRoom.of(handle).ownNode(pod).isEmpty();
+    return !wait.isHeld() && pod.nodeName().isEmpty() && !pod.terminating() && room.held().ownNode(pod).isEmpty();
   }
 
   private Job waitingJob(List<PodInfo> pods) {
@@ -191,7 +193,7 @@ final class RoomForecast {
     List<String> fullestFirst =
         nodes.stream().filter(spare.mayFit(job.head())).map(node -> Map.entry(node.name(), fillWith(requests, names, node)))
             .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).map(Map.Entry::getKey).toList();
-    ShortcutCheck.of(handle).expectSame("that a pod fits a node without the resources for it", false, () -> {
+    room.held().shortcutCheck().expectSame("that a pod fits a node without the resources for it", false, () -> {
       List<String> skipped = nodes.stream().map(NodeInfo::name).filter(node -> !fullestFirst.contains(node)).toList();
       return trial.fits(job.head(), skipped).values().stream().anyMatch(Status::isSuccess);
     });

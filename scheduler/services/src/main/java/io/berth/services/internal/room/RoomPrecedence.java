@@ -1,6 +1,5 @@
 package io.berth.services.internal.room;
 
-import io.berth.framework.Handle;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
@@ -52,11 +51,6 @@ public final class RoomPrecedence {
     this.room = room;
     this.held = held;
     this.nomineeOrder = new NomineeOrder(room);
-  }
-
-  /** Returns the rules of the handle's scheduler. */
-  public static RoomPrecedence of(Handle handle) {
-    return RoomTracker.of(handle).precedence();
   }
 
   /**

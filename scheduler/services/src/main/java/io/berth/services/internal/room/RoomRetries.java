@@ -1,6 +1,5 @@
 package io.berth.services.internal.room;
 
-import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.NeedlessCycles;
@@ -26,11 +25,6 @@ public final class RoomRetries {
     this.room = room;
     this.held = held;
     this.precedence = precedence;
-  }
-
-  /** Returns the retries of the handle's scheduler. */
-  public static RoomRetries of(Handle handle) {
-    return RoomTracker.of(handle).retries;
   }
 
   /**

@@ -21,14 +21,11 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.PluginExceptions;
-import io.berth.framework.internal.RoomAccess;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.TrialView.Assumption;
-import io.berth.services.internal.state.StoredState;
-import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,7 +56,7 @@ import org.slf4j.event.Level;
  * preemptor calls {@link #preempt} inside its cycle, and the result of that cycle nominates it. Both put the winners' room into the
  * {@link HeldRoom}, and evict in a later task.
  */
-public final class RoomTracker implements RoomAccess {
+public final class RoomTracker implements RoomEvents, RoomControl {
   private static final Logger LOG = LoggerFactory.getLogger(RoomService.class);
   private static final Status ONLY_REHEARSED = Status.unschedulable("the request was only rehearsed");
   private static final Status FITS_BESIDE_PLAN = Status.unschedulable("no victims are needed, since a placement plan leaves enough room");
@@ -69,6 +66,7 @@ public final class RoomTracker implements RoomAccess {
 
   private final Function<String, Handle> profiles;
   private final Predicate<String> placedUids;
+  private final RoomParts parts;
   private final Set<OpenReservation> open = new LinkedHashSet<>();
   private final List<RoomListener> listeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<PodInfo>> podListeners = new ArrayList<>();
@@ -79,6 +77,8 @@ public final class RoomTracker implements RoomAccess {
   final RoomRetries retries = new RoomRetries(this, held, precedence);
   final ExtendedRoomRules extendedRules = new ExtendedRoomRules(this);
   final LeavingPods victims = new LeavingPods(this::handle);
+  private final WaitAllowance waitAllowance = new WaitAllowance(this::handle);
+  final SignatureCheck signatureCheck = new SignatureCheck();
   final VictimBrake brake;
   final WinnerBrake winnerBrake;
   final List<KeptPlaces> keptPlaces = new ArrayList<>();
@@ -94,28 +94,50 @@ public final class RoomTracker implements RoomAccess {
    *
    * @param profiles returns a handle of the profile with this scheduler name, or of any profile for another name
    * @param placedUids whether the pod with this UID is assumed or bound
-   * @param state keeps the brakes for the next leader
    */
-  public RoomTracker(Function<String, Handle> profiles, Predicate<String> placedUids, StoredState state) {
+  public RoomTracker(Function<String, Handle> profiles, Predicate<String> placedUids, RoomParts parts) {
     this.profiles = profiles;
     this.placedUids = placedUids;
-    brake = new VictimBrake(this, state);
-    winnerBrake = new WinnerBrake(this, state);
+    this.parts = parts;
+    brake = new VictimBrake(this, parts.storedState());
+    winnerBrake = new WinnerBrake(this, parts.storedState());
     listeners.add(brake);
     listeners.add(new OwnerEvents(this));
   }
 
-  /** Returns the service of the handle's scheduler, and creates one for a handle without an engine. */
+  /** Returns the service of the handle's scheduler, for the other services. Plugins use {@link RoomControl}. */
   public static RoomTracker of(Handle handle) {
-    return handle.shared(RoomTracker.class, () -> new RoomTracker(name -> handle, uid -> false, StoredState.of(handle)));
+    return (RoomTracker) handle.room();
   }
 
-  /** Returns a handle of any profile. */
+  @Override
+  public Takeover takeover() {
+    return new Takeover(this);
+  }
+
+  @Override
+  public void keepWaiting(Reservation plan, Runnable endPlan) {
+    takeover().keepWaiting(plan, endPlan);
+  }
+
+  public RoomParts parts() {
+    return parts;
+  }
+
+  public RoomRetries retries() {
+    return retries;
+  }
+
+  public WaitAllowance waitAllowance() {
+    return waitAllowance;
+  }
+
+  @Override
   public Handle handle() {
     return profiles.apply("");
   }
 
-  /** Sets the test for whether disruption budgets cannot be read. No eviction begins while it holds, since any pod may be protected. */
+  @Override
   public void suspendEvictionsWhile(BooleanSupplier unreadable) {
     budgetsUnreadable = unreadable;
   }
@@ -129,9 +151,7 @@ public final class RoomTracker implements RoomAccess {
     victims.onChange = victims.onChange.andThen(callback);
   }
 
-  /**
-   * Adds a callback for each change of a pod that the watch shows, and for a pod that becomes or ceases to be a victim, or begins to hang.
-   */
+  @Override
   public void onPodChange(Handle plugin, Consumer<PodInfo> callback) {
     onVictimChange(callback);
     victims.onHanging(plugin, callback);
@@ -152,27 +172,27 @@ public final class RoomTracker implements RoomAccess {
     return preemptors.turnAway(pod);
   }
 
-  /** Returns the store of held room. */
+  @Override
   public HeldRoom held() {
     return held;
   }
 
-  /** Returns the rules that decide which held room applies to a pod. */
+  @Override
   public RoomPrecedence precedence() {
     return precedence;
   }
 
-  /** Returns the record of the pods that are gone and still have resources. */
+  @Override
   public UnreleasedPods unreleased() {
     return unreleased;
   }
 
-  /** Returns whether the brake keeps the pod from evicting. An equal pod of another workload may evict, so the two share no answer. */
+  @Override
   public boolean isStopped(PodInfo pod) {
     return winnerBrake.stops(pod);
   }
 
-  /** Returns whether a terminating pod has overrun its grace period by 30 s, and so counts as staying. */
+  @Override
   public boolean hangs(PodInfo pod) {
     return pod.terminating() && !isLeaving(pod);
   }
@@ -198,7 +218,7 @@ public final class RoomTracker implements RoomAccess {
     return new PluginRules(this, plugins, own.name(), cause, preemptor, Instant.MIN);
   }
 
-  /** Returns the victim rules without the minimum run times that end by the horizon. */
+  @Override
   public VictimRules victimRulesAt(Instant horizon, EvictionCause cause, PodInfo preemptor) {
     return new PluginRules(this, pluginsOf(preemptor), "", cause, preemptor, horizon);
   }
@@ -220,7 +240,7 @@ public final class RoomTracker implements RoomAccess {
         .orElseGet(() -> open(request, listener, ManagedBy.of(request)));
   }
 
-  /** Returns why the victim rules protect one of the request's victims from all its winners. */
+  @Override
   public Optional<String> protectionIn(RoomRequest request) {
     return request.victims().stream().flatMap(victim -> PluginRules.protection(this, victim, request).stream()).findFirst();
   }
@@ -335,7 +355,7 @@ public final class RoomTracker implements RoomAccess {
 
   private void start(Handle handle, OpenReservation reservation, Runnable beforeEvictions) {
     open.add(reservation);
-    reservation.placements().forEach(placement -> WaitAllowance.of(handle).endsWait(placement.pod(), handle.timers().now()));
+    reservation.placements().forEach(placement -> waitAllowance.endsWait(placement.pod(), handle.timers().now()));
     if (reservation.request().isResumed()) {
       reservation.slots().forEach(reservation::nodeChanged);
     }
@@ -380,20 +400,20 @@ public final class RoomTracker implements RoomAccess {
     return held.view().assumes(Assumption.HOSTS_SEARCHES);
   }
 
-  /** Returns and forgets the requests of the searches that have run in a trial. */
+  @Override
   public List<RoomRequest> takeRehearsed() {
     List<RoomRequest> requests = List.copyOf(rehearsed);
     rehearsed.clear();
     return requests;
   }
 
-  /** Counts a pod that a rehearsal has removed as a victim, so that its group does not rely on it. */
+  @Override
   public void assumeVictim(PodInfo pod) {
     assumedVictims.put(pod.uid(), pod);
     victims.onChange.accept(pod);
   }
 
-  /** Takes back all calls of {@link #assumeVictim}. */
+  @Override
   public void forgetAssumedVictims() {
     List<PodInfo> pods = List.copyOf(assumedVictims.values());
     assumedVictims.clear();
@@ -443,7 +463,7 @@ public final class RoomTracker implements RoomAccess {
     listeners.forEach(listener -> PluginExceptions.run("", "a RoomListener", () -> call.accept(listener)));
   }
 
-  /** Returns whether the pod is bound or reserved. */
+  @Override
   public boolean isPlaced(PodInfo pod) {
     return placedUids.test(pod.uid());
   }
@@ -453,19 +473,19 @@ public final class RoomTracker implements RoomAccess {
     return open.contains(reservation) && isPlaced(pod) && !isVictim(pod);
   }
 
-  /** Returns whether the pod has room that no other search may replace. */
+  @Override
   public boolean isManaged(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
     return slot != null && slot.reservation.managedBy != ManagedBy.POD;
   }
 
-  /** Returns whether a new leader has found the pod nominated to a node on which the leaving pods free too little for it. */
+  @Override
   public boolean isOverbooked(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
     return slot != null && slot.isOverbooked;
   }
 
-  /** Returns whether the pod is being nominated for a new request of a search outside its cycle. No pod has been evicted for it yet. */
+  @Override
   public boolean isOpeningFor(PodInfo pod) {
     OpenReservation.Slot slot = slotOf(pod);
     return slot != null && isBeingNominated(slot) && !slot.reservation.request().isResumed();
@@ -505,7 +525,7 @@ public final class RoomTracker implements RoomAccess {
     return victims.isVictim(pod) || assumedVictims.containsKey(pod.uid());
   }
 
-  /** Returns whether any pod {@linkplain #isVictim is a victim}. */
+  @Override
   public boolean hasVictims() {
     return victims.hasVictims() || !assumedVictims.isEmpty();
   }
@@ -515,28 +535,28 @@ public final class RoomTracker implements RoomAccess {
     return (pod.terminating() || isVictim(pod)) && hangsAt(pod).isAfter(handle().timers().now());
   }
 
-  /** Returns when a pod that overruns its grace period begins to count as staying, or {@link Instant#MAX} if it is not terminating. */
+  @Override
   public Instant hangsAt(PodInfo pod) {
     return victims.hangsAt(pod);
   }
 
-  /** Returns all pods that {@linkplain #isLeaving are leaving} their nodes, in the order in which they began to. */
+  @Override
   public List<PodInfo> leavingPods() {
     return victims.onNodes().filter(this::isLeaving).toList();
   }
 
-  /** Returns the pods that leave or have left the node on which room is held for a winner. */
+  @Override
   public List<PodInfo> leavingFor(PodInfo winner) {
     OpenReservation.Slot slot = slotOf(winner);
     return slot == null ? List.of() : slot.reservation.leavingFrom(slot);
   }
 
-  /** Returns the pods that leave or have left any node for a request. */
+  @Override
   public List<PodInfo> leavingFor(Reservation reservation) {
     return reservation instanceof OpenReservation own ? own.leaving().stream().filter(pod -> !isBack(pod, own)).toList() : List.of();
   }
 
-  /** Returns whether the request awaits no pod any more, so that {@link Reservation#awaited} lists only resources. */
+  @Override
   public boolean hasOnlyDepartedVictims(Reservation reservation) {
     return reservation instanceof OpenReservation own && own.present().findAny().isEmpty();
   }
@@ -553,13 +573,13 @@ public final class RoomTracker implements RoomAccess {
     listeners.add(listener);
   }
 
-  /** Returns the node to which the pod stays nominated whatever its cycles or its status say, or {@code null}. */
+  @Override
   public @Nullable String pinnedNode(String podUid) {
     OpenReservation.Slot slot = held.slotOf(podUid);
     return slot != null && slot.pinned ? slot.placement.node() : null;
   }
 
-  /** Reports that the watch has shown a change or the deletion of a pod. */
+  @Override
   public void podChanged(PodInfo pod) {
     noteUnreleased(pod);
     unreleased.otherObjectChanged();
@@ -573,7 +593,7 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Reports that the event handlers of plugins have seen the end of a pod. A custom plugin may know only now what the pod has left. */
+  @Override
   public void removalHandled(PodInfo pod) {
     if (unreleased.hasCustomPlugins()) {
       noteUnreleased(pod);
@@ -592,7 +612,7 @@ public final class RoomTracker implements RoomAccess {
   void keepPlaces(Handle profile, OpenReservation lost, List<PodInfo> places, List<PodInfo> leaving) {
     if (!followsRefusals) {
       followsRefusals = true;
-      Refusals.of(profile).addListener((pod, refusal) -> tellKeptPlaces(pod, refusal != null));
+      parts.refusals().addListener((pod, refusal) -> tellKeptPlaces(pod, refusal != null));
     }
     KeptPlaces.keep(this, profile, lost, places, leaving);
   }
@@ -605,7 +625,7 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Reports that a node, or what plugins know about it, has changed. */
+  @Override
   public void nodeChanged(String node) {
     unreleased.otherObjectChanged();
     if (!open.isEmpty() && !handle().planning().isInTrial()) {
@@ -613,7 +633,7 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Reports that this may be so for any node. */
+  @Override
   public void allNodesChanged() {
     unreleased.otherObjectChanged();
     if (!open.isEmpty() && !handle().planning().isInTrial()) {
@@ -621,14 +641,14 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Brings {@link Reservation#isReplaceable} up to date with the nodes. It may run trials. */
+  @Override
   public void judgeNodes(Reservation reservation) {
     if (reservation instanceof OpenReservation own && own.awayNodes.judge(handle().timers().now())) {
       own.reviewLater();
     }
   }
 
-  /** Returns whether a preemptor must wait for its nominated node, which has this status in its cycle, instead of evicting elsewhere. */
+  @Override
   public boolean awaitsReturnOfNode(PodInfo pod, Status status) {
     OpenReservation.Slot slot = slotOf(pod);
     if (slot == null || !slot.reservation.awayNodes.isInDoubt(slot) || !AwayNodes.isAway(handle(), status)
@@ -640,7 +660,7 @@ public final class RoomTracker implements RoomAccess {
     return slot.reservation.awayNodes.mayReturn();
   }
 
-  /** Ends a request whose room a job with a better right needs. That does not count for the brake. */
+  @Override
   public void revoke(Reservation reservation, String why) {
     var own = (OpenReservation) reservation;
     List<RoomRequest.Placement> nominatedByCycles = own.managedBy == ManagedBy.POD ? own.placements() : List.of();
@@ -651,17 +671,17 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Lets a victim of a plan stay, unless it has been evicted already. */
+  @Override
   public void callOff(Reservation reservation, PodInfo victim) {
     ((OpenReservation) reservation).run.callOff(victim);
   }
 
-  /** Reports that the scheduler has bound a pod. */
+  @Override
   public void bound(PodInfo pod) {
     winnerBrake.started(pod);
   }
 
-  /** Reports that Permit, PreBind or Bind has failed for a pod, other than by the loss of its node or the failure of a sibling. */
+  @Override
   public void bindingFailed(PodInfo pod, String message) {
     if (isVictim(pod) || LivePods.isGoing(handle(), pod)) {
       return;
@@ -676,7 +696,7 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Reports that a pod has lost its nomination. */
+  @Override
   public void nominationLost(PodInfo pod, NominationLoss loss) {
     OpenReservation.Slot slot = slotOf(pod);
     if (slot != null && loss == NominationLoss.BOUND) {
@@ -689,7 +709,7 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Reports that an attempt has left the pod without a node, or without room for its resize. */
+  @Override
   public void attemptFailed(PodInfo pod) {
     tellKeptPlaces(pod, true);
     OpenReservation.Slot slot = slotOf(pod);
@@ -699,7 +719,7 @@ public final class RoomTracker implements RoomAccess {
     }
   }
 
-  /** Returns whether these limits would allow a request with so many victims now. */
+  @Override
   public boolean allowsEvictions(EvictionLimits configured, int victims) {
     return limits.allows(configured, victims);
   }

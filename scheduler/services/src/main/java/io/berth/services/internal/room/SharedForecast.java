@@ -38,6 +38,7 @@ final class SharedForecast {
   private static final Duration KEPT_FOR = Duration.ofSeconds(1);
 
   private final Handle handle;
+  private final RoomTracker room;
   /** As {@link RoomForecast#outcomes}. */
   private Map<String, PodInfo> known = Map.of();
   private List<PodInfo> countedOn = List.of();
@@ -46,14 +47,15 @@ final class SharedForecast {
   private boolean hasGrown;
   private Instant expiry = Instant.MIN;
 
-  SharedForecast(Handle handle) {
+  SharedForecast(Handle handle, RoomTracker room) {
     this.handle = handle;
-    RoomTracker.of(handle).onWatchedChange(this::forgetIfOvertakenBy);
+    this.room = room;
+    room.onWatchedChange(this::forgetIfOvertakenBy);
   }
 
   private void forgetIfOvertakenBy(PodInfo pod) {
     if (pod.priority() > lowestPriority && pod.nodeName().isEmpty() && !known.containsKey(pod.uid())
-        && HeldRoom.of(handle).ownNode(pod).isEmpty()) {
+        && room.held().ownNode(pod).isEmpty()) {
       expiry = Instant.MIN;
     }
   }
@@ -61,9 +63,9 @@ final class SharedForecast {
   /** Returns the preemptor with the node that it gets once these pods have gone. It names the node of its victims. */
   Optional<PodInfo> seatOf(PodInfo pod, List<PodInfo> gone, Supplier<List<PodInfo>> comingBack) {
     Function<Map<String, PodInfo>, RoomForecast> forecastFrom =
-        seats -> new RoomForecast(handle, gone, comingBack.get(), List.of(pod), seats);
+        seats -> new RoomForecast(handle, room, gone, comingBack.get(), List.of(pod), seats);
     Optional<PodInfo> seat = fromKnownSeats(pod, gone, forecastFrom);
-    ShortcutCheck.of(handle).expectSame("that room is coming free for pod " + pod.key(), seat.isPresent(),
+    room.held().shortcutCheck().expectSame("that room is coming free for pod " + pod.key(), seat.isPresent(),
         () -> seatIn(forecastFrom.apply(Map.of()), pod).isPresent());
     return seat;
   }
@@ -112,8 +114,7 @@ final class SharedForecast {
 
   /** Returns whether the winners and the seats on a node leave too little for any further pod. */
   private boolean staysFull(String name, List<PodInfo> gone) {
-    RoomTracker room = RoomTracker.of(handle);
-    var spare = new SpareResources(handle, room.slotsOn(name).stream());
+    var spare = new SpareResources(room, room.slotsOn(name).stream());
     gone.stream().filter(pod -> pod.nodeName().equals(name) && room.isPlaced(pod)).forEach(spare::remove);
     known.values().stream().filter(pod -> pod.nodeName().equals(name) && needsItsSeat(pod)).forEach(pod -> spare.add(pod, name));
     NodeInfo node = handle.planning().currentSnapshot().node(name);
@@ -145,8 +146,8 @@ final class SharedForecast {
 
   /** Returns whether no node has room for the pod, nor for an earlier pod that it could shift. */
   private boolean lacksResources(PodInfo pod, List<PodInfo> gone) {
-    var spare = new SpareResources(handle, Set.of(pod.uid()));
-    gone.stream().filter(RoomTracker.of(handle)::isPlaced).forEach(spare::remove);
+    var spare = new SpareResources(room, Set.of(pod.uid()));
+    gone.stream().filter(room::isPlaced).forEach(spare::remove);
     List<PodInfo> seated = before(pod).filter(other -> !other.nodeName().isEmpty() && needsItsSeat(other)).toList();
     seated.forEach(other -> spare.add(other, other.nodeName()));
 
@@ -158,7 +159,7 @@ final class SharedForecast {
   /** A pod that terminates has its seat because it comes back. */
   private boolean needsItsSeat(PodInfo pod) {
     PodWait wait = handle.podWait(pod.uid());
-    return wait == null ? pod.terminating() && LivePods.latest(handle, pod) != null : RoomForecast.competes(handle, wait);
+    return wait == null ? pod.terminating() && LivePods.latest(handle, pod) != null : RoomForecast.competes(room, wait);
   }
 
   private Stream<PodInfo> before(PodInfo pod) {

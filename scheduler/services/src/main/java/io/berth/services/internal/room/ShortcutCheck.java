@@ -1,6 +1,5 @@
 package io.berth.services.internal.room;
 
-import io.berth.framework.Handle;
 import io.berth.framework.disruption.RoomService;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,11 +32,6 @@ public final class ShortcutCheck {
   };
 
   ShortcutCheck() {}
-
-  /** Returns the check of the handle's scheduler. */
-  public static ShortcutCheck of(Handle handle) {
-    return HeldRoom.of(handle).shortcutCheck();
-  }
 
   /** Has a scheduler report its faults to this consumer, instead of throwing an error on its thread. */
   public static void reportTo(RoomService room, Consumer<String> faults) {

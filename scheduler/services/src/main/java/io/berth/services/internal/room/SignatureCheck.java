@@ -1,6 +1,5 @@
 package io.berth.services.internal.room;
 
-import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.PreemptionEligibility;
 import io.berth.framework.VictimEligibility;
@@ -28,18 +27,12 @@ public final class SignatureCheck implements NodeChanges.Listener {
 
   private record OnNode(long generation, Map<Question, Answer> answers) {}
 
-  private SignatureCheck() {}
-
   /** Turns the check on for a scheduler. The consumer receives a message for each answer that a cache would have got wrong. */
   public static void enable(RoomService room, Consumer<String> mismatches) {
-    Handle handle = ((RoomTracker) room).handle();
-    SignatureCheck check = of(handle);
+    var tracker = (RoomTracker) room;
+    SignatureCheck check = tracker.signatureCheck;
     check.mismatches = mismatches;
-    handle.nodeChanges().addListener(check);
-  }
-
-  static SignatureCheck of(Handle handle) {
-    return handle.shared(SignatureCheck.class, SignatureCheck::new);
+    tracker.handle().nodeChanges().addListener(check);
   }
 
   boolean isOn() {

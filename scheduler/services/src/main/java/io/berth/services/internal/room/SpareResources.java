@@ -1,6 +1,5 @@
 package io.berth.services.internal.room;
 
-import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
@@ -22,14 +21,14 @@ final class SpareResources {
   private final RejectionKinds kinds;
 
   /** Counts the winners that have no node yet, except those with these UIDs. */
-  SpareResources(Handle handle, Set<String> ignored) {
-    this(handle, HeldRoom.of(handle).winners().filter(slot -> !ignored.contains(slot.pod().uid())));
+  SpareResources(RoomTracker room, Set<String> ignored) {
+    this(room, room.held().winners().filter(slot -> !ignored.contains(slot.pod().uid())));
   }
 
   /** Counts those of these winners that have no node yet. */
-  SpareResources(Handle handle, Stream<OpenReservation.Slot> winners) {
-    kinds = RejectionKinds.of(handle);
-    RoomPrecedence precedence = RoomPrecedence.of(handle);
+  SpareResources(RoomTracker room, Stream<OpenReservation.Slot> winners) {
+    kinds = room.parts().rejectionKinds();
+    RoomPrecedence precedence = room.precedence();
     winners.filter(slot -> !slot.isResize() && precedence.needsItsRoom(slot.pod()))
         .forEach(slot -> add(slot.current, slot.placement.node()));
   }

@@ -7,7 +7,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.selector.Selector;
-import io.berth.services.internal.base.RejectionKinds;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -56,10 +55,9 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
   public static void uncountIfLater(HeldRoom held, CycleState state, PodInfo winner, PodInfo nominated, NodeInfo node) {
     OpenReservation.Slot own = winner.topologySpreadConstraints().isEmpty() ? null : held.slotOf(winner.uid());
     OpenReservation.Slot other = own == null ? null : held.slotOf(nominated.uid());
-    Handle handle = held.room.handle();
     if (own != null && other != null && other.reservation.number > own.reservation.number && nominated.priority() <= winner.priority()
         && hardConstraints(winner).findAny().isPresent() && held.room.extendedRules.applyTo(winner)) {
-      RejectionKinds.of(handle).spreadPluginOf(winner).map(PreFilterPlugin::preFilterExtensions)
+      held.room.parts().rejectionKinds().spreadPluginOf(winner).map(PreFilterPlugin::preFilterExtensions)
           .ifPresent(spread -> spread.removePod(state, winner, nominated, node));
     }
   }

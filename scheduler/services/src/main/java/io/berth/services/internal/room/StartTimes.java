@@ -31,7 +31,7 @@ final class StartTimes {
         .collect(Collectors.groupingBy(pod -> LeavingPods.endOfGrace(pod, now), TreeMap::new, Collectors.toList()));
     byEnd.putIfAbsent(Instant.MIN, List.of());
     for (List<PodInfo> leaving : byEnd.values()) {
-      var spare = new SpareResources(room.handle(), Stream.empty());
+      var spare = new SpareResources(room, Stream.empty());
       moments.add(new Moment(leaving, spare));
       goneAt(moments.size() - 1).forEach(spare::remove);
     }

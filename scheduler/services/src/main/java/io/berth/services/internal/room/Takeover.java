@@ -69,7 +69,7 @@ public final class Takeover {
     }
   }
 
-  public Takeover(RoomTracker room) {
+  Takeover(RoomTracker room) {
     this.room = room;
     this.handle = room.handle();
   }
@@ -101,7 +101,7 @@ public final class Takeover {
    * {@linkplain AwayNodes away}. Otherwise the next plan would move further pods for them. The plan itself cannot wait, because it closes
    * nodes and keeps other plans from running.
    */
-  public void keepWaiting(Reservation plan, Runnable endPlan) {
+  void keepWaiting(Reservation plan, Runnable endPlan) {
     List<RoomRequest.Placement> winners = plan.placements();
     List<PodInfo> victims = plan.request().victims().stream().map(RoomRequest.Victim::pod)
         .filter(pod -> LivePods.latest(handle, pod) == null).toList();

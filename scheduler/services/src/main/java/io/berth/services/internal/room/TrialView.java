@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The cluster as one trial sees it: which pods are gone, which holds and winners count, and whether the bounds of queues do. The caller
- * passes the view to {@link #trial}, and plugins read it with {@link #current}. Immutable.
+ * passes the view to {@link #trial}, and plugins read it with {@link HeldRoom#view}. Immutable.
  *
  * <p>For example, a preemption asks whether a pod would fit without two victims, if lower preemptors gave up their room:
  *
@@ -60,11 +60,6 @@ public record TrialView(Set<Assumption> assumptions, List<PodInfo> gone, List<Po
     ONLY_A_CHECK
   }
 
-  /** Returns the view of the trial that is running, or {@link #REAL}. */
-  public static TrialView current(Handle handle) {
-    return HeldRoom.of(handle).view();
-  }
-
   public boolean assumes(Assumption assumption) {
     return assumptions.contains(assumption);
   }
@@ -102,7 +97,7 @@ public record TrialView(Set<Assumption> assumptions, List<PodInfo> gone, List<Po
     };
     return handle.planning() instanceof EnginePlanning engine
         ? engine.trial(this, prepared)
-        : HeldRoom.of(handle).under(this, () -> handle.planning().trial(prepared));
+        : RoomTracker.of(handle).held().under(this, () -> handle.planning().trial(prepared));
   }
 
   /** A trial that hosts this one may have started the pod already. A winner that does not fit any more keeps its hold. */

@@ -1,7 +1,6 @@
 package io.berth.services.internal.room;
 
 import io.berth.framework.Code;
-import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +32,6 @@ public final class UndecidedNodes {
     OutOfTime() {
       super("it is unknown whether the pod fits the node", null, false, false);
     }
-  }
-
-  /** Returns those of the handle's scheduler. */
-  public static UndecidedNodes of(Handle handle) {
-    return handle.shared(UndecidedNodes.class, UndecidedNodes::new);
   }
 
   /** Returns the status of an undecided node. */

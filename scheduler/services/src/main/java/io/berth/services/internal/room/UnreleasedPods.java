@@ -47,11 +47,6 @@ public final class UnreleasedPods {
     this.room = room;
   }
 
-  /** Returns the record of the handle's scheduler. */
-  public static UnreleasedPods of(Handle handle) {
-    return RoomTracker.of(handle).unreleased();
-  }
-
   /** Must be called by the engine with the plugins of each profile. */
   public void addPlugins(List<VictimExtensions> plugins) {
     plugins.stream().filter(BuiltInPlugin::isCustom).forEach(customPlugins::add);

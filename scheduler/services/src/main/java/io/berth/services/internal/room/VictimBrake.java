@@ -16,7 +16,6 @@ import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.BoundedMaps;
 import io.berth.services.internal.base.EvictionGauges;
-import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.state.StoredState;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
@@ -104,7 +103,7 @@ final class VictimBrake implements RoomListener {
   PreemptionEligibility mayEvict(PodInfo pod) {
     Instant until = braked.isEmpty() ? null : braked.get(ControllerRef.keyOrPod(pod));
     if (until != null) {
-      ProtectionEnds.of(room.handle()).reportProtection(until);
+      room.parts().protectionEnds().reportProtection(until);
     }
     return until == null ? PreemptionEligibility.ELIGIBLE : BRAKED;
   }

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * The two minutes for which a pending pod may wait, in all, in order to spare victims: for nodes that are away or starting, and for cheaper
@@ -21,7 +22,7 @@ public final class WaitAllowance {
   /** Covers the restart of a driver or kubelet. A job that waits so long once still starts within its quota's three minutes. */
   public static final Duration IN_ALL = Duration.ofMinutes(2);
 
-  private final Handle handle;
+  private final Supplier<Handle> handle;
   private final Map<String, Wait> byUid = new HashMap<>();
   private int sizeAfterSweep;
   private Duration forOneNode = Duration.ofMinutes(1);
@@ -50,13 +51,8 @@ public final class WaitAllowance {
     }
   }
 
-  private WaitAllowance(Handle handle) {
+  WaitAllowance(Supplier<Handle> handle) {
     this.handle = handle;
-  }
-
-  /** Returns the one instance of the handle's scheduler. */
-  public static WaitAllowance of(Handle handle) {
-    return handle.shared(WaitAllowance.class, () -> new WaitAllowance(handle));
   }
 
   /** Lets a request or a turn spend all of the time on one node, as a job does that has yet to evict. Call it while plugins are created. */
@@ -100,8 +96,8 @@ public final class WaitAllowance {
   /** Records that the pod waits until this time. That replaces a wait which is still running. */
   public void waits(PodInfo pod, Cause cause, Instant now, Instant until) {
     byUid.put(pod.uid(), waitOf(pod).followedBy(cause, now, until));
-    if (byUid.size() > 2 * sizeAfterSweep && !handle.planning().isInTrial()) {
-      byUid.keySet().removeIf(uid -> handle.podWait(uid) == null);
+    if (byUid.size() > 2 * sizeAfterSweep && !handle.get().planning().isInTrial()) {
+      byUid.keySet().removeIf(uid -> handle.get().podWait(uid) == null);
       sizeAfterSweep = byUid.size();
     }
   }

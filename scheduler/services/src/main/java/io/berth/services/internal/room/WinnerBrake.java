@@ -14,10 +14,8 @@ import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.BoundedMaps;
 import io.berth.services.internal.base.EvictionGauges;
-import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.state.StoredState;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.berth.services.internal.waiting.WaitMessage;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -99,11 +97,11 @@ final class WinnerBrake {
       return PreemptionEligibility.ELIGIBLE;
     }
     Instant end = failures.until.truncatedTo(ChronoUnit.SECONDS);
-    Refusals.of(room.handle()).record(pod, Remedy.EVICTION,
+    room.parts().refusals().record(pod, Remedy.EVICTION,
         WaitMessage.EVICTIONS_PAUSED.refusal("brake", end, failures.cause).endingAt(failures.until)
             .withClause("evicting other pods has not helped, so that is not tried again until " + end + " (" + failures.cause + ")"));
-    ProtectionEnds.of(room.handle()).reportProtection(failures.until);
-    boolean hasSentence = Refusals.of(room.handle()).isEnabledFor(pod);
+    room.parts().protectionEnds().reportProtection(failures.until);
+    boolean hasSentence = room.parts().refusals().isEnabledFor(pod);
     String reason = hasSentence ? "while the job's evictions are paused" : "until " + end + ", because " + failures.cause;
     return PreemptionEligibility.notEligible("not eligible " + reason + ".");
   }
@@ -216,7 +214,7 @@ final class WinnerBrake {
     List<PodInfo> pods = handle.podWaits().stream().map(PodWait::pod)
         .filter(pod -> brakeKeyOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
     for (PodInfo pod : pods) {
-      Refusals.of(handle).withdraw(pod, Remedy.EVICTION);
+      room.parts().refusals().withdraw(pod, Remedy.EVICTION);
       RemedyOrder.of(handle).beforePlans().startOver(pod);
     }
     handle.activator().activate(pods);

@@ -8,7 +8,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.waiting.Refusal;
-import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
 import io.berth.services.internal.waiting.WaitMessage;
 import java.time.Duration;
@@ -128,7 +127,7 @@ final class WinnerWait {
     String resources = UnreleasedPods.inWords(reservation.awaited());
     Refusal overdue = WaitMessage.RELEASE_OVERDUE.refusal("release", resources);
     List<PodInfo> winners = reservation.waitingWinners();
-    winners.forEach(pod -> Refusals.of(handle).record(pod, Remedy.EVICTION, overdue));
+    winners.forEach(pod -> room.parts().refusals().record(pod, Remedy.EVICTION, overdue));
     if (!warned) {
       warned = true;
       PodInfo first = winners.get(0);

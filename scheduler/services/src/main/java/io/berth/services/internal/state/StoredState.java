@@ -80,11 +80,6 @@ public final class StoredState implements StoredParts {
     this.warnings = warnings;
   }
 
-  /** Returns the instance of the handle's scheduler. */
-  public static StoredState of(Handle handle) {
-    return handle.shared(StoredState.class, () -> new StoredState(() -> handle));
-  }
-
   /** Sets the storage. Call it on any thread, before the scheduler starts. */
   public void keepIn(StateStorage place) {
     storage = place;

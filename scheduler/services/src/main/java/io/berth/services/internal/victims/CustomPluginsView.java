@@ -9,7 +9,6 @@ import io.berth.framework.disruption.RoomService;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.KindCatalogue;
-import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.CustomReleases;
 import io.berth.services.internal.room.RoomTracker;
 import io.berth.services.internal.room.UnreleasedPods;
@@ -30,7 +29,7 @@ public final class CustomPluginsView {
 
   /** Returns the kinds that the plugins watch, except those of the {@link KindCatalogue}. */
   public List<ResourceKind<?>> ownKinds() {
-    return CustomLimits.of(room.handle()).watchedKinds().stream()
+    return room.parts().customLimits().watchedKinds().stream()
         .filter(kind -> KindCatalogue.entries().stream().noneMatch(entry -> entry.versions().contains(kind))).toList();
   }
 

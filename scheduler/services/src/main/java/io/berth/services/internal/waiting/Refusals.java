@@ -2,7 +2,6 @@ package io.berth.services.internal.waiting;
 
 import static java.util.Objects.requireNonNullElse;
 
-import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.Snapshot;
 import io.berth.framework.model.PodInfo;
@@ -103,11 +102,6 @@ public final class Refusals {
   public Refusals(Predicate<PodInfo> isWaiting, PodGroups groups) {
     this.groups = groups;
     this.isWaiting = isWaiting;
-  }
-
-  /** Returns the record of the handle's scheduler. */
-  public static Refusals of(Handle handle) {
-    return handle.shared(Refusals.class, () -> new Refusals(pod -> true, handle.podGroups()));
   }
 
   /**

@@ -8,9 +8,9 @@ import io.berth.framework.model.PodInfo;
 import io.berth.manifests.Problem;
 import io.berth.manifests.Problems;
 import io.berth.resize.plugins.QueueCapacity;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.waiting.Refusal;
-import io.berth.services.internal.waiting.Refusals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -50,8 +50,8 @@ final class AwaitedRefusals implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream().filter(plugin -> plugin.name().equals(QueueCapacity.NAME))
         .forEach(plugin -> builder.replace(QueueCapacity.NAME, handle -> {
-          Refusals.of(handle).addListener(this::changed);
-          pendingTimers = PendingPluginTimers.of(handle);
+          SchedulerServices.of(handle).refusals.addListener(this::changed);
+          pendingTimers = SchedulerServices.of(handle).pendingTimers;
           return plugin.factory().create(handle);
         }));
     return builder.build();

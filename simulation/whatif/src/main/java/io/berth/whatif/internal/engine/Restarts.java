@@ -1,9 +1,8 @@
 package io.berth.whatif.internal.engine;
 
 import io.berth.scheduler.Scheduler;
-import io.berth.services.internal.room.RoomTracker;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.state.MemoryStorage;
-import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
 
 /**
@@ -29,7 +28,7 @@ final class Restarts implements SimulationFeature {
 
   @Override
   public void schedulerBuilt(Scheduler scheduler) {
-    StoredState.of(((RoomTracker) scheduler.room()).handle()).keepIn(storage);
+    SchedulerServices.of(scheduler.room()).storedState.keepIn(storage);
   }
 
   @Override

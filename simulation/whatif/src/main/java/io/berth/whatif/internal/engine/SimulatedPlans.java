@@ -10,6 +10,7 @@ import io.berth.opsche.Opsche;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Step;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.simulator.InMemoryCluster;
 import io.berth.simulator.VirtualTime;
@@ -90,7 +91,7 @@ final class SimulatedPlans implements SimulationFeature {
   private Plugin keep(Plugin created, Handle handle) {
     if (created instanceof Opsche opsche) {
       plugin = opsche;
-      premises = PlanPremises.of(handle);
+      premises = SchedulerServices.of(handle).planPremises;
     }
     return created;
   }

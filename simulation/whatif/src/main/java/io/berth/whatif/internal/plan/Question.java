@@ -30,8 +30,7 @@ import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.internal.Planner;
-import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.PlanPremises;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.engine.Simulation;
@@ -260,7 +259,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
       }
     }
     for (PodWait wait : handle.podWaits()) {
-      wait.holds().keySet().stream().filter(RejectionKinds.of(handle)::isCustom).forEach(plugin -> problems
+      wait.holds().keySet().stream().filter(SchedulerServices.of(handle).rejectionKinds::isCustom).forEach(plugin -> problems
           .guess("pods held by " + plugin,
               ofPod(wait.pod().key(), "gets no room, because plugin " + plugin + " holds it back", why)));
     }
@@ -318,9 +317,9 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     profiles.set(0, profiles.get(0).toBuilder().enable(SnapshotReader.PLUGIN, handle -> {
       Map<String, PodInfo> presumed = new TreeMap<>();
       var reader = new SnapshotReader(handle, names::contains, lifted, pod -> plugin == null && !presumed.containsKey(pod.key()));
-      PlanPremises.of(handle).readFromFile();
+      SchedulerServices.of(handle).planPremises.readFromFile();
       if (plugin != null) {
-        PlanPremises.of(handle).planForSubmission(!goal.equals(Goal.PLACE_PENDING));
+        SchedulerServices.of(handle).planPremises.planForSubmission(!goal.equals(Goal.PLACE_PENDING));
       }
       if (plugin == null ? !lifted.contains(Pin.LAST_READY) : plugin.protectServices()) {
         reader.protectServices();

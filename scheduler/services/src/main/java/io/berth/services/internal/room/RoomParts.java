@@ -1,0 +1,18 @@
+package io.berth.services.internal.room;
+
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.SearchFailures;
+import io.berth.services.internal.state.StoredState;
+import io.berth.services.internal.waiting.Refusals;
+
+/** The services outside of this package on which a {@link RoomTracker} and its helpers depend. */
+public record RoomParts(
+    StoredState storedState,
+    Refusals refusals,
+    RejectionKinds rejectionKinds,
+    CustomLimits customLimits,
+    ProtectionEnds protectionEnds,
+    SearchFailures searchFailures,
+    ClusterLabels clusterLabels) {}
