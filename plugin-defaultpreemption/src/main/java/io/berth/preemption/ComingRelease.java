@@ -17,7 +17,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomReleases;
-import io.berth.services.internal.room.ExtendedRoomRules;
 import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.room.UnreleasedPods;
@@ -72,7 +71,7 @@ final class ComingRelease {
   List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
     PodInfo pod = attempt.preemptor;
     Set<PodInfo> ofAllPlugins = new LinkedHashSet<>(
-        pod.resizeDeferred() || ExtendedRoomRules.of(handle).followsUpstream(pod) ? List.of() : unreleased.exceptVictims());
+        pod.resizeDeferred() || SchedulerServices.of(handle).room.followsUpstream(pod) ? List.of() : unreleased.exceptVictims());
     Map<String, List<PodInfo>> byNode = Stream.concat(ofAllPlugins.stream(), unreleased.ofCustomPlugins(handle).stream()).distinct()
         .filter(ended -> !pod.resizeDeferred() || ended.nodeName().equals(pod.nodeName()))
         .collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
@@ -100,7 +99,7 @@ final class ComingRelease {
     Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
     rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(SchedulerServices.of(handle).rejectionKinds::isCustom)
         .forEach(plugins::add);
-    if (!ExtendedRoomRules.of(handle).followsUpstream(attempt.preemptor) && !unreleased.all().isEmpty()) {
+    if (!SchedulerServices.of(handle).room.followsUpstream(attempt.preemptor) && !unreleased.all().isEmpty()) {
       List<Status> temporary = !unreleased.exceptVictims().isEmpty() ? rejections
           : rejections.stream().filter(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE).toList();
       handle.runner().victimExtensions().stream().map(Plugin::name)

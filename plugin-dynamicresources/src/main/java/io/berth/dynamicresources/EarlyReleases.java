@@ -7,10 +7,11 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.room.ExtendedRoomRules;
+import io.berth.services.internal.ports.ProfileRule;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
@@ -103,7 +104,7 @@ final class EarlyReleases implements ResourceEventHandler<ResourceClaim> {
     return claim.reservedFor().stream().filter(ClaimInfo::isPod)
         .flatMap(consumer -> Stream.ofNullable(handle.pod(claim.namespace() + "/" + consumer.getName())))
         .filter(pod -> claim.isReservedFor(pod.uid()) && !pod.nodeName().isEmpty() && !pod.terminating())
-        .filter(pod -> ExtendedRoomRules.of(handle).applyTo(pod) && handle.podGroups().of(pod) != null).findFirst();
+        .filter(pod -> SchedulerServices.of(handle).rules.get().has(ProfileRule.KEEPS_DEVICES_UNTIL_MEMBER_ENDS, pod) && handle.podGroups().of(pod) != null).findFirst();
   }
 
   private void passOnDue() {

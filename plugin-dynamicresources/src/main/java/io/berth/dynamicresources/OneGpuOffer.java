@@ -18,10 +18,13 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.objects.internal.gpus.GpuNames;
-import io.berth.services.internal.room.ExtendedRoomRules;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.ProfileRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,20 +42,20 @@ final class OneGpuOffer {
 
   private final DeviceManager manager;
   private final DoublyOfferedGpus offers;
-  private final ExtendedRoomRules extendedRules;
+  private final Supplier<SchedulingRules> rules;
   private final PackingLink packing;
   private final String profile;
 
   OneGpuOffer(Handle handle, DeviceManager manager) {
     this.manager = manager;
     offers = manager.doublyOffered();
-    extendedRules = ExtendedRoomRules.of(handle);
+    rules = SchedulerServices.of(handle).rules;
     profile = handle.profileName();
     packing = manager.linkOf(profile);
   }
 
   private boolean isOn() {
-    return extendedRules.applyTo(profile) || packing.isPacking();
+    return rules.get().has(ProfileRule.USES_ONE_GPU_OFFER, profile) || packing.isPacking();
   }
 
   /** Returns the GPU resources that the pod requests, or none if the rule can reject no node. Claims are not looked at. */

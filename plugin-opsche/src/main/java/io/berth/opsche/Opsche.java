@@ -52,10 +52,9 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.ports.RemedyOrder;
+import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.room.ComingRoom;
-import io.berth.services.internal.room.ExtendedRoomRules;
 import io.berth.services.internal.waiting.WaitMessage;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +122,7 @@ public final class Opsche
     this.handle = handle;
     this.parts = parts;
     this.enforcer = parts.enforcer();
-    ExtendedRoomRules.of(handle).enableFor(handle.profileName());
+    SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
     SchedulerServices.of(handle).refusals.enableFor(handle.profileName());
     SchedulerServices.of(handle).refusals.explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
     SchedulerServices.of(handle).storedState.enable();
@@ -325,7 +324,7 @@ public final class Opsche
    */
   @Override
   public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
-    return NeedlessCycles.of(handle).rule().isPresent() && !state().isActive() ? pod.uid() : null;
+    return SchedulerServices.of(handle).rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES) && !state().isActive() ? pod.uid() : null;
   }
 
   @Override

@@ -18,6 +18,7 @@ import io.berth.scenario.internal.KnownCluster;
 import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.Scheduler;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.Followers;
 import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Node;
@@ -97,7 +98,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
       }
       profile.enable(Backfill.NAME, handle -> {
         plugin = handle;
-        Followers.of(handle).enableFrom(1); // the queue of a history is never long
+        SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(1)); // the queue of a history is never long
         return Backfill.factory(args).create(handle);
       });
     }

@@ -9,7 +9,6 @@ import io.berth.preemption.DefaultPreemption;
 import io.berth.preemption.DefaultPreemptionArgs;
 import io.berth.scenario.Scenario;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.room.ExtendedRoomRules;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -47,7 +46,7 @@ class ExtendedRoomRulesScenarioTest {
 
   @Test
   void aProfileWithOnlyTheRulesEvictsTheDearerPod() {
-    preemptionBesideHangingPod(handle -> ExtendedRoomRules.of(handle).enableFor(handle.profileName()))
+    preemptionBesideHangingPod(handle -> SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName())))
         .then(stage -> assertThat(stage.pod("preemptor")).isNominatedTo("n2").evictsExactly("dearer"))
         .run();
   }

@@ -18,10 +18,10 @@ import io.berth.queues.internal.backfill.BackfillArgs;
 import io.berth.queues.internal.backfill.BackfillQueueView;
 import io.berth.queues.internal.backfill.TurnsSetup;
 import io.berth.queues.internal.reasons.PlacementSurvey;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.room.ExtendedRoomRules;
 import io.berth.services.internal.room.PodControllers;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ public final class Backfill implements PostFilterPlugin, PodGroupPostFilterPlugi
 
   private Backfill(Handle handle, BackfillArgs args) {
     TurnsSetup.of(handle).addBackfill(handle, args);
-    ExtendedRoomRules.of(handle).enableFor(handle.profileName());
+    SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
     PlacementSurvey.enableFor(handle);
   }
 

@@ -69,7 +69,6 @@ import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.SizeByNode;
-import io.berth.services.internal.room.ExtendedRoomRules;
 import io.berth.services.internal.room.PodControllers;
 import java.time.Duration;
 import java.util.Arrays;
@@ -173,7 +172,7 @@ public final class QueueCapacity
     limits = Limits.of(handle);
     BackfillQueueView.of(handle).use(queues, limits);
     EmptyCluster.of(handle).use(queues);
-    ExtendedRoomRules.of(handle).enableFor(handle.profileName());
+    SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
     PlacementSurvey.enableFor(handle).use(queues, limits.blocked()::blockOf, limits.gangs()::blockForEver,
         limits.remedies()::liftedSearches);
     queues.addProfile(handle, args.rules);

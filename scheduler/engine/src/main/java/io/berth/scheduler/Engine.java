@@ -50,6 +50,7 @@ import io.berth.scheduler.internal.runtime.ProfileRunner;
 import io.berth.scheduler.internal.runtime.RunnerServices;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.ActivatingGate;
+import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
@@ -61,6 +62,8 @@ import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.ports.RunningSearch;
 import io.berth.services.internal.ports.SchedulerRole;
+import io.berth.services.internal.ports.SchedulerRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.HeldRoom;
@@ -77,6 +80,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Everything put together, and the loop: after each task, one cycle if a pod is ready. */
 final class Engine {
@@ -117,15 +121,20 @@ final class Engine {
       handles.addAll(load(profile));
     }
     services.held.createTurnGiver();
+    if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS)) {
+      services.rules.update(rules -> rules.withEqualPodsFollowingFrom(SchedulingRules.LONG_QUEUE));
+    }
+    services.fixProviders();
     watchedScopes = parts.stores().scopes();
     SharedWatches.of(handles.get(0)).connect(parts.stores());
     SchedulerRole.of(handles.get(0)).connect(this::whyNotLeading);
     queue = newQueue();
-    PodAges ages = PodAges.of(handles.get(0));
-    if (services.held.turnGiver().isPresent() || ages.areInherited()) {
-      queue.orderByAge(ages); // or the room that no hold covers would go to the pods that fail fastest
+    SchedulingRules rules = services.rules.get();
+    if (rules.has(SchedulerRule.ORDERS_BY_AGE)) {
+      queue.orderByAge(PodAges.of(handles.get(0)));
     }
-    connect(Followers.of(handles.get(0)));
+    queue.formClassesFrom(rules.equalPodsFollowFrom());
+    Followers.of(handles.get(0)).connect(queue.view()::leaderOf);
     queue.alsoWake(services.awaitedEvents);
     queue.checkWith(services.shortcutCheck);
     remedies = RemedyOrder.of(handles.get(0));
@@ -249,15 +258,6 @@ final class Engine {
       return Set.of();
     }
     return profiles.values().stream().filter(ProfileRunner::evaluatesResizes).map(ProfileRunner::name).collect(Collectors.toSet());
-  }
-
-  /** Followers keep their places, which changes the order of the queue unless it goes by age anyway. */
-  private void connect(Followers followers) {
-    if (parts.featureGates().enabled(FeatureGates.RETRY_FIRST_OF_EQUAL_PODS) || services.held.turnGiver().isPresent()) {
-      followers.enableFrom(Followers.LONG_QUEUE);
-    }
-    queue.formClassesFrom(followers.fewestQueuedPods());
-    followers.connect(queue.view()::leaderOf);
   }
 
   private void connect(NeedlessCycles cycles) {
@@ -388,6 +388,8 @@ final class Engine {
   }
 
   private void openWatches() {
+    DecisionLog.at(Level.INFO, LoggerFactory.getLogger(Scheduler.class), parts.timers())
+        .log("scheduling rules: {}", services.rules.get().describe());
     if (parts.timers() instanceof RealTime) {
       watchdog.start();
       parts.work().warnTo(LoggerFactory.getLogger(Scheduler.class)::warn);

@@ -16,7 +16,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.scenario.World;
 import io.berth.scenario.internal.KnownCluster;
 import io.berth.scenario.internal.WorldAccess;
-import io.berth.services.internal.room.ExtendedRoomRules;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.ProfileRule;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -223,7 +224,7 @@ final class DraRun implements ThemeRun {
 
   private boolean usesOneOffer(Pod pod) {
     String profile = Objects.requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
-    return others.stream().anyMatch(ThemeRun::packsGpus) || (handle != null && ExtendedRoomRules.of(handle).applyTo(profile));
+    return others.stream().anyMatch(ThemeRun::packsGpus) || (handle != null && SchedulerServices.of(handle).rules.get().has(ProfileRule.USES_ONE_GPU_OFFER, profile));
   }
 
   @Override

@@ -31,7 +31,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RefusedNomination;
-import io.berth.services.internal.room.ExtendedRoomRules;
 import io.berth.services.internal.room.RoomControl;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
 import java.time.Duration;
@@ -483,7 +482,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
     List<String> settling = victimClaims.settling(nominatedNodeName).stream()
-        .filter(uid -> !(isKeptByHangingPod(uid) && ExtendedRoomRules.of(handle).avoidsHangingPods(pod))).toList();
+        .filter(uid -> !(isKeptByHangingPod(uid) && SchedulerServices.of(handle).room.avoidsHangingPods(pod))).toList();
     if (settling.isEmpty() || !holds.needsDevices(pod, nominatedNodeName, devices.release())) {
       return PreemptionEligibility.ELIGIBLE;
     }

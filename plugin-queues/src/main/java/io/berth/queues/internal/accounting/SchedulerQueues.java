@@ -34,6 +34,8 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.AllowedAlternatives;
 import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.SchedulerRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
@@ -88,6 +90,7 @@ public final class SchedulerQueues implements QueueListener {
   private final StartingNodes starting;
   private final UnreleasedPods ended;
   private final HeldRoom held;
+  private final Supplier<SchedulingRules> rules;
   private final OrphanPods orphans;
   private final UnusedReservations unusedReservations;
   private final OwnerWatches owners;
@@ -98,10 +101,10 @@ public final class SchedulerQueues implements QueueListener {
   private String lastChangedPod = "";
   /** The version that the change of that pod has made, or -1 if the pod had or has a node. */
   private long versionOfPendingChange = -1;
-  private boolean savesWork;
 
   private SchedulerQueues(Handle handle) {
     this.handle = handle;
+    rules = SchedulerServices.of(handle).rules;
     held = SchedulerServices.of(handle).held;
     pending = new PendingJobs(handle, this);
     sizes = new ReplacementSizes(handle, this);
@@ -354,18 +357,13 @@ public final class SchedulerQueues implements QueueListener {
     return known != null && accounting.job(known.key()).usesQueues();
   }
 
-  /** Turns on the rules of {@code leastLostWork}. Call it while plugins are created. */
-  public void saveWork() {
-    savesWork = true;
-  }
-
   public boolean savesWork() {
-    return savesWork;
+    return rules.get().has(SchedulerRule.SAVES_WORK);
   }
 
   /** Returns whether the pod yields to all pods of queues, like those with which an autoscaler keeps spare nodes. */
   public boolean isPlaceholder(PodInfo pod) {
-    return savesWork && pod.priority() < 0 && !usesQueues(pod) && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
+    return savesWork() && pod.priority() < 0 && !usesQueues(pod) && !OwnerReferences.hasControllerOfKind(pod.pod(), "DaemonSet");
   }
 
   /** Lets the pods of a profile {@linkplain #borrowsWithoutQueue borrow without a queue}. Call it while plugins are created. */

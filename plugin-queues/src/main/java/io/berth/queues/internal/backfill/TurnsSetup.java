@@ -7,6 +7,8 @@ import io.berth.resize.plugins.Backfill;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
+import io.berth.services.internal.ports.SchedulerRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.PodControllers;
 import java.util.HashSet;
 import java.util.Map;
@@ -28,9 +30,11 @@ public final class TurnsSetup {
 
   private TurnsSetup(Handle first) {
     handle = first;
+    SchedulerServices services = SchedulerServices.of(first);
     PodControllers.of(first); // its kinds are watched only if a factory asks for them
-    SchedulerServices.of(first).rejectionKinds.addSource(new HoldRejections(PluginNames.BACKFILL, RejectionKind.PRECEDENCE));
-    SchedulerServices.of(first).held.createTurnGiverWith(() -> new Turns(handle, args, withHolds, withTurns));
+    services.rejectionKinds.addSource(new HoldRejections(PluginNames.BACKFILL, RejectionKind.PRECEDENCE));
+    services.held.createTurnGiverWith(() -> new Turns(handle, args, withHolds, withTurns));
+    services.rules.update(rules -> rules.with(SchedulerRule.ORDERS_BY_AGE).withEqualPodsFollowingFrom(SchedulingRules.LONG_QUEUE));
   }
 
   /** Returns the instance of the handle's scheduler. */

@@ -21,6 +21,7 @@ import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.PeriodicRetries;
 import io.berth.services.internal.ports.PodAges;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.Refusals;
@@ -34,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,7 @@ public final class Backlog implements Remedies.Reclaiming {
   private final SharedFairShare shared;
   private final SchedulerQueues queues;
   private final Handle handle;
-  private final Followers followers;
+  private final Supplier<SchedulingRules> rules;
   private final Refusals refusals;
   private final StandingRefusals standing;
   private final Map<String, Entry> byUid = new LinkedHashMap<>();
@@ -78,7 +80,7 @@ public final class Backlog implements Remedies.Reclaiming {
     this.shared = shared;
     this.queues = queues;
     this.handle = handle;
-    this.followers = Followers.of(handle);
+    this.rules = SchedulerServices.of(handle).rules;
     this.refusals = SchedulerServices.of(handle).refusals;
     this.standing = new StandingRefusals(shared);
     refusals.renewFiguresWith((pod, answer) -> isLong() ? standing.withLatestFigures(pod, answer) : answer);
@@ -113,7 +115,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** A pod that failed before the queue became long has no signature, and needs another cycle before freed room can pass over it. */
   private boolean areCyclesSigned() {
-    return queues.pending().podKeys().size() > followers.fewestQueuedPods();
+    return queues.pending().podKeys().size() > rules.get().equalPodsFollowFrom();
   }
 
   /** Returns whether a later remedy could act for the pod, and so must wait. A surge pod gets its advice in that cycle. */
@@ -224,7 +226,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** A short queue is cheap to serve, which keeps the causes of all its pods up to date. */
   private boolean isLong() {
-    return byUid.size() >= Math.min(Followers.LONG_QUEUE, followers.fewestQueuedPods());
+    return byUid.size() >= Math.min(SchedulingRules.LONG_QUEUE, rules.get().equalPodsFollowFrom());
   }
 
   /**
@@ -234,7 +236,7 @@ public final class Backlog implements Remedies.Reclaiming {
    */
   private boolean runRound() {
     List<Entry> open = withoutStandingRefusals();
-    List<Entry> first = withGangs(open.stream().filter(entry -> followers.leaderOf(entry.pod) == null).toList());
+    List<Entry> first = withGangs(open.stream().filter(entry -> Followers.of(handle).leaderOf(entry.pod) == null).toList());
     if (first.size() == byUid.size()) {
       return shared.runRound(jobsOf(first), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
     }
@@ -283,7 +285,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** Gives a follower its leader's answer. */
   private void answerAsItsLeader(Entry entry) {
-    PodInfo leader = followers.leaderOf(entry.pod);
+    PodInfo leader = Followers.of(handle).leaderOf(entry.pod);
     Entry first = leader == null ? null : byUid.get(leader.uid());
     Refusal answer = first == null || !(first.stands || served.contains(first.pod.uid())) ? null : answerTo(first.pod);
     if (first == null || answer == null) {
@@ -381,7 +383,7 @@ public final class Backlog implements Remedies.Reclaiming {
     } else {
       standing.answered(pod, refusal);
     }
-    if (refusal.hasSameCause(before) || (before != null && followers.leaderOf(pod) != null)) {
+    if (refusal.hasSameCause(before) || (before != null && Followers.of(handle).leaderOf(pod) != null)) {
       return;
     }
     if (refusal.isNeeded()) {

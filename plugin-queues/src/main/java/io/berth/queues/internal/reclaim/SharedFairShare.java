@@ -38,6 +38,7 @@ import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ReclaimablePods;
+import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.room.FurtherLosses;
 import io.berth.services.internal.waiting.Refusal;
 import io.fabric8.kubernetes.api.model.Node;
@@ -108,6 +109,7 @@ public final class SharedFairShare implements QueueListener {
   }
 
   public SharedFairShare(Handle handle, SchedulerQueues queues, FairShareArgs args, Function<ReclaimChoice, Reclaim> publicView) {
+    SchedulerServices services = SchedulerServices.of(handle);
     this.publicView = publicView;
     this.handle = handle;
     this.queues = queues;
@@ -116,17 +118,21 @@ public final class SharedFairShare implements QueueListener {
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
     nodeLosses = new NodeLosses(handle, profiles.keySet());
-    replaced = new ReplacedPods(PodAges.of(handle)::since, SchedulerServices.of(handle).storedState::changed);
+    replaced = new ReplacedPods(PodAges.of(handle)::since, services.storedState::changed);
     if (args.savesWork()) {
+      services.rules.update(rules -> rules.with(SchedulerRule.SAVES_WORK, SchedulerRule.INHERITS_AGES, SchedulerRule.ORDERS_BY_AGE,
+          SchedulerRule.SPENDS_ALLOWANCE_ON_ONE_NODE, SchedulerRule.GANGS_ASK_AGAIN_AFTER_LOSS, SchedulerRule.SKIPS_NEEDLESS_CYCLES));
       PodAges.of(handle).inheritWith(replaced::inheritedTime);
-      queues.saveWork();
-      SchedulerServices.of(handle).waitAllowance.allowAllForOneNode();
+    }
+    if (services.rules.get().has(SchedulerRule.GANGS_ASK_AGAIN_AFTER_LOSS)) {
       PodGroupIndex groups = PodGroupIndex.of(handle);
       FurtherLosses losses = FurtherLosses.follow(handle);
       groups.onMemberLost((gang, member) -> losses.memberLost(gang, () -> groups.current(gang)));
+    }
+    if (services.rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES)) {
       NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
     }
-    shares = new Shares(queues, args, handle.timers().now(), SchedulerServices.of(handle).storedState::changed);
+    shares = new Shares(queues, args, handle.timers().now(), services.storedState::changed);
     ticker = new Ticker(handle, ReclaimRound.LOOP, this::tick);
     newPods = new NewPods(handle, ticker, () -> {
       findHopelessPods();
@@ -135,7 +141,7 @@ public final class SharedFairShare implements QueueListener {
     hopeless = args.savesWork() ? new HopelessPods(handle, queues, ticker::request) : null;
     metrics = new FairShareMetrics(handle.metrics());
     reclaims = new Reclaims(this, queues, metrics);
-    SchedulerServices.of(handle).room.onVictimChange(pod -> ticker.request());
+    services.room.onVictimChange(pod -> ticker.request());
     handle.room().addListener(new RoomListener() {
       @Override
       public void brakeReleased(String workload) {
@@ -153,7 +159,7 @@ public final class SharedFairShare implements QueueListener {
     }
     queues.subscribe(this);
     queues.ended().onRelease(ticker::request);
-    SchedulerServices.of(handle).held.onGivenUp(hold -> ticker.request());
+    services.held.onGivenUp(hold -> ticker.request());
     limits.blocked().rationPerLeaf(ticker::request);
     queues.planned().onChange(this::rankAgain);
     ObjectChanges.follow(handle.informer(ResourceKind.NODES), ObjectChanges::schedulingFields, dividing(this::nodeChanged));
@@ -171,7 +177,7 @@ public final class SharedFairShare implements QueueListener {
         before != null && after != null && !Objects.equals(before.getSpec().parentQueue(), after.getSpec().parentQueue())));
     states = handle.usage(pod -> PodState.of(pod, queues.usesQueues(pod), queues.isPlaceholder(pod)));
     states.addListener(this::charged);
-    new StoredFairShare(this, handle).addTo(SchedulerServices.of(handle).storedState);
+    new StoredFairShare(this, handle).addTo(services.storedState);
   }
 
   /** Returns a callback that also requests a division. */

@@ -12,7 +12,7 @@ import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.Scheduler;
 import io.berth.scheduler.SchedulerOptions;
-import io.berth.services.internal.ports.Followers;
+import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -46,7 +46,7 @@ class OfferedRoomScenarioTest {
   private Scheduler withManualCycles() {
     Profile profile = DefaultProfile.profile().toBuilder().disable("PrioritySort").enable(QueueCapacity.NAME, QueueCapacity.factory())
         .enable(FairShare.NAME, handle -> {
-          Followers.of(handle).enableFrom(0);
+          SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(0));
           return FairShareSettings.kai(nodes.fairShare).create(handle);
         }).build();
     return Scheduler.builder().cluster(nodes.cluster).profile(profile).timers(nodes.time).schedulingExecutor(nodes.time.executor())

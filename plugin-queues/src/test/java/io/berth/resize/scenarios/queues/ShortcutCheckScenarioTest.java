@@ -15,7 +15,7 @@ import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.plugins.KaiPodGroups;
 import io.berth.resize.scenarios.FairShareSettings;
 import io.berth.scenario.Scenario;
-import io.berth.services.internal.ports.Followers;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.testkit.NodeFixture;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ final class ShortcutCheckScenarioTest {
   void aGangStartsIfAnEndCoincidesWithAnEventForOneOfItsMembers() {
     cluster(FairShareSettings.withoutMinRuntimes(Map.of()), 2, 1)
         .using(KaiPodGroups.NAME, handle -> {
-          Followers.of(handle).enableFrom(1);
+          SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(1));
           return KaiPodGroups.factory().create(handle);
         })
         .with(queue("a", "", 16), KaiPodGroup.of("default", "ray", "a").withMinMember(2),

@@ -7,9 +7,11 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.LateBound;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.CustomLimits;
@@ -58,6 +60,7 @@ public final class SchedulerServices {
   public final PendingPluginTimers pendingTimers = new PendingPluginTimers();
   public final PlanPremises planPremises = new PlanPremises();
   public final ClusterLabels clusterLabels = new ClusterLabels();
+  public final LateBound<SchedulingRules> rules = new LateBound<>("scheduling rules", SchedulingRules.UPSTREAM);
 
   /**
    * Creates the services of an engine.
@@ -71,7 +74,7 @@ public final class SchedulerServices {
     storedState = new StoredState(() -> profiles.apply(""));
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -92,5 +95,10 @@ public final class SchedulerServices {
   /** Returns the services of the scheduler whose {@code room()} this is. */
   public static SchedulerServices of(RoomService room) {
     return of(((RoomEvents) room).handle());
+  }
+
+  /** Must be called by the engine once all plugins exist. */
+  public void fixProviders() {
+    rules.fix();
   }
 }

@@ -14,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The waiting pods that follow an earlier pod with the same {@linkplain FailureSigner signature}. For the scheduling thread. */
 public final class Followers {
-  /** A shorter queue is cheap to retry, which keeps the messages of all its pods up to date. */
-  public static final int LONG_QUEUE = 100;
-
-  private int fewestQueuedPods = Integer.MAX_VALUE;
   private Function<String, @Nullable PodInfo> leaderByUid = uid -> null;
 
   private Followers() {}
@@ -25,16 +21,6 @@ public final class Followers {
   /** Returns those of the handle's scheduler. */
   public static Followers of(Handle handle) {
     return handle.shared(Followers.class, Followers::new);
-  }
-
-  /** Lets pods follow each other while at least so many are queued. Call it while plugins are created; the smallest number counts. */
-  public void enableFrom(int queuedPods) {
-    fewestQueuedPods = Math.min(fewestQueuedPods, queuedPods);
-  }
-
-  /** Returns the length of the queue from which pods follow each other. */
-  public int fewestQueuedPods() {
-    return fewestQueuedPods;
   }
 
   /** Sets the scheduling queue's function from the UID of a follower to its leader. */

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets a plugin spare a pod of a {@linkplain Followers#LONG_QUEUE long queue} the cycle for which the end of other pods has woken it. */
+/** Lets a plugin spare a pod of a {@linkplain SchedulingRules#LONG_QUEUE long queue} the cycle for which the end of other pods has woken it. */
 public final class NeedlessCycles {
   private final List<Runnable> listeners = new ArrayList<>();
   private @Nullable Rule rule;

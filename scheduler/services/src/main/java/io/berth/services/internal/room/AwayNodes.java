@@ -9,6 +9,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.nodes.NodeStates;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.RejectionKind;
+import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.room.WaitAllowance.Cause;
 import java.time.Instant;
@@ -153,13 +154,13 @@ public final class AwayNodes {
 
   /**
    * A request that has yet to evict has nothing to save. One that needs no victims of its own would have to evict elsewhere, so it waits
-   * under the {@link ExtendedRoomRules}.
+   * under {@link ProfileRule#AWAITS_RETURNING_NODES}.
    */
   private boolean isWorthAWait(OpenReservation.Slot slot, @Nullable NodeInfo node) {
     if (node == null) {
       return false;
     }
-    if (!room.extendedRules.applyTo(slot.pod())) {
+    if (!room.rules().has(ProfileRule.AWAITS_RETURNING_NODES, slot.pod())) {
       return reservation.hasEvicted();
     }
     return NodeStates.mayReturn(node.node())

@@ -76,7 +76,7 @@ final class FutileEvictionCheck {
   /** Returns whether a single pod without queues, backfill or plans preempts through upstream's plugin. It gives up and evicts as there. */
   private boolean isUpstreamsPreemptor() {
     return reservation.managedBy == ManagedBy.POD && PLUGINS_OF_UPSTREAMS_PREEMPTORS.contains(request.plugin())
-        && !room.extendedRules.avoidsHangingPods(request.placements().get(0).pod());
+        && !room.avoidsHangingPods(request.placements().get(0).pod());
   }
 
   void noteNeighbours(Snapshot snapshot) {
@@ -106,7 +106,7 @@ final class FutileEvictionCheck {
   /** Returns whether a victim is found to hang for the first time. */
   boolean reportHangingVictim() {
     Optional<PodInfo> hanging =
-        reportedInVain || !room.extendedRules.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
+        reportedInVain || !room.avoidsHangingPods(request.placements().get(0).pod()) ? Optional.empty()
             : reservation.leaving().stream().filter(reservation::evicts).flatMap(pod -> Stream.ofNullable(LivePods.latest(handle, pod)))
                 .filter(room::hangs).findFirst();
     hanging.ifPresent(pod -> reportInVain("a victim hangs in Terminating on node " + pod.nodeName()));

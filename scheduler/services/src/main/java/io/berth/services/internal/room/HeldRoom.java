@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.ports.ProfileRule;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The one store of held room: for the winners of requests, for lost members and replicas, and for the jobs whose turn it is. Filter,
  * devices, queues and the solver read it. A hold also covers the topology domains in which another pod could keep its pods off their nodes,
- * by a hard spread constraint or a required anti-affinity. That of a preemptor does so only with the {@link ExtendedRoomRules}.
+ * by a hard spread constraint or a required anti-affinity. That of a preemptor does so only with {@link ProfileRule#HOLDS_DOMAINS}.
  *
  * <p>The store keeps the holds and their indexes. {@link RoomPrecedence} decides which of them apply to a pod, and {@link RoomRetries}
  * wakes the pods that they have kept out.
@@ -52,7 +53,7 @@ public final class HeldRoom {
   /** The slots of preemptors that are closed to other queues, lowest priority first. */
   private final NavigableSet<OpenReservation.Slot> closedToOtherQueues = new TreeSet<>(
       Comparator.<OpenReservation.Slot>comparingInt(slot -> slot.pod().priority()).thenComparing(slot -> slot.pod().uid()));
-  /** The slots that hold topology domains: the exclusive ones, and those of preemptors with the {@link ExtendedRoomRules}. */
+  /** The slots that hold topology domains: the exclusive ones, and those of preemptors with {@link ProfileRule#HOLDS_DOMAINS}. */
   private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
@@ -208,7 +209,7 @@ public final class HeldRoom {
       if (slot.reservation.isClosedToOtherQueues() && !slot.isResize()) {
         closedToOtherQueues.add(slot);
       }
-      if (exclusive.contains(slot) || (!slot.isResize() && room.extendedRules.applyTo(slot.pod()))) {
+      if (exclusive.contains(slot) || (!slot.isResize() && room.rules().has(ProfileRule.HOLDS_DOMAINS, slot.pod()))) {
         holdingDomains.add(slot);
       }
     }

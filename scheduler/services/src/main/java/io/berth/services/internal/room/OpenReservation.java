@@ -534,7 +534,7 @@ final class OpenReservation implements Reservation {
   }
 
   boolean followsUpstream() {
-    return managedBy == ManagedBy.POD && room.extendedRules.followsUpstream(request.placements().get(0).pod());
+    return managedBy == ManagedBy.POD && room.followsUpstream(request.placements().get(0).pod());
   }
 
   /** Reviews in a task of its own, because changes are reported while the queue or the cache is changing. */

@@ -186,7 +186,7 @@ final class PluginRules implements VictimRules {
     if (!probed.isEmpty() && probeGroupAndRank(victim) instanceof PreemptionEligibility.NotEligible not) {
       return not;
     }
-    if (room.hangs(victim) && room.extendedRules.avoidsHangingPods(preemptor)) {
+    if (room.hangs(victim) && room.avoidsHangingPods(preemptor)) {
       String name = victim.namespace().equals(preemptor.namespace()) ? "pod " + victim.name() : "a pod of another namespace";
       return PreemptionEligibility.notEligible(name + " hangs in Terminating");
     }

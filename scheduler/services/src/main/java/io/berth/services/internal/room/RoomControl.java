@@ -9,6 +9,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.internal.RoomAccess;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.ports.ProfileRule;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -77,4 +78,10 @@ public interface RoomControl extends RoomAccess {
 
   /** Ends a plan that has timed out, as {@link Takeover#keepWaiting} does. */
   void keepWaiting(Reservation plan, Runnable endPlan);
+
+  /** Returns whether the pod is in a gang, or has {@link ProfileRule#AVOIDS_HANGING_PODS}. Any other waits, as upstream. */
+  boolean avoidsHangingPods(PodInfo pod);
+
+  /** Returns whether the pod preempts exactly as in kube-scheduler with its default gates, and so without the brake. */
+  boolean followsUpstream(PodInfo pod);
 }

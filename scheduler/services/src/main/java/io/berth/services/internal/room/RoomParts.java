@@ -3,9 +3,11 @@ package io.berth.services.internal.room;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
 import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Refusals;
+import java.util.function.Supplier;
 
 /** The services outside of this package on which a {@link RoomTracker} and its helpers depend. */
 public record RoomParts(
@@ -15,4 +17,5 @@ public record RoomParts(
     CustomLimits customLimits,
     ProtectionEnds protectionEnds,
     SearchFailures searchFailures,
-    ClusterLabels clusterLabels) {}
+    ClusterLabels clusterLabels,
+    Supplier<SchedulingRules> rules) {}

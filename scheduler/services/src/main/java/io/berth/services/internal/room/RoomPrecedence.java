@@ -5,6 +5,7 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  *       its queue, it also holds the room against other queues, which could not have preempted them. A borrower does not against an owner.
  * </ol>
  *
- * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with the
- * {@link ExtendedRoomRules}, a winner whose own room is free {@linkplain #passes passes} a later preemptor that had to leave it that room.
+ * <p>There is one exception to rule 1: the winner of a reclaim or plan leaves the room of its siblings on other nodes alone. And with a
+ * {@link ProfileRule}, a winner whose own room is free {@linkplain #passes passes} a later preemptor that had to leave it that room.
  * Likewise, a higher priority of another queue ignores rule 5 on its node once its own victims have gone.
  *
  * <p>A plan, which also closes whole nodes, asks {@link #nodeBeforePlan}. A {@link JobRoom} comes after all of these: a search
@@ -284,7 +285,7 @@ public final class RoomPrecedence {
     OpenReservation.Slot own = room.slotOf(pod);
     OpenReservation.Slot later = own == null ? null : room.slotOf(preemptor);
     if (own == null || later == null || !own.placement.node().equals(node) || preemptor.isSystemCritical()
-        || !room.extendedRules.applyTo(pod)) {
+        || !room.rules().has(ProfileRule.PASSES_LATER_PREEMPTORS, pod)) {
       return false;
     }
     RoomRequest request = own.reservation.request();

@@ -3,6 +3,7 @@ package io.berth.services.internal.room;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.framework.CycleState;
+import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.NominationLoss;
@@ -25,6 +26,8 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
+import io.berth.services.internal.ports.ProfileRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,9 +78,8 @@ public final class RoomTracker implements RoomEvents, RoomControl {
   private final HeldRoom held = new HeldRoom(this);
   private final RoomPrecedence precedence = new RoomPrecedence(this, held);
   final RoomRetries retries = new RoomRetries(this, held, precedence);
-  final ExtendedRoomRules extendedRules = new ExtendedRoomRules(this);
   final LeavingPods victims = new LeavingPods(this::handle);
-  private final WaitAllowance waitAllowance = new WaitAllowance(this::handle);
+  private final WaitAllowance waitAllowance = new WaitAllowance(this::handle, this::rules);
   final SignatureCheck signatureCheck = new SignatureCheck();
   final VictimBrake brake;
   final WinnerBrake winnerBrake;
@@ -122,6 +124,20 @@ public final class RoomTracker implements RoomEvents, RoomControl {
 
   public RoomParts parts() {
     return parts;
+  }
+
+  SchedulingRules rules() {
+    return parts.rules().get();
+  }
+
+  @Override
+  public boolean avoidsHangingPods(PodInfo pod) {
+    return rules().has(ProfileRule.AVOIDS_HANGING_PODS, pod) || handle().podGroups().of(pod) != null;
+  }
+
+  @Override
+  public boolean followsUpstream(PodInfo pod) {
+    return !handle().featureGates().enabled(FeatureGates.DRA_PREEMPTION) && !avoidsHangingPods(pod);
   }
 
   public RoomRetries retries() {
@@ -603,7 +619,7 @@ public final class RoomTracker implements RoomEvents, RoomControl {
   private void noteUnreleased(PodInfo pod) {
     if (!pod.nodeName().isEmpty() && LivePods.latest(handle(), pod) == null) {
       // The room of a victim whose winner has started elsewhere is coming free for all. Upstream's preemption does not count on it.
-      boolean isSpokenFor = extendedRules.applyTo(pod) ? victims.isAwaited(pod) : isVictim(pod);
+      boolean isSpokenFor = rules().has(ProfileRule.SHARES_UNAWAITED_RELEASES, pod) ? victims.isAwaited(pod) : isVictim(pod);
       unreleased.add(pod, profileOf(pod.schedulerName()), isSpokenFor);
     }
   }

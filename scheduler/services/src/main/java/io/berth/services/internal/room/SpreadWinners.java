@@ -7,6 +7,7 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.model.SpreadConstraint;
 import io.berth.framework.selector.Selector;
+import io.berth.services.internal.ports.ProfileRule;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +34,7 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
     List<Selector> selectors =
         job.stream().flatMap(SpreadWinners::hardConstraints).map(SpreadConstraint::mergedSelector).distinct().toList();
     RoomTracker room = RoomTracker.of(handle);
-    if (selectors.isEmpty() || first.resizeDeferred() || !room.extendedRules.applyTo(first)) {
+    if (selectors.isEmpty() || first.resizeDeferred() || !room.rules().has(ProfileRule.SPREADS_IN_ORDER_OF_WINNERS, first)) {
       return NONE;
     }
     OpenReservation.Slot own = room.slotOf(first);
@@ -56,7 +57,7 @@ public record SpreadWinners(List<PodInfo> placed, List<PodInfo> victims) {
     OpenReservation.Slot own = winner.topologySpreadConstraints().isEmpty() ? null : held.slotOf(winner.uid());
     OpenReservation.Slot other = own == null ? null : held.slotOf(nominated.uid());
     if (own != null && other != null && other.reservation.number > own.reservation.number && nominated.priority() <= winner.priority()
-        && hardConstraints(winner).findAny().isPresent() && held.room.extendedRules.applyTo(winner)) {
+        && hardConstraints(winner).findAny().isPresent() && held.room.rules().has(ProfileRule.SPREADS_IN_ORDER_OF_WINNERS, winner)) {
       held.room.parts().rejectionKinds().spreadPluginOf(winner).map(PreFilterPlugin::preFilterExtensions)
           .ifPresent(spread -> spread.removePod(state, winner, nominated, node));
     }

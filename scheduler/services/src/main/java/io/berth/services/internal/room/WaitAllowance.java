@@ -2,6 +2,8 @@ package io.berth.services.internal.room;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.ports.SchedulerRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -22,10 +24,12 @@ public final class WaitAllowance {
   /** Covers the restart of a driver or kubelet. A job that waits so long once still starts within its quota's three minutes. */
   public static final Duration IN_ALL = Duration.ofMinutes(2);
 
+  private static final Duration FOR_ONE_NODE = Duration.ofMinutes(1);
+
   private final Supplier<Handle> handle;
+  private final Supplier<SchedulingRules> rules;
   private final Map<String, Wait> byUid = new HashMap<>();
   private int sizeAfterSweep;
-  private Duration forOneNode = Duration.ofMinutes(1);
 
   /** The reason for a wait: a node that is away, or anything else. */
   public enum Cause { OUTAGE, OTHER }
@@ -51,18 +55,14 @@ public final class WaitAllowance {
     }
   }
 
-  WaitAllowance(Supplier<Handle> handle) {
+  WaitAllowance(Supplier<Handle> handle, Supplier<SchedulingRules> rules) {
     this.handle = handle;
-  }
-
-  /** Lets a request or a turn spend all of the time on one node, as a job does that has yet to evict. Call it while plugins are created. */
-  public void allowAllForOneNode() {
-    forOneNode = IN_ALL;
+    this.rules = rules;
   }
 
   /** Returns how long a request or a turn keeps a node that is away. */
   public Duration forOneNode() {
-    return forOneNode;
+    return rules.get().has(SchedulerRule.SPENDS_ALLOWANCE_ON_ONE_NODE) ? IN_ALL : FOR_ONE_NODE;
   }
 
   /** Returns when the pod's time is up if it waits from now on. */

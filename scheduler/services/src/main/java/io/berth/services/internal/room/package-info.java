@@ -6,7 +6,6 @@
  *   <li>{@code RoomTracker} opens and tracks the requests for room. Each is an {@code OpenReservation}, whose {@code EvictionRun} evicts.
  *   <li>{@code HeldRoom} stores the room of their winners, and each {@code JobRoom} that is held without evictions.
  *   <li>{@code RoomPrecedence} decides which of that room applies to a pod, and {@code RoomRetries} wakes the pods that were kept out.
- *   <li>{@code ExtendedRoomRules} switches the decisions in which a profile's preemptions differ from upstream's.
  * </ul>
  */
 @NullMarked

@@ -106,7 +106,7 @@ public final class Refusals {
 
   /**
    * Has the messages and events of a profile's pods composed from this record. Other profiles keep upstream's messages. No decision may
-   * depend on this switch: {@code ExtendedRoomRules} is the one for decisions.
+   * depend on this switch: {@code SchedulingRules} has those for decisions.
    */
   public void enableFor(String profile) {
     profiles.add(profile);

@@ -2,7 +2,7 @@ package io.berth.whatif.internal.engine;
 
 import io.berth.framework.Profile;
 import io.berth.resize.plugins.Backfill;
-import io.berth.services.internal.ports.Followers;
+import io.berth.services.internal.SchedulerServices;
 import java.time.Duration;
 import java.util.List;
 
@@ -23,7 +23,7 @@ final class FewerRetries implements SimulationFeature {
     Profile.Builder builder = profile.toBuilder();
     profile.plugins().stream().filter(plugin -> plugin.name().equals(Backfill.NAME))
         .forEach(plugin -> builder.replace(Backfill.NAME, handle -> {
-          Followers.of(handle).enableFrom(1);
+          SchedulerServices.of(handle).rules.update(rules -> rules.withEqualPodsFollowingFrom(1));
           return plugin.factory().create(handle);
         }));
     return builder.build();
