@@ -15,7 +15,7 @@ import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.GroupLosses;
 import java.util.ArrayList;
@@ -87,8 +87,8 @@ final class Attempt {
   }
 
   /** Returns the search of the preemptor's queue, if it has one. A user's own order comes before that. */
-  Optional<QueueVictims.Search> searchOfQueue() {
-    return order.equals(VictimOrder.UPSTREAM) ? QueueVictims.of(handle).searchFor(preemptor) : Optional.empty();
+  Optional<QueueSearch> searchOfQueue() {
+    return order.equals(VictimOrder.UPSTREAM) ? SchedulerServices.of(handle).queueRules.get().searchFor(preemptor) : Optional.empty();
   }
 
   /** Makes the state of a dry run count the earlier winners. Filter adds those of the dry run's own node by itself. */

@@ -28,7 +28,7 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.UnreleasedPods;
@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * pod is evicted unless the whole core then fits, and the room of all members is held as one reservation. A group that puts its core first
  * gets room for the core alone, in the cheapest placement; any other group gets upstream's choice.
  *
- * <p>The victims for a gang of a tenant queue are chosen by the queues, through {@link QueueVictims}.
+ * <p>The victims for a gang of a tenant queue are chosen by the queues, through {@link QueueSearch}.
  *
  * <p>Source: pkg/scheduler/framework/preemption/podgrouppreemption.go, v1.38.0-rc.0.
  */
@@ -173,7 +173,7 @@ final class GangPreemption {
     PostFilterResult run() {
       customRefusers.clear();
       Map<String, PodInfo> allowed = allowedVictims();
-      Optional<QueueVictims.Search> ofQueue = attempt.searchOfQueue();
+      Optional<QueueSearch> ofQueue = attempt.searchOfQueue();
       if (ofQueue.isPresent()) {
         return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
       }
@@ -399,7 +399,7 @@ final class GangPreemption {
       });
     }
 
-    private PostFilterResult open(QueueVictims.Found found) {
+    private PostFilterResult open(QueueSearch.Found found) {
       found.awaited().forEach(pod -> leaving.add(pod.uid()));
       return open(new Choice(found.placed(), concat(found.victims(), found.awaited())));
     }

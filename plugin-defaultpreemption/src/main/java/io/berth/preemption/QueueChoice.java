@@ -15,7 +15,7 @@ import io.berth.preemption.internal.Candidate;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.VictimPrefixSearch;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * example, a node has a terminating victim of two GPUs, and a winner that waits for those two. The pod must fit beside the victim, and beside
  * the winner, but not beside both.
  */
-final class QueueChoice implements QueueVictims.DryRuns {
+final class QueueChoice implements QueueSearch.DryRuns {
   private final Handle handle;
   private final Attempt attempt;
   private final CycleState state;
@@ -75,7 +75,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
 
   /** Reports the rejections of a dry run that has found no candidate. */
   void refusedWithoutVictims(List<Status> rejections) {
-    QueueVictims.of(handle).searchFor(attempt.preemptor).ifPresent(search -> search.refusedWithoutVictims(attempt.preemptor, rejections));
+    SchedulerServices.of(handle).queueRules.get().searchFor(attempt.preemptor).ifPresent(search -> search.refusedWithoutVictims(attempt.preemptor, rejections));
   }
 
   /** Returns the last error of a plugin, or success. */
@@ -134,7 +134,7 @@ final class QueueChoice implements QueueVictims.DryRuns {
   }
 
   /** As upstream, the victims include the terminating pods whose room the preemptor needs. */
-  private Candidate asCandidate(QueueVictims.Found found) {
+  private Candidate asCandidate(QueueSearch.Found found) {
     String node = found.placed().get(0).nodeName();
     List<PodInfo> leaving = leavingByNode.getOrDefault(node, List.of());
     List<PodInfo> victims = VictimPrefixSearch.spareEach(leaving, withLeaving(node, found.victims()), gone -> fitsWithout(node, gone));

@@ -15,7 +15,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
-import io.berth.services.internal.ports.QueueVictims;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.LeavingPods;
@@ -66,7 +65,7 @@ final class TerminationWait implements RoomListener {
 
   private boolean mayWait(PodInfo pod) {
     return !pod.resizeDeferred() && EnginePlanning.canBeginTrial(handle) && !SchedulerServices.of(handle).room.isManaged(pod)
-        && QueueVictims.of(handle).searchFor(pod).isEmpty();
+        && SchedulerServices.of(handle).queueRules.get().searchFor(pod).isEmpty();
   }
 
   /** On the node of a plan or reclaim, a nomination would make its winners wait for these pods too. There the pod waits without one. */

@@ -20,7 +20,9 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.internal.PreemptionObserver;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.ports.QueueSearch;
 import io.berth.testkit.PodFixture;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,12 +82,7 @@ class DryRunTest {
     var bench = new Bench(PreemptionRules.UPSTREAM, new FailsAtCall(callsOfFirstChoice + 1, new AtomicInteger())).nodes(node("n1").cpu("4"))
         .pods(pod("large").cpu("2").on("n1"));
     Stream.of("small-1", "small-2").forEach(name -> bench.pods(pod(name).cpu("1").on("n1")));
-    QueueVictims.of(bench.handle).provide(new QueueVictims.Search() {
-      @Override
-      public boolean serves(PodInfo preemptor) {
-        return true;
-      }
-
+    QueueSearch search = new QueueSearch() {
       @Override
       public String queueOf(PodInfo pod) {
         return "team";
@@ -97,16 +94,22 @@ class DryRunTest {
       }
 
       @Override
-      public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns runs,
+      public Optional<QueueSearch.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueSearch.DryRuns runs,
           DisruptionBudgets budgets) {
-        return Optional.of(new QueueVictims.Found(List.of(pod.withNodeName("n1")), possible, List.of()))
+        return Optional.of(new QueueSearch.Found(List.of(pod.withNodeName("n1")), possible, List.of()))
             .filter(all -> runs.fits("n1", all.victims()));
       }
 
       @Override
-      public Optional<QueueVictims.Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible,
+      public Optional<QueueSearch.Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible,
           DisruptionBudgets budgets) {
         return Optional.empty();
+      }
+    };
+    SchedulerServices.of(bench.handle).queueRules.provide(new QueueRules() {
+      @Override
+      public Optional<QueueSearch> searchFor(PodInfo preemptor) {
+        return Optional.of(search);
       }
     });
 

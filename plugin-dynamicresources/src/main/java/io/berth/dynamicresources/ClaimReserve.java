@@ -10,9 +10,11 @@ import io.berth.dynamicresources.internal.claims.PendingAllocation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,7 @@ final class ClaimReserve {
   private final ExtendedResources extendedResources;
   private final Handle handle;
   private final DevicePreemption preemption;
-  private final AllowedAlternatives allowed;
+  private final Supplier<QueueRules> queueRules;
 
   ClaimReserve(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
     this.tracker = manager.claims();
@@ -38,7 +40,7 @@ final class ClaimReserve {
     this.preemption = manager.preemption();
     this.extendedResources = extendedResources;
     this.handle = handle;
-    this.allowed = AllowedAlternatives.of(handle);
+    this.queueRules = SchedulerServices.of(handle).queueRules;
   }
 
   Status reserve(ClaimsState state, PodInfo pod, String nodeName) {
@@ -63,7 +65,7 @@ final class ClaimReserve {
         if (!status.isSuccess()) {
           return status;
         }
-        allowed.rule().decided(pod, state.claim(i).key(), allocation.result(), nodeName);
+        queueRules.get().alternatives().decided(pod, state.claim(i).key(), allocation.result(), nodeName);
       }
     }
     return Status.SUCCESS;

@@ -29,7 +29,7 @@ import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.objects.internal.devices.DeviceSelectors;
 import io.berth.objects.internal.devices.DeviceTotals;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import java.util.HashMap;
@@ -66,7 +66,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     Features features = Features.of(gates);
     RandomGenerator random = handle.random();
     classes = handle.lister(ResourceKind.DEVICE_CLASSES);
-    allocator = AllocatorAccess.get().allocator(features, this::deviceClass, cel, () -> shareId(random), AllowedAlternatives.of(handle));
+    allocator = AllocatorAccess.get().allocator(features, this::deviceClass, cel, () -> shareId(random), SchedulerServices.of(handle).queueRules);
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     slices = new SliceFeed(handle, features);
     doublyOffered = DoublyOfferedGpus.watch(handle);

@@ -57,7 +57,7 @@ import io.berth.services.internal.base.LeftoverClaims;
 import io.berth.services.internal.base.PlacedPodExplanation;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -68,6 +68,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -138,7 +139,7 @@ public final class DynamicResources
   private final OneGpuOffer oneOffer;
   private final GateAdvice gateAdvice;
   private final WideDeviceAdvice wideAdvice;
-  private final AllowedAlternatives allowed;
+  private final Supplier<QueueRules> queueRules;
   private final FilterSignatures signatures;
   private final ClaimPostFilter postFilter;
   private final ClaimReserve reserve;
@@ -174,8 +175,8 @@ public final class DynamicResources
     oneOffer = new OneGpuOffer(handle, manager);
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
-    allowed = AllowedAlternatives.of(handle);
-    signatures = new FilterSignatures(manager, extendedResources, allowed);
+    queueRules = SchedulerServices.of(handle).queueRules;
+    signatures = new FilterSignatures(manager, extendedResources, queueRules);
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter, trial);
     reserve = new ClaimReserve(manager, extendedResources, handle);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
@@ -353,11 +354,11 @@ public final class DynamicResources
 
   /** A pod whose queues have ruled out some alternatives is also retried when they may afford more. */
   private PostFilterResult awaitingQueues(PostFilterResult result, Stream<ClaimInfo> claims) {
-    if (result.status().code() != Code.UNSCHEDULABLE || claims.allMatch(claim -> allowed.rule().restrictionsOf(claim.key()).isEmpty())) {
+    if (result.status().code() != Code.UNSCHEDULABLE || claims.allMatch(claim -> queueRules.get().alternatives().restrictionsOf(claim.key()).isEmpty())) {
       return result;
     }
     Set<String> plugins = new LinkedHashSet<>(result.waitsFor());
-    plugins.addAll(allowed.rule().plugins());
+    plugins.addAll(queueRules.get().alternatives().plugins());
     return new PostFilterResult(result.status(), result.nominating(), plugins);
   }
 

@@ -5,12 +5,13 @@ import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.framework.CycleState;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.TwoPartSignature;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceSubRequest;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +26,10 @@ final class FilterSignatures {
 
   private final DeviceManager manager;
   private final ExtendedResources extendedResources;
-  private final AllowedAlternatives allowed;
+  private final Supplier<QueueRules> queueRules;
 
-  FilterSignatures(DeviceManager manager, ExtendedResources extendedResources, AllowedAlternatives allowed) {
-    this.allowed = allowed;
+  FilterSignatures(DeviceManager manager, ExtendedResources extendedResources, Supplier<QueueRules> queueRules) {
+    this.queueRules = queueRules;
     this.manager = manager;
     this.extendedResources = extendedResources;
   }
@@ -55,7 +56,7 @@ final class FilterSignatures {
         return null;
       }
       parts.add(spec);
-      parts.addAll(allowed.rule().restrictionsOf(claim.key()));
+      parts.addAll(queueRules.get().alternatives().restrictionsOf(claim.key()));
       for (DeviceRequest request : spec.getDevices().getRequests()) {
         addClasses(request, parts);
         if (search.pools().mayHaveUnusablePool() && asksForAll(request)) {

@@ -3,7 +3,8 @@ package io.berth.conformance.opsche;
 import io.berth.framework.Handle;
 import io.berth.framework.PodWait;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.ports.RemedyOrder;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -12,7 +13,7 @@ import java.util.stream.Collectors;
  * Makes the periodic mode skip a tick if the pending pods differ from those of the last tick, as the plugin of the paper's authors does.
  * It poses as a remedy that comes before plans, so the profile must have no queues.
  */
-public final class SkippedTicks implements RemedyOrder.Earlier {
+public final class SkippedTicks implements QueueRules {
   private final Handle handle;
   private final Duration interval;
   private Set<String> pending = Set.of();
@@ -26,7 +27,7 @@ public final class SkippedTicks implements RemedyOrder.Earlier {
   /** Starts to tick. Call it just before the plugin is created, so that each tick comes just before the plugin's. */
   public static void start(Handle handle, Duration interval) {
     var ticks = new SkippedTicks(handle, interval);
-    RemedyOrder.of(handle).putBeforePlans(ticks);
+    SchedulerServices.of(handle).queueRules.provide(ticks);
     ticks.scheduleTick();
   }
 

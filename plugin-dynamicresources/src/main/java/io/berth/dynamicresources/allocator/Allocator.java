@@ -12,7 +12,7 @@ import io.berth.dynamicresources.slices.DevicePools;
 import io.berth.dynamicresources.slices.Features;
 import io.berth.framework.Cancellation;
 import io.berth.framework.model.NodeInfo;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,7 +37,7 @@ public final class Allocator {
   private final ParsedClasses classes;
   private final CelCompiler cel;
   private final Solution.Context context;
-  private final AllowedAlternatives allowed;
+  private final Supplier<QueueRules> queueRules;
   /** A search that is not under way: its arrays serve again. */
   private final AtomicReference<Search> idle = new AtomicReference<>();
 
@@ -52,12 +52,12 @@ public final class Allocator {
    * @param shareIds new numbers for shares of devices, drawn when results are made
    */
   public Allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds) {
-    this(features, classes, cel, shareIds, new AllowedAlternatives());
+    this(features, classes, cel, shareIds, () -> QueueRules.NONE);
   }
 
   /** An allocator that takes only the alternatives which queues allow. */
-  Allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds, AllowedAlternatives allowed) {
-    this.allowed = allowed;
+  Allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds, Supplier<QueueRules> queueRules) {
+    this.queueRules = queueRules;
     this.features = features;
     this.classes = new ParsedClasses(classes, cel);
     this.cel = cel;
@@ -92,7 +92,7 @@ public final class Allocator {
   }
 
   private boolean allows(ClaimToAllocate claim, Wish wish, NodeInfo node) {
-    return !wish.isAlternative() || allowed.rule().allows(claim.key(), wish.fullName, node.name());
+    return !wish.isAlternative() || queueRules.get().alternatives().allows(claim.key(), wish.fullName, node.name());
   }
 
   public Features features() {

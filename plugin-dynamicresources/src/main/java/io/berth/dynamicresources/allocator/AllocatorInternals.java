@@ -11,7 +11,7 @@ import io.berth.dynamicresources.internal.slices.PoolModel;
 import io.berth.dynamicresources.slices.Features;
 import io.berth.framework.Cancellation;
 import io.berth.framework.model.NodeInfo;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.ports.QueueRules;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 final class AllocatorInternals implements AllocatorAccess {
   @Override
   public Allocator allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds,
-      AllowedAlternatives allowed) {
-    return new Allocator(features, classes, cel, shareIds, allowed);
+      Supplier<QueueRules> queueRules) {
+    return new Allocator(features, classes, cel, shareIds, queueRules);
   }
 
   @Override

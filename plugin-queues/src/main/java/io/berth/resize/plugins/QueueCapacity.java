@@ -67,7 +67,7 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.PodControllers;
 import java.time.Duration;
@@ -142,7 +142,7 @@ public final class QueueCapacity
   private boolean preEnqueueEnabled;
 
   /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its charge depends on the node. */
-  private record NodeChecks(NodeConfinement.@Nullable Rule pool, boolean charge) {}
+  private record NodeChecks(@Nullable PoolRule pool, boolean charge) {}
 
   private record Factory(boolean writeQueueStatus, Duration queueStatusInterval, boolean foldReports, boolean preemptAtLimit,
       Duration nodeProvisionTime, JobRules rules) implements FeatureFactory {
@@ -417,7 +417,7 @@ public final class QueueCapacity
   @Override
   public Status filter(CycleState state, PodInfo pod, NodeInfo node) {
     NodeChecks checks = state.find(NODE_CHECKS);
-    NodeConfinement.Rule pool = (checks == null ? nodeChecks(pod, null) : checks).pool;
+    PoolRule pool = (checks == null ? nodeChecks(pod, null) : checks).pool;
     if (pool != null && !pool.allows(node.labels())) {
       return OTHER_POOL;
     }

@@ -410,7 +410,7 @@ final class Engine {
     }
     try {
       services.shortcutCheck.audit();
-      remedies.attemptBegins(pod.pod());
+      services.queueRules.get().attemptBegins(pod.pod());
       runCycle(pod);
     } catch (AssertionError e) { // Scheduler.call survives a failed assertion, but not one that has left a cycle half done
       if (parts.thread().isInTask()) { // otherwise the test's own thread gets the error, and decides whether to go on

@@ -14,7 +14,7 @@ import io.berth.dynamicresources.slices.Features;
 import io.berth.framework.Cancellation;
 import io.berth.framework.internal.Bridge;
 import io.berth.framework.model.NodeInfo;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.ports.QueueRules;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -27,7 +27,7 @@ public interface AllocatorAccess {
   }
 
   Allocator allocator(Features features, DeviceClassLister classes, CelCompiler cel, Supplier<String> shareIds,
-      AllowedAlternatives allowed);
+      Supplier<QueueRules> queueRules);
 
   AllocationOutcome allocate(Allocator allocator, NodePools pools, AllocatedState state, NodeInfo node, List<ClaimToAllocate> claims,
       Cancellation until);

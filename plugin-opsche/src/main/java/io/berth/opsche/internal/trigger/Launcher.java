@@ -18,7 +18,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
 import java.time.Duration;
 import java.time.Instant;
@@ -132,7 +131,7 @@ final class Launcher {
     customRefusers.clear();
     nextRetry = timers.now().plus(RETRY_PAUSE);
     List<PodInfo> pending = handle.planning().isRunning() ? reader.pending() : List.of();
-    pending.forEach(RemedyOrder.of(handle).beforePlans()::startOver);
+    pending.forEach(SchedulerServices.of(handle).queueRules.get()::startOver);
     handle.activator().activate(pending);
   }
 
@@ -153,7 +152,7 @@ final class Launcher {
 
   /** Returns whether the pod is too young for a plan, or an earlier remedy has yet to refuse it. */
   boolean mustWait(PodInfo pod) {
-    return endOfFirstWait(pod).isPresent() || RemedyOrder.of(handle).beforePlans().haveYetToRefuse(pod);
+    return endOfFirstWait(pod).isPresent() || SchedulerServices.of(handle).queueRules.get().haveYetToRefuse(pod);
   }
 
   /** Returns when a new pod is old enough for a plan, unless that has passed. */

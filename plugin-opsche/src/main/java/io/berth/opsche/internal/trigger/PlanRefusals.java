@@ -9,7 +9,7 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.waiting.Refusal;
@@ -55,7 +55,7 @@ final class PlanRefusals {
     Map<Object, Refusal> byShape = new HashMap<>();
     Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
       PodInfo first = job.get(0).info();
-      NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
+      PoolRule pool = SchedulerServices.of(handle).queueRules.get().nodePoolOf(first);
       List<SnapshotPod> core = coreOf(job);
       Object shape = Arrays.asList(core.stream().map(RoomEstimate::needs).toList(), first.priority(),
           first.requiredNodeAffinity(), first.tolerations(), pool);
@@ -108,7 +108,7 @@ final class PlanRefusals {
     return placement != null && placement.kind() == RefusalKind.CLUSTER_FULL;
   }
 
-  private static List<SnapshotNode> suitableNodes(PlanSnapshot snapshot, SnapshotPod pod, NodeConfinement.@Nullable Rule pool) {
+  private static List<SnapshotNode> suitableNodes(PlanSnapshot snapshot, SnapshotPod pod, @Nullable PoolRule pool) {
     return snapshot.nodes().stream()
         .filter(node -> node.unusable() == null && snapshot.untoleratedTaint(pod, node) == null)
         .filter(node -> pod.info().requiredNodeAffinity().matches(node.name(), node.info().labels()))

@@ -4,7 +4,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.AlternativeRules;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,13 @@ import java.util.function.Supplier;
  * alternatives again. The plan's validation and its run restrict that choice in the same way.
  */
 public final class ReplacementGpus {
-  private final AllowedAlternatives.Rule queues;
+  private final AlternativeRules queues;
   private final List<Step> moves;
   private final Map<String, BigDecimal> byMovedUid;
 
   /** Reads the bounds of queues. The plan must not hold room yet, and no trial may have removed its pods. */
   public ReplacementGpus(Handle handle, Plan plan) {
-    queues = AllowedAlternatives.of(handle).rule();
+    queues = SchedulerServices.of(handle).queueRules.get().alternatives();
     moves = plan.moves();
     byMovedUid = queues.gpusForReplacements(moves.stream().map(step -> step.pod().info()).toList(),
         plan.placements().stream().map(step -> step.pod().info().withNodeName(step.to())).toList());

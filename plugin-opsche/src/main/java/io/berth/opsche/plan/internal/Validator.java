@@ -21,7 +21,6 @@ import io.berth.opsche.snapshot.internal.ReadyPodBudgets;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.UndecidedNodes;
@@ -97,7 +96,7 @@ public final class Validator {
 
   /** Has queues restrict the claims of each pending job, as before a cycle. A job may have had none since its queues last changed. */
   private void fitAlternatives(Plan plan) {
-    RemedyOrder.attemptsBegin(handle, plan.placements().stream().map(step -> step.pod().info()).toList());
+    SchedulerServices.of(handle).queueRules.get().attemptsBegin(handle.podGroups(), plan.placements().stream().map(step -> step.pod().info()).toList());
   }
 
   /** Asks each gang whether its group cycle would accept the members' nodes. The trial has the whole plan applied. */
@@ -127,7 +126,7 @@ public final class Validator {
         .collect(Collectors.groupingBy(step -> Objects.requireNonNullElse(step.pod().gang(), step.pod().uid()), LinkedHashMap::new,
             Collectors.mapping(Validator::atDestination, Collectors.toList())));
     for (List<PodInfo> job : victims.isEmpty() ? List.<List<PodInfo>>of() : jobs.values()) {
-      String objection = RemedyOrder.of(handle).beforePlans().objectionTo(job, arriving, victims);
+      String objection = SchedulerServices.of(handle).queueRules.get().objectionTo(job, arriving, victims);
       if (objection == null && mayFitUndecidedNode(job)) {
         objection = "the search for its devices has timed out on a node that it may fit";
       }

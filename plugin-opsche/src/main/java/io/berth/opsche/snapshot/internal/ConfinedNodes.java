@@ -2,7 +2,8 @@ package io.berth.opsche.snapshot.internal;
 
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
+import io.berth.services.internal.ports.QueueRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -12,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 
 /** The nodes that plugins confine pods to, such as the node pool of a queue, for one snapshot. */
 final class ConfinedNodes {
-  private final NodeConfinement confinement;
+  private final QueueRules queues;
   private final List<SnapshotNode> nodes;
-  private final Map<NodeConfinement.Rule, Set<String>> byRule = new HashMap<>();
+  private final Map<PoolRule, Set<String>> byRule = new HashMap<>();
 
-  ConfinedNodes(NodeConfinement confinement, List<SnapshotNode> nodes) {
-    this.confinement = confinement;
+  ConfinedNodes(QueueRules queues, List<SnapshotNode> nodes) {
+    this.queues = queues;
     this.nodes = nodes;
   }
 
   /** Returns those of the given nodes that the pod may go to. Both sets are {@code null} for all nodes. */
   @Nullable Set<String> allowedAmong(@Nullable Set<String> given, SnapshotPod pod) {
-    NodeConfinement.Rule rule = confinement.ruleFor(pod.arriving());
+    PoolRule rule = queues.nodePoolOf(pod.arriving());
     if (rule == null) {
       return given;
     }

@@ -26,7 +26,6 @@ import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.SearchFailures;
@@ -212,7 +211,7 @@ public final class SnapshotReader {
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
     attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
     var held = new HeldNodes(SchedulerServices.of(handle).held, SchedulerServices.of(handle).precedence, nodes);
-    var confined = new ConfinedNodes(NodeConfinement.of(handle), nodes);
+    var confined = new ConfinedNodes(SchedulerServices.of(handle).queueRules.get(), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();
     SizeByNode.Pods ofUnknownSize = SizeByNode.Pods.of(handle);
     all.stream().filter(pod -> pod.pin() == null)

@@ -20,7 +20,6 @@ import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.StopSignal;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
@@ -125,7 +124,7 @@ public final class Planner {
     List<PodInfo> jobs =
         Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().map(members -> members.get(0))).map(SnapshotPod::info)
             .toList();
-    return problem.goal().equals(Goal.PLACE_PENDING) ? RemedyOrder.of(handle).beforePlans().ownersFirst(jobs) : List.of(jobs);
+    return problem.goal().equals(Goal.PLACE_PENDING) ? SchedulerServices.of(handle).queueRules.get().ownersFirst(jobs) : List.of(jobs);
   }
 
   /** Validates a plan that no solver has made. */

@@ -16,7 +16,7 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.AllowedAlternatives;
+import io.berth.services.internal.ports.AlternativeRules;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.TrialView;
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * gets no more. A winner's ceiling falls further if its bounds no longer cover it. An outdated ceiling can only delay a pod: Filter still
  * compares the charge with the bounds.
  */
-public final class ClaimAlternatives implements AllowedAlternatives.Rule {
+public final class ClaimAlternatives implements AlternativeRules {
   private static final int DECIMALS_OF_CHARGES = 6;
 
   private final Handle handle;

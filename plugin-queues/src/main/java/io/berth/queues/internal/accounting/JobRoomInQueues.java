@@ -15,7 +15,6 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.HoldSamples;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.ShortcutCheck;
@@ -196,7 +195,7 @@ public final class JobRoomInQueues {
     if (holds == null) {
       return QueueUsage.ZERO;
     }
-    HoldSamples.Samples samples = holds.of(SchedulerServices.of(handle).held.ownersOf(pod));
+    HoldSamples.Samples samples = holds.of(vacancies.ownersOf(pod));
     List<Object> closedRules =
         samples.foreign().stream().filter(hold -> isAgainst(hold, pod)).map(hold -> hold.audience().rules()).toList();
     QueueUsage sum = QueueUsage.ZERO;
@@ -275,7 +274,7 @@ public final class JobRoomInQueues {
   private void startOver(Collection<PodInfo> pods) {
     for (PodInfo pod : pods) {
       if (LivePods.isPending(handle, pod)) {
-        RemedyOrder.of(handle).beforePlans().startOver(pod);
+        SchedulerServices.of(handle).queueRules.get().startOver(pod);
         handle.activate(pod);
       }
     }

@@ -6,7 +6,7 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.gpus.GpuUse;
 import io.berth.objects.internal.nodes.NodeStates;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -120,7 +120,7 @@ public final class MemberPlaces {
     if (size.gpus > Math.max(0, room.freeGpus) + NodeGpus.TOLERANCE || !PlannedUsage.mayFit(member, room.node, room.requested)) {
       return false;
     }
-    NodeConfinement.Rule pool = queues.nodePoolOf(member);
+    PoolRule pool = queues.nodePoolOf(member);
     return size.needs.areAllowedOn(room.node) && (pool == null || pool.allows(room.node.labels()));
   }
 }

@@ -8,8 +8,8 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.internal.AccountingAccess;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.RemedyOrder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -83,7 +83,7 @@ public final class ReplacementSizes {
       known.claims.forEach(claim -> keepTo(claim, null));
     } else if (update(pod)) {
       queues.podChanged(key);
-      RemedyOrder.of(handle).beforePlans().startOver(pod);
+      SchedulerServices.of(handle).queueRules.get().startOver(pod);
       handle.activate(pod);
     }
   }

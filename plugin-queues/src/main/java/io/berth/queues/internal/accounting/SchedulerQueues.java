@@ -32,8 +32,7 @@ import io.berth.resize.queues.internal.AccountingAccess;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.ports.AllowedAlternatives;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.HeldRoom;
@@ -143,9 +142,7 @@ public final class SchedulerQueues implements QueueListener {
     books.addListener(this::charged);
     ObjectChanges.follow(handle.informer(ResourceKind.PODS), (before, pod) -> Stream.ofNullable(pod).forEach(accounting::updateProgress));
     held.onChange(this::holdChanged);
-    NodeConfinement.of(handle).provide(this::nodePoolOf);
     alternatives = new ClaimAlternatives(handle, this, held);
-    AllowedAlternatives.of(handle).provide(alternatives);
   }
 
   public static SchedulerQueues of(Handle handle) {
@@ -252,7 +249,7 @@ public final class SchedulerQueues implements QueueListener {
   }
 
   /** Returns the nodes of the pool of the pod's queue, or {@code null} if no pool confines the pod. */
-  public NodeConfinement.@Nullable Rule nodePoolOf(PodInfo pod) {
+  public @Nullable PoolRule nodePoolOf(PodInfo pod) {
     NodePools pools = NodePools.of(accounting);
     boolean checked = !pools.named().isEmpty() && checkedProfiles.containsKey(pod.schedulerName());
     String queue = checked ? job(pod).membership().queue() : "";
@@ -261,8 +258,8 @@ public final class SchedulerQueues implements QueueListener {
     }
     String pool = pools.ofQueue(queue);
     return pool.equals(NodePools.DEFAULT)
-        ? new NodeConfinement.Rule(pools.label(), pools.named(), false)
-        : new NodeConfinement.Rule(pools.label(), Set.of(pool), true);
+        ? new PoolRule(pools.label(), pools.named(), false)
+        : new PoolRule(pools.label(), Set.of(pool), true);
   }
 
   /** Returns the queues that have a limit, or a quota that applies to such a member, from its own up. */

@@ -81,7 +81,6 @@ public final class Vacancies {
   /** Sets the function for the identity of a pod. Its watches would otherwise count for each plugin that uses queues. */
   public void identifyWith(Function<PodInfo, @Nullable Replica> function) {
     identity = function;
-    SchedulerServices.of(handle).held.readOwnersWith(this::ownersOf);
   }
 
   /** Sets the callback for a vacancy that is added, removed, filled, reopened or moved. */
@@ -339,7 +338,7 @@ public final class Vacancies {
   }
 
   /** Returns the service and the PodGroup whose places may be {@link #usableBy} the pod. */
-  private List<String> ownersOf(PodInfo pod) {
+  public List<String> ownersOf(PodInfo pod) {
     Replica replica = byUid.isEmpty() ? null : identity.apply(pod);
     return replica == null ? List.of() : openTo(pod).findFirst().map(Vacancy::owners).orElse(List.of(replica.service()));
   }

@@ -23,7 +23,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.JobRoom;
@@ -265,7 +264,7 @@ final class ReplicaHolds {
         SchedulerServices.of(handle).refusals.record(pod, Remedy.EVICTION, HeldRoomRefusals.awaitsPredecessor(node));
       } else {
         SchedulerServices.of(handle).refusals.withdraw(pod, Remedy.EVICTION);
-        RemedyOrder.of(handle).beforePlans().startOver(pod);
+        SchedulerServices.of(handle).queueRules.get().startOver(pod);
       }
     }
     BackfillQueueView.of(handle).admissionChanged(waiting);

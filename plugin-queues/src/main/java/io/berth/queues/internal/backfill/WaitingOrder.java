@@ -9,8 +9,8 @@ import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.PodAges;
+import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class WaitingOrder {
   private boolean lanesOutdated;
 
   /** The pods of a lane have one place in the order apart from their age, and compete for the same nodes and bounds. */
-  record Lane(String queue, int priority, boolean elastic, NodeNeeds needs, List<String> bounds, NodeConfinement.@Nullable Rule pool) {}
+  record Lane(String queue, int priority, boolean elastic, NodeNeeds needs, List<String> bounds, @Nullable PoolRule pool) {}
 
   private record Waiter(PodInfo pod, Lane lane, Instant created) {}
 
@@ -115,7 +115,7 @@ final class WaitingOrder {
 
   private Lane laneOf(PodInfo pod) {
     return new Lane(queues.rankedQueueOf(pod), queues.priority(pod), isElastic(pod), NodeNeeds.of(pod), queues.boundsOf(pod),
-        NodeConfinement.of(handle).ruleFor(pod));
+        SchedulerServices.of(handle).queueRules.get().nodePoolOf(pod));
   }
 
   boolean isElastic(PodInfo pod) {

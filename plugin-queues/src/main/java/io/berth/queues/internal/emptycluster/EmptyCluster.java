@@ -23,7 +23,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.gangs.IndexedGroup;
-import io.berth.services.internal.ports.NodeConfinement;
 import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.ShortcutCheck;
@@ -180,7 +179,7 @@ public final class EmptyCluster {
   }
 
   public PodNeeds needsOf(PodInfo pod) {
-    return PodNeeds.of(pod, NodeConfinement.of(handle).ruleFor(pod), claims);
+    return PodNeeds.of(pod, SchedulerServices.of(handle).queueRules.get().nodePoolOf(pod), claims);
   }
 
   /** Returns whether the job of a pending pod is known to be hopeless. */

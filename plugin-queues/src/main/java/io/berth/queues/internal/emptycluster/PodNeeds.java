@@ -8,7 +8,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.AnnotationKeys;
 import io.berth.queues.internal.accounting.NodeNeeds;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import io.fabric8.kubernetes.api.model.PodResourceClaimStatus;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * @param claims the spec of each claim that exists and has no devices yet
  * @param volumes the key of each PersistentVolumeClaim
  */
-public record PodNeeds(String profile, NodeNeeds nodes, Resources requests, NodeConfinement.@Nullable Rule pool,
+public record PodNeeds(String profile, NodeNeeds nodes, Resources requests, @Nullable PoolRule pool,
     Set<Map.Entry<String, String>> gpuFractions, List<ResourceClaimSpec> claims, List<String> volumes) {
 
-  static PodNeeds of(PodInfo pod, NodeConfinement.@Nullable Rule pool, @Nullable Lister<ResourceClaim> claims) {
+  static PodNeeds of(PodInfo pod, @Nullable PoolRule pool, @Nullable Lister<ResourceClaim> claims) {
     NodeNeeds nodes = NodeNeeds.of(pod);
     return new PodNeeds(pod.schedulerName(), nodes, pod.resources().incoming(), pool, nodes.gpuFraction() ? gpuFractionsOf(pod) : Set.of(),
         claims == null || nodes.claims().isEmpty() ? List.of() : claimsOf(pod, claims), volumesOf(pod));

@@ -9,7 +9,7 @@ import io.berth.framework.resource.Resources;
 import io.berth.framework.resource.ResourcesBuilder;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomPrecedence;
 import java.math.BigInteger;
@@ -37,7 +37,7 @@ final class UsableNodes {
   UsableNodes(Handle handle, Snapshot snapshot, List<PodInfo> pods, Resources needed) {
     precedence = SchedulerServices.of(handle).precedence;
     first = pods.get(0);
-    NodeConfinement.Rule pool = NodeConfinement.of(handle).ruleFor(first);
+    PoolRule pool = SchedulerServices.of(handle).queueRules.get().nodePoolOf(first);
     List<NodeNeeds> needs = pods.stream().map(NodeNeeds::of).distinct().toList();
     Predicate<NodeInfo> admits = node -> needs.stream().anyMatch(each -> each.areAllowedOn(node));
     List<NodeInfo> ready = snapshot.nodes().stream()

@@ -33,7 +33,6 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Refusal;
@@ -83,11 +82,10 @@ public final class LimitPreemption implements QueueListener {
     newlyHeld = new Batch(handle, Duration.ZERO, this::serve);
     ticker = new Ticker(handle, "limit_preemption", this::searchAgain);
     SchedulerServices.of(handle).held.onGivenUp(hold -> changed());
-    RemedyOrder.of(handle).beforeEachAttempt(this::noteCeilings);
   }
 
   /** No filter of the queues rejects a gang that lacks only the alternatives above its ceilings. */
-  private void noteCeilings(PodInfo pod) {
+  void noteCeilings(PodInfo pod) {
     PendingJob job = queues.alternatives().restrictedJobOf(pod);
     if (job != null && job.gang() != null) {
       blocked(pod);

@@ -2,6 +2,7 @@ package io.berth.queues.internal.limits;
 
 import io.berth.framework.Handle;
 import io.berth.queues.internal.accounting.SchedulerQueues;
+import io.berth.services.internal.SchedulerServices;
 import java.util.List;
 
 /** The parts that keep pods within the bounds of their queues, shared by all profiles. Each follows the accounting by itself. */
@@ -16,6 +17,7 @@ public record Limits(Gangs gangs, BlockedByLimits blocked, NodeDemand nodeDemand
       var limits = new Limits(gangs, new BlockedByLimits(handle, queues, gangs), new NodeDemand(handle, queues),
           new PreemptionDelays(handle, queues, remedies), preemption, remedies);
       List.of(limits.blocked, preemption, limits.nodeDemand, remedies).forEach(queues::subscribe);
+      SchedulerServices.of(handle).queueRules.provide(new TenantQueueRules(queues, remedies, preemption));
       return limits;
     });
   }

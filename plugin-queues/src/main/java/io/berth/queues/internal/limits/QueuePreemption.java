@@ -27,7 +27,7 @@ import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.queues.NodePools;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.IndexedGroup;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.waiting.Remedy;
 import java.time.Instant;
@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Offers the lower priorities of a job's own queue to the {@link VictimSearch}, for {@code DefaultPreemption} and at a limit. */
-public final class QueuePreemption implements QueueVictims.Search {
+public final class QueuePreemption implements QueueSearch {
   private final Handle handle;
   private final SchedulerQueues queues;
 
@@ -80,11 +80,6 @@ public final class QueuePreemption implements QueueVictims.Search {
   }
 
   @Override
-  public boolean serves(PodInfo preemptor) {
-    return queues.profileOf(preemptor) != null && queues.usesQueues(preemptor);
-  }
-
-  @Override
   public String queueOf(PodInfo pod) {
     return queues.job(pod).membership().queue();
   }
@@ -97,12 +92,12 @@ public final class QueuePreemption implements QueueVictims.Search {
   }
 
   @Override
-  public Optional<QueueVictims.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueVictims.DryRuns dryRuns, DisruptionBudgets budgets) {
+  public Optional<QueueSearch.Found> forPod(PodInfo pod, List<PodInfo> possible, QueueSearch.DryRuns dryRuns, DisruptionBudgets budgets) {
     StepBudget steps = StepBudget.ofTask(queues);
     Inventory inventory = newInventory(pod, handle.snapshot(), budgets, steps);
     return search(inventory, WaitingJob.ofPod(pod), possible, new CycleTrials(handle, pod, dryRuns, new RefusingPlugins(handle), steps),
         steps)
-        .map(choice -> new QueueVictims.Found(choice.placed(), choice.victims(), List.of()));
+        .map(choice -> new QueueSearch.Found(choice.placed(), choice.victims(), List.of()));
   }
 
   @Override
@@ -126,7 +121,7 @@ public final class QueuePreemption implements QueueVictims.Search {
 
   /** With {@code leastLostWork} an evicted job keeps its place, so a gang without possible victims takes no room of leaving pods either. */
   @Override
-  public Optional<QueueVictims.Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible,
+  public Optional<QueueSearch.Found> forGang(PodGroupState gang, List<PodInfo> members, List<PodInfo> possible,
       DisruptionBudgets budgets) {
     List<PodInfo> leaving = queues.planned().leaving();
     List<PodInfo> core = gang.neededWith(members.get(0));
@@ -154,7 +149,7 @@ public final class QueuePreemption implements QueueVictims.Search {
               .confirm(choice.placed(), choice.victims()).isEmpty();
       List<PodInfo> awaited = new ArrayList<>(needsOthers ? leaving : here);
       awaited.addAll(queues.ended().onNodesOf(choice.placed()));
-      return new QueueVictims.Found(choice.placed(), choice.victims(), awaited);
+      return new QueueSearch.Found(choice.placed(), choice.victims(), awaited);
     });
   }
 

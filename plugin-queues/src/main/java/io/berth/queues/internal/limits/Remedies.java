@@ -39,7 +39,7 @@ import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.LeavingPods;
@@ -70,7 +70,7 @@ import org.jspecify.annotations.Nullable;
  * checked in a task and preempts in its next cycle.
  * For example, a reclaim frees eight GPUs for a pod that needs one. A second pod gets one of the other seven.
  */
-public final class Remedies implements QueueListener, RemedyOrder.Earlier {
+public final class Remedies implements QueueListener {
   private static final String CHECK_FIRST = "room that is coming free, and the quotas of other queues, are checked first";
   private static final Duration SOON = Duration.ofMinutes(15);
 
@@ -117,7 +117,7 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     /** A guess without a trial. */
     boolean mayObjectTo(PodInfo winner);
 
-    /** As {@link RemedyOrder.Earlier#objectionTo}. */
+    /** As {@link QueueRules#objectionTo}. */
     @Nullable Refusal objectionTo(List<PodInfo> winners, List<PodInfo> arriving, List<PodInfo> victims, StepBudget steps);
   }
 
@@ -127,17 +127,18 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     this.refusals = SchedulerServices.of(handle).refusals;
     preemption = new QueuePreemption(handle, queues);
     nodeWaits = new NodeWaits(handle, queues);
-    QueueVictims.of(handle).provide(preemption);
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
-    RemedyOrder.of(handle).putBeforePlans(this);
     RemedyOrder.of(handle).beforeEachCycle(answersOfCycle::clear);
-    RemedyOrder.of(handle).beforeEachAttempt(this::fitAlternatives);
     queues.ended().onRelease(this::checkAllAgain);
   }
 
   public void reclaimWith(Reclaiming rounds, Reclaimers waiting) {
     reclaiming = rounds;
     reclaimers = waiting;
+  }
+
+  QueuePreemption preemption() {
+    return preemption;
   }
 
   public NodeWaits nodeWaits() {
@@ -485,16 +486,14 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
     })).ringBy(time);
   }
 
-  @Override
-  public void startOver(PodInfo pod) {
+  void startOver(PodInfo pod) {
     if (reclaiming != null) {
       reclaiming.askAgain(pod);
     }
   }
 
   /** If a quota covers either of two jobs but not both, the second comes after other teams' owners, and still before borrowers. */
-  @Override
-  public List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
+  List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
     Gangs gangs = Limits.of(handle).gangs();
     Comparator<PodInfo> order =
         Comparator.<PodInfo>comparingInt(queues::priority).reversed().thenComparing(PodAges.of(handle)::sinceIfInherited);
@@ -507,15 +506,13 @@ public final class Remedies implements QueueListener, RemedyOrder.Earlier {
   }
 
   /** A pod in the active queue is about to try a preemption. */
-  @Override
-  public boolean haveYetToRefuse(PodInfo pod) {
+  boolean haveYetToRefuse(PodInfo pod) {
     PodWait wait = handle.podWait(pod.uid());
     boolean preemptsNext = refusals.isAsked(pod, Remedy.PREEMPTION_CHECK) || (wait != null && wait.stage() == PodWait.Stage.ACTIVE);
     return queues.counted(pod) != null && (awaitsReclaim(pod) || (preemptsNext && hasVictims(pod)));
   }
 
-  @Override
-  public @Nullable String objectionTo(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims) {
+  @Nullable String objectionTo(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims) {
     PodInfo first = job.get(0).withNodeName("");
     WaitingJob waiting = queues.counted(first) == null || !handle.planning().isRunning() ? null : WaitingJob.of(first, handle);
     StepBudget steps = StepBudget.ofTask(queues);

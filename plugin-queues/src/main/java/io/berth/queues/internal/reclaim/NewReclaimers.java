@@ -9,7 +9,7 @@ import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.accounting.PlannedUsage;
 import io.berth.queues.internal.accounting.SchedulerQueues;
 import io.berth.queues.internal.fairshare.QuotaStanding;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -75,7 +75,7 @@ public final class NewReclaimers {
   }
 
   private boolean mayNeed(PodInfo owner, NodeInfo node) {
-    NodeConfinement.Rule pool = queues.nodePoolOf(owner);
+    PoolRule pool = queues.nodePoolOf(owner);
     Resources staying = PlannedUsage.requests(node.pods().stream().filter(pod -> !isPreemptible(pod) && !handle.room().isLeaving(pod)));
     return (pool == null || pool.allows(node.labels())) && NodeNeeds.of(owner).areAllowedOn(node)
         && PlannedUsage.mayFit(owner, node, staying);

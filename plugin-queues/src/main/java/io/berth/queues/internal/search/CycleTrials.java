@@ -2,7 +2,7 @@ package io.berth.queues.internal.search;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.ports.QueueVictims;
+import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.room.TrialView;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Answers the questions of a search by the dry runs of a single pod's cycle, in which it outranks the nominations of lower priorities. */
-public record CycleTrials(Handle handle, PodInfo pod, QueueVictims.DryRuns dryRuns, RefusingPlugins refusers, StepBudget steps)
+public record CycleTrials(Handle handle, PodInfo pod, QueueSearch.DryRuns dryRuns, RefusingPlugins refusers, StepBudget steps)
     implements
       Trials {
   @Override

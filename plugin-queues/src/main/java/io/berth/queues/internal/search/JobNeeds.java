@@ -24,7 +24,7 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
-import io.berth.services.internal.ports.NodeConfinement;
+import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.room.TrialView;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -250,7 +250,7 @@ final class JobNeeds {
   }
 
   private Predicate<NodeInfo> poolOf(PodInfo member) {
-    NodeConfinement.Rule pool = inventory.queues.nodePoolOf(member);
+    PoolRule pool = inventory.queues.nodePoolOf(member);
     return node -> pool == null || pool.allows(node.labels());
   }
 

@@ -11,6 +11,7 @@ import io.berth.services.internal.ports.LateBound;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.AwaitedEvents;
@@ -61,6 +62,7 @@ public final class SchedulerServices {
   public final PlanPremises planPremises = new PlanPremises();
   public final ClusterLabels clusterLabels = new ClusterLabels();
   public final LateBound<SchedulingRules> rules = new LateBound<>("scheduling rules", SchedulingRules.UPSTREAM);
+  public final LateBound<QueueRules> queueRules = new LateBound<>("rules of the queues", QueueRules.NONE);
 
   /**
    * Creates the services of an engine.
@@ -74,7 +76,7 @@ public final class SchedulerServices {
     storedState = new StoredState(() -> profiles.apply(""));
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -100,5 +102,6 @@ public final class SchedulerServices {
   /** Must be called by the engine once all plugins exist. */
   public void fixProviders() {
     rules.fix();
+    queueRules.fix();
   }
 }

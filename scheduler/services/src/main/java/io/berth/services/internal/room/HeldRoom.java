@@ -58,7 +58,6 @@ public final class HeldRoom {
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
   private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
-  private Function<PodInfo, List<String>> ownerReader = pod -> List.of();
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable Supplier<TurnGiver> turnsFactory;
@@ -132,15 +131,6 @@ public final class HeldRoom {
     placed.forEach(pod -> deviceReader.apply(pod).stream().filter(seen::add)
         .forEach(allocation -> devices.computeIfAbsent(pod.nodeName(), node -> new ArrayList<>()).add(allocation)));
     return devices;
-  }
-
-  public void readOwnersWith(Function<PodInfo, List<String>> reader) {
-    ownerReader = reader;
-  }
-
-  /** Returns the names by which the pod may belong to the owners in a {@link JobRoom.Audience}. */
-  public List<String> ownersOf(PodInfo pod) {
-    return ownerReader.apply(pod);
   }
 
   /** Returns the node on which the pod has won room, or the empty string. */

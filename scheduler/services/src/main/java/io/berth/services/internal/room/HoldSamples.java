@@ -3,6 +3,7 @@ package io.berth.services.internal.room;
 import static java.util.Objects.requireNonNull;
 
 import io.berth.objects.internal.SetMaps;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.JobRoom.Audience;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -59,7 +60,7 @@ public final class HoldSamples {
     return holds.size();
   }
 
-  /** Returns the samples for a pod with these {@linkplain HeldRoom#ownersOf owners}. */
+  /** Returns the samples for a pod with these {@linkplain QueueRules#ownersOf owners}. */
   public Samples of(List<String> owners) {
     Set<Audience> own = new LinkedHashSet<>();
     owners.forEach(owner -> own.addAll(byOwner.getOrDefault(owner, Set.of())));

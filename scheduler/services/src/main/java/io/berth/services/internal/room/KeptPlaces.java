@@ -8,7 +8,6 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.Resources;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.berth.services.internal.waiting.Refusals;
 import io.berth.services.internal.waiting.Remedy;
@@ -96,7 +95,7 @@ final class KeptPlaces {
     room.keptPlaces.add(this);
     room.held().put(null, hold);
     alarm.ringBy(expiry);
-    members.forEach(RemedyOrder.of(handle).beforePlans()::startOver);
+    members.forEach(room.queueRules()::startOver);
     handle.activator().activate(members);
   }
 
@@ -131,7 +130,7 @@ final class KeptPlaces {
 
   private boolean mayYetWin(PodInfo member) {
     Refusals refusals = room.parts().refusals();
-    return refusals.awaitsAnswer(member) || RemedyOrder.of(handle).beforePlans().haveYetToRefuse(member)
+    return refusals.awaitsAnswer(member) || room.queueRules().haveYetToRefuse(member)
         || refusals.lastAnswers(member, Remedy.RECLAIM, Remedy.PREEMPTION, Remedy.PREEMPTION_CHECK).stream()
             .anyMatch(refusal -> refusal.until() != null && refusal.until().isBefore(expiry));
   }

@@ -8,7 +8,6 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.ports.QueueVictims;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -103,7 +102,7 @@ public final class NomineeOrder {
   private boolean followsGate(RoomRequest request) {
     PodInfo pod = request.placements().get(0).pod();
     return isOn() && request.cause().isPreemption() && request.placements().size() == 1 && !pod.resizeDeferred()
-        && QueueVictims.of(room.handle()).searchFor(pod).isEmpty();
+        && room.queueRules().searchFor(pod).isEmpty();
   }
 
   private boolean isOn() {

@@ -12,7 +12,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.QueueVictims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -136,12 +135,11 @@ final class OpenReservation implements Reservation {
   OpenReservation(RoomTracker room, RoomRequest request, RoomListener listener, Handle handle, ManagedBy managedBy, long number) {
     this.managedBy = managedBy;
     this.heldUpTo = request.victims().stream().mapToInt(victim -> victim.pod().priority()).max().orElse(Integer.MIN_VALUE);
-    QueueVictims queues = QueueVictims.of(handle);
-    this.preemptingQueue = request.cause().isPreemption() ? queues.queueOf(request.placements().get(0).pod()) : "";
-    request.victims().stream().map(RoomRequest.Victim::pod).filter(pod -> request.isResumed() || !pod.terminating())
-        .filter(pod -> !preemptingQueue.isEmpty() && queues.queueOf(pod).equals(preemptingQueue))
-        .forEach(pod -> lossesOfQueue.add(pod.uid()));
     this.room = room;
+    this.preemptingQueue = request.cause().isPreemption() ? queueOf(request.placements().get(0).pod()) : "";
+    request.victims().stream().map(RoomRequest.Victim::pod).filter(pod -> request.isResumed() || !pod.terminating())
+        .filter(pod -> !preemptingQueue.isEmpty() && queueOf(pod).equals(preemptingQueue))
+        .forEach(pod -> lossesOfQueue.add(pod.uid()));
     this.request = request;
     this.listener = listener;
     this.handle = handle;
@@ -170,9 +168,16 @@ final class OpenReservation implements Reservation {
 
   /** A borrower's room is not closed to an owner, which would only reclaim it later. */
   boolean isClosedToQueueOf(PodInfo pod) {
-    QueueVictims queues = QueueVictims.of(handle);
-    String queue = isClosedToOtherQueues() ? queues.queueOf(pod) : "";
-    return !queue.isEmpty() && !queue.equals(preemptingQueue) && !queues.isOwnerAgainst(pod, request.placements().get(0).pod());
+    String queue = isClosedToOtherQueues() ? queueOf(pod) : "";
+    return !queue.isEmpty() && !queue.equals(preemptingQueue) && !isOwnerAgainst(pod, request.placements().get(0).pod());
+  }
+
+  private String queueOf(PodInfo pod) {
+    return room.queueRules().searchFor(pod).map(search -> search.queueOf(pod)).orElse("");
+  }
+
+  private boolean isOwnerAgainst(PodInfo pod, PodInfo preemptor) {
+    return room.queueRules().searchFor(preemptor).filter(search -> search.isOwnerAgainst(pod, preemptor)).isPresent();
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.berth.services.internal.room;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
 import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.state.StoredState;
@@ -18,4 +19,5 @@ public record RoomParts(
     ProtectionEnds protectionEnds,
     SearchFailures searchFailures,
     ClusterLabels clusterLabels,
-    Supplier<SchedulingRules> rules) {}
+    Supplier<SchedulingRules> rules,
+    Supplier<QueueRules> queueRules) {}

@@ -206,7 +206,7 @@ public final class RoomPrecedence {
       return List.of();
     }
     List<JobRoom> against = new ArrayList<>(held.jobs());
-    against.removeAll(held.samples().select(held.ownersOf(pod), job -> !isAgainst(job, pod)));
+    against.removeAll(held.samples().select(room.queueRules().ownersOf(pod), job -> !isAgainst(job, pod)));
     if (held.shortcutCheck().isOn()) {
       held.shortcutCheck().expectSame("the holds against pod " + pod.key(), against,
           () -> held.jobs().stream().filter(job -> isAgainst(job, pod)).toList());
@@ -220,7 +220,7 @@ public final class RoomPrecedence {
   }
 
   private boolean anyJob(PodInfo pod, Predicate<JobRoom> byAccess) {
-    boolean found = held.samples().of(held.ownersOf(pod)).all().anyMatch(byAccess);
+    boolean found = held.samples().of(room.queueRules().ownersOf(pod)).all().anyMatch(byAccess);
     if (held.shortcutCheck().isOn()) {
       held.shortcutCheck().expectSame("the access of pod " + pod.key() + " to any hold", found,
           () -> held.jobs().stream().anyMatch(byAccess));
@@ -336,7 +336,7 @@ public final class RoomPrecedence {
   /** Returns the {@link #jobsAgainst} the pod that may close a topology domain to it, oldest first. */
   List<JobRoom> jobsClosingDomainsTo(PodInfo pod) {
     HoldsByLabel byLabel = held.jobsByLabel();
-    return held.jobs().isEmpty() ? List.of() : byLabel.relatedTo(pod, held.ownersOf(pod), job -> isAgainst(job, pod));
+    return held.jobs().isEmpty() ? List.of() : byLabel.relatedTo(pod, room.queueRules().ownersOf(pod), job -> isAgainst(job, pod));
   }
 
   /**

@@ -27,6 +27,7 @@ import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.DecisionLog;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.ports.ProfileRule;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.time.Duration;
@@ -124,6 +125,10 @@ public final class RoomTracker implements RoomEvents, RoomControl {
 
   public RoomParts parts() {
     return parts;
+  }
+
+  QueueRules queueRules() {
+    return parts.queueRules().get();
   }
 
   SchedulingRules rules() {

@@ -15,7 +15,6 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupSource;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.RemedyOrder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -149,7 +148,7 @@ public final class Takeover {
   }
 
   private void resumeJob(List<Nominee> job) {
-    RemedyOrder.of(handle).attemptBegins(job.get(0).pod);
+    room.queueRules().attemptBegins(job.get(0).pod);
     List<PodInfo> leaving = job.stream().flatMap(nominee -> nominee.leaving().stream()).distinct().toList();
     List<PodInfo> placed = job.stream().map(nominee -> nominee.pod.withNodeName(nominee.node.name())).toList();
     List<PodInfo> awaited = new ArrayList<>(leaving);

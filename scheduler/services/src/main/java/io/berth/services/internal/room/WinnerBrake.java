@@ -14,7 +14,6 @@ import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.BoundedMaps;
 import io.berth.services.internal.base.EvictionGauges;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.waiting.Remedy;
 import io.berth.services.internal.waiting.WaitMessage;
@@ -215,7 +214,7 @@ final class WinnerBrake {
         .filter(pod -> brakeKeyOf(pod).equals(workload) && !stops(pod) && !room.isManaged(pod)).toList();
     for (PodInfo pod : pods) {
       room.parts().refusals().withdraw(pod, Remedy.EVICTION);
-      RemedyOrder.of(handle).beforePlans().startOver(pod);
+      room.queueRules().startOver(pod);
     }
     handle.activator().activate(pods);
   }

@@ -31,7 +31,6 @@ import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.internal.Planner;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.simulator.VirtualTime;
 import io.berth.whatif.internal.engine.Simulation;
 import io.berth.whatif.internal.input.InputGaps;
@@ -182,7 +181,7 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     cluster.time().advance(Duration.ofSeconds(1));
     bound.join();
     // This scheduler runs no cycles, before which queues would restrict the alternatives of claims.
-    probe.handle().schedulingExecutor().execute(() -> RemedyOrder.attemptsBegin(probe.handle(), probe.reader().pending()));
+    probe.handle().schedulingExecutor().execute(() -> SchedulerServices.of(probe.handle()).queueRules.get().attemptsBegin(probe.handle().podGroups(), probe.reader().pending()));
   }
 
   /** Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. */

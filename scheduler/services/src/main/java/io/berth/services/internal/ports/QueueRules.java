@@ -1,0 +1,77 @@
+package io.berth.services.internal.ports;
+
+import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
+import io.berth.framework.podgroup.PodGroups;
+import io.berth.services.internal.base.GangLookup;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The answers of tenant queues to the other modules. {@code QueueCapacity} provides them; the defaults are those of a scheduler without
+ * queues. For the scheduler's thread.
+ *
+ * <p>Queues have three remedies that come before a plan: room that is coming free, a reclaim and a preemption. The planner asks about them
+ * outside of trials.
+ */
+public interface QueueRules {
+  QueueRules NONE = new QueueRules() {};
+
+  /** Returns the nodes for the pod's next placement, or {@code null} if it may use all. For searches that model Filter. */
+  default @Nullable PoolRule nodePoolOf(PodInfo pod) {
+    return null;
+  }
+
+  default AlternativeRules alternatives() {
+    return AlternativeRules.NONE;
+  }
+
+  /** Returns the search for victims if the preemptor has a queue. Any other pod gets upstream's victims. */
+  default Optional<QueueSearch> searchFor(PodInfo preemptor) {
+    return Optional.empty();
+  }
+
+  /** Returns the names by which the pod may belong to the owners of a job's held room. */
+  default List<String> ownersOf(PodInfo pod) {
+    return List.of();
+  }
+
+  /** Is called before the cycle of a pod or its gang, the validation of its plan, and the resumption of its nomination. */
+  default void attemptBegins(PodInfo pod) {}
+
+  /** Calls {@link #attemptBegins} once for each job of these pending pods. */
+  default void attemptsBegin(PodGroups groups, List<PodInfo> pods) {
+    Set<PodGroupState> gangs = new HashSet<>();
+    for (PodInfo pod : pods) {
+      PodGroupState gang = GangLookup.gangOf(groups, pod);
+      if (gang == null || gangs.add(gang)) {
+        attemptBegins(pod);
+      }
+    }
+  }
+
+  /** Returns whether one of the remedies has yet to refuse the pending pod. The pod has another cycle after the last refusal. */
+  default boolean haveYetToRefuse(PodInfo pod) {
+    return false;
+  }
+
+  /** Divides waiting jobs, each given by one pod, into the ranks in which a plan serves them: jobs within their quota come first. */
+  default List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
+    return List.of(jobs);
+  }
+
+  /** Drops the remedies' refusals of the pod, because a protection has ended. */
+  default void startOver(PodInfo pod) {}
+
+  /**
+   * Returns why nothing may be evicted for one job of a plan, or {@code null}.
+   *
+   * @param arriving the pods that the plan places or moves, with their new nodes; the job's pods are among them
+   */
+  default @Nullable String objectionTo(List<PodInfo> job, List<PodInfo> arriving, List<PodInfo> victims) {
+    return null;
+  }
+}
