@@ -11,7 +11,8 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.ports.ReclaimablePods;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.ShareRules;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -38,7 +39,7 @@ final class GateAdvice {
   private final Handle handle;
   private final DeviceManager manager;
   private final ClaimFilter filter;
-  private final ReclaimablePods reclaimable;
+  private final Supplier<ShareRules> shareRules;
   private final boolean gateIsOff;
   private final Warning warning;
 
@@ -55,7 +56,7 @@ final class GateAdvice {
     this.handle = handle;
     this.manager = manager;
     this.filter = filter;
-    reclaimable = ReclaimablePods.of(handle);
+    shareRules = SchedulerServices.of(handle).shareRules;
     gateIsOff = !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
     warning = handle.shared(Warning.class, Warning::new);
   }
@@ -90,7 +91,7 @@ final class GateAdvice {
       warning.pauseEnd = now.plus(PAUSE);
       warning.tried.clear();
     }
-    return warning.tried.add(new Kind(pod.priority(), reclaimable.forPod(pod).isPresent()));
+    return warning.tried.add(new Kind(pod.priority(), shareRules.get().reclaimableFor(pod).isPresent()));
   }
 
   private boolean wouldHelp(ClaimsState state, PodInfo pod, NodeInfo node, List<PodInfo> victims) {
@@ -115,7 +116,7 @@ final class GateAdvice {
 
     Victims(PodInfo pod) {
       ofPreemption = handle.room().victimRules(EvictionCause.PREEMPTION, pod);
-      ofReclaim = reclaimable.forPod(pod).orElse(other -> false);
+      ofReclaim = shareRules.get().reclaimableFor(pod).orElse(other -> false);
       priority = ofPreemption.rankOf(pod).priority();
     }
 

@@ -58,7 +58,6 @@ import io.berth.services.internal.guard.HandleGuard;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.ports.PeriodicRetries;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.ports.RunningSearch;
 import io.berth.services.internal.ports.SchedulerRole;
@@ -131,7 +130,7 @@ final class Engine {
     queue = newQueue();
     SchedulingRules rules = services.rules.get();
     if (rules.has(SchedulerRule.ORDERS_BY_AGE)) {
-      queue.orderByAge(PodAges.of(handles.get(0)));
+      queue.orderByAge(services.ages);
     }
     queue.formClassesFrom(rules.equalPodsFollowFrom());
     Followers.of(handles.get(0)).connect(queue.view()::leaderOf);
@@ -261,7 +260,7 @@ final class Engine {
   }
 
   private void connect(NeedlessCycles cycles) {
-    cycles.rule().ifPresent(rule -> {
+    services.shareRules.get().wakeUpRule().ifPresent(rule -> {
       queue.judgeDeparturesBy(rule, cycles::spared);
       cycles.connect(queue::offer);
     });

@@ -27,7 +27,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.PlanPremises;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ComingRoom;
@@ -144,7 +143,7 @@ public final class SnapshotReader {
 
   /** Of equal pods, the local search places the first. So where queues promise an order by age, a snapshot has that order. */
   private Comparator<PodInfo> byInheritedAge() {
-    return Comparator.comparing(PodAges.of(handle)::sinceIfInherited);
+    return Comparator.comparing(SchedulerServices.of(handle).ages::sinceIfInherited);
   }
 
   /** The gate of a gang holds the other members of those that this plugin holds. */

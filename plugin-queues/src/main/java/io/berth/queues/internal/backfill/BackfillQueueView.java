@@ -34,6 +34,7 @@ import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.QueueUsage;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.SizeByNode;
@@ -249,7 +250,7 @@ public final class BackfillQueueView {
 
   /** Returns a test for the pods of older jobs that have the queue and shape of the job with these members. */
   Predicate<PodInfo> olderEqualsOf(Collection<PodInfo> members) {
-    PodAges ages = PodAges.of(handle);
+    PodAges ages = SchedulerServices.of(handle).ages;
     Instant since = members.stream().map(ages::since).min(Comparator.naturalOrder()).orElse(Instant.MIN);
     Set<Object> shapes = members.stream().map(this::shapeOf).collect(Collectors.toSet());
     return pod -> ages.since(pod).isBefore(since) && shapes.contains(shapeOf(pod));

@@ -20,7 +20,6 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IdleAllowance;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.LeavingPods;
@@ -114,7 +113,7 @@ final class LostJobHolds {
       return;
     }
     Instant now = handle.timers().now();
-    Loss loss = byController.computeIfAbsent(controller, unused -> new Loss(now, PodAges.of(handle).since(pod)));
+    Loss loss = byController.computeIfAbsent(controller, unused -> new Loss(now, SchedulerServices.of(handle).ages.since(pod)));
     loss.lost.add(view.withQueueLabels(pod));
     loss.devices.put(pod.uid(), SchedulerServices.of(handle).held.devicesOf(pod));
     loss.lastGone = Collections.max(List.of(loss.lastGone, now, LeavingPods.endOfGrace(pod).orElse(now)));
@@ -199,7 +198,7 @@ final class LostJobHolds {
     devices.keySet().retainAll(held.stream().map(PodInfo::uid).collect(Collectors.toSet()));
     return GangMemberHolds.roomOf("the replacement of pod " + first.key(), held, devices, pod -> {
       boolean isBehind =
-          view.priority(pod) < priority || (view.priority(pod) == priority && PodAges.of(handle).since(pod).isAfter(loss.since));
+          view.priority(pod) < priority || (view.priority(pod) == priority && SchedulerServices.of(handle).ages.since(pod).isAfter(loss.since));
       return isBehind && !controller.equals(controllerOf(pod)) && queues.job(pod).membership().queue().equals(queue)
           && handle.room().reservationOf(pod) == null ? JobRoom.Access.CLOSED : JobRoom.Access.OPEN;
     });
@@ -215,7 +214,7 @@ final class LostJobHolds {
 
   private void restore(StoredLoss stored) {
     List<PodInfo> lost = stored.pods().stream().map(pod -> PodInfo.of(pod, handle.effectiveRequests())).toList();
-    var loss = new Loss(stored.firstGone(), PodAges.of(handle).since(lost.get(0)));
+    var loss = new Loss(stored.firstGone(), SchedulerServices.of(handle).ages.since(lost.get(0)));
     loss.lost.addAll(lost);
     loss.devices.putAll(stored.devices());
     loss.lastGone = SchedulerServices.of(handle).storedState.atMost(GangMemberHolds.LONGEST_TERMINATION, stored.lastGone());

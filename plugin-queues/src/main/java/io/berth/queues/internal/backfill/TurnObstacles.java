@@ -7,8 +7,8 @@ import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.emptycluster.EmptyCluster;
 import io.berth.queues.internal.emptycluster.Verdict;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
@@ -67,7 +67,7 @@ final class TurnObstacles {
    */
   @Nullable NoTurn waitingOwner(Turn turn, Predicate<PodInfo> among) {
     Instant due = handle.timers().now().minus(holdAfter);
-    Predicate<PodInfo> hasWaited = owner -> !PodAges.of(handle).since(owner).isAfter(due);
+    Predicate<PodInfo> hasWaited = owner -> !SchedulerServices.of(handle).ages.since(owner).isAfter(due);
     PodInfo head = turn.placed().get(0).withNodeName("");
     return queues.firstToReclaim(turn.placed(), turn.awaited(), hasWaited.and(among))
         .map(owner -> new NoTurn(Refusal.NOT_NEEDED, () -> !queues.mayReclaim(owner, head), true)).orElse(null);

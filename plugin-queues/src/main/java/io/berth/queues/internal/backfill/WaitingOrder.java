@@ -9,7 +9,6 @@ import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.waiting.Remedy;
 import io.fabric8.kubernetes.api.model.OwnerReference;
@@ -136,7 +135,7 @@ final class WaitingOrder {
 
   /** Returns when the pod has waited long enough for a turn, or {@link Instant#MAX}. */
   Instant dueAt(PodInfo pod) {
-    return mayGetTurn(pod) ? PodAges.of(handle).since(pod).plus(holdAfter) : Instant.MAX;
+    return mayGetTurn(pod) ? SchedulerServices.of(handle).ages.since(pod).plus(holdAfter) : Instant.MAX;
   }
 
   /**
@@ -180,7 +179,7 @@ final class WaitingOrder {
     for (PodInfo pod : List.copyOf(changed.values())) {
       remove(pod);
       if (!queues.isPlaceholder(pod)) {
-        var waiter = new Waiter(pod, laneOf(pod), PodAges.of(handle).since(pod));
+        var waiter = new Waiter(pod, laneOf(pod), SchedulerServices.of(handle).ages.since(pod));
         byUid.put(pod.uid(), waiter);
         lines.computeIfAbsent(waiter.lane.queue, queue -> new TreeSet<>(IN_LINE)).add(waiter);
         if (mayGetTurn(pod)) {

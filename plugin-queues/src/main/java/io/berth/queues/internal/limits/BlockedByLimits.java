@@ -13,8 +13,8 @@ import io.berth.resize.queues.CapacityCheck;
 import io.berth.resize.queues.QueueAccounting;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.PodAges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -140,7 +140,7 @@ public final class BlockedByLimits implements QueueListener {
   }
 
   private Blocked line(PodInfo pod, QueuePod counted, Block block) {
-    return index.put(pod, PodAges.of(handle).sinceIfInherited(pod), block, block.isOverBound() ? gangs.inputsOfBlock(pod, counted) : null);
+    return index.put(pod, SchedulerServices.of(handle).ages.sinceIfInherited(pod), block, block.isOverBound() ? gangs.inputsOfBlock(pod, counted) : null);
   }
 
   /** Takes blocked pods out of their lines until they are checked again. Starts no round. */

@@ -18,7 +18,7 @@ import io.berth.resize.queues.QueueInfo;
 import io.berth.resize.queues.QueueListener;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueUsage;
-import io.berth.services.internal.ports.PodAges;
+import io.berth.services.internal.SchedulerServices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -190,7 +190,7 @@ public final class NodeDemand implements QueueListener {
     if (known != null) {
       List.copyOf(known.pods.keySet()).forEach(this::remove);
     }
-    Instant created = Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(PodAges.of(handle)::since).toList());
+    Instant created = Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(SchedulerServices.of(handle).ages::since).toList());
     var job = new Job(key, shape, priority, created, known == null ? nextSequence++ : known.sequence);
     job.turnStart = handle.timers().now();
     byKey.put(key, job);

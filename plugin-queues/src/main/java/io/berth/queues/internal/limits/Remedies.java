@@ -38,7 +38,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
@@ -496,7 +495,7 @@ public final class Remedies implements QueueListener {
   List<List<PodInfo>> ownersFirst(List<PodInfo> jobs) {
     Gangs gangs = Limits.of(handle).gangs();
     Comparator<PodInfo> order =
-        Comparator.<PodInfo>comparingInt(queues::priority).reversed().thenComparing(PodAges.of(handle)::sinceIfInherited);
+        Comparator.<PodInfo>comparingInt(queues::priority).reversed().thenComparing(SchedulerServices.of(handle).ages::sinceIfInherited);
     Map<String, QuotaStanding> inTurn =
         gangs.standingsInTurn(jobs.stream().filter(pod -> queues.counted(pod) != null).sorted(order).toList());
     return QuotaStanding.ownersFirst(jobs, pod -> queues.counted(pod) == null ? QuotaStanding.WITHOUT_QUEUE : gangs.standingOf(pod))

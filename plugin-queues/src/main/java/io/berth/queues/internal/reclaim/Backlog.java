@@ -20,7 +20,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.PeriodicRetries;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.waiting.Refusal;
@@ -203,7 +202,7 @@ public final class Backlog implements Remedies.Reclaiming {
   }
 
   private Entry entry(PodInfo pod) {
-    return byUid.computeIfAbsent(pod.uid(), uid -> new Entry(pod, PodAges.of(handle).sinceIfInherited(pod)));
+    return byUid.computeIfAbsent(pod.uid(), uid -> new Entry(pod, SchedulerServices.of(handle).ages.sinceIfInherited(pod)));
   }
 
   void serve() {

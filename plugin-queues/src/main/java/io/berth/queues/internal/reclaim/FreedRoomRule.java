@@ -23,7 +23,7 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.Followers;
-import io.berth.services.internal.ports.NeedlessCycles;
+import io.berth.services.internal.ports.WakeUpRule;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomPrecedence;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * job's queue, the job is retried and preempts them. If they run another queue's pods, it is not. Lower priorities on other nodes do not
  * matter, since the job's last cycle has seen them, or the job is retried when they become possible victims.
  */
-final class FreedRoomRule implements NeedlessCycles.Rule {
+final class FreedRoomRule implements WakeUpRule {
   /** A trial on more nodes would save nothing over a cycle. */
   private static final int MOST_NODES_IN_A_TRIAL = 32;
   /** Counting more pairs of a member and a node would cost more than a cycle. */

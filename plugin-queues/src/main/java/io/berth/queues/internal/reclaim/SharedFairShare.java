@@ -35,10 +35,9 @@ import io.berth.resize.queues.SharedGpus;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.Followers;
-import io.berth.services.internal.ports.NeedlessCycles;
-import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.ports.ReclaimablePods;
 import io.berth.services.internal.ports.SchedulerRule;
+import io.berth.services.internal.ports.ShareRules;
+import io.berth.services.internal.ports.WakeUpRule;
 import io.berth.services.internal.room.FurtherLosses;
 import io.berth.services.internal.waiting.Refusal;
 import io.fabric8.kubernetes.api.model.Node;
@@ -63,7 +62,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The fair-share state of one scheduler, shared by all profiles. It follows the cluster, and after a change divides and reclaims. */
-public final class SharedFairShare implements QueueListener {
+public final class SharedFairShare implements QueueListener, ShareRules {
 
   public final FairShareArgs args;
   public final SchedulerQueues queues;
@@ -88,6 +87,7 @@ public final class SharedFairShare implements QueueListener {
   private final NewPods newPods;
   private final Usage<PodState> states;
   private final @Nullable HopelessPods hopeless;
+  private final @Nullable WakeUpRule wakeUpRule;
   /** The placed pods that may have devices but no queue, by UID. The usage books know only the names of their resources. */
   private final Map<String, QueuePod> unqueuedClaimants = new HashMap<>();
   /** The UIDs of the placeholders that have a node. */
@@ -118,20 +118,18 @@ public final class SharedFairShare implements QueueListener {
     total = new ClusterTotal(NodePools.of(queues.accounting()));
     strays = new StrayPods(handle, queues);
     nodeLosses = new NodeLosses(handle, profiles.keySet());
-    replaced = new ReplacedPods(PodAges.of(handle)::since, services.storedState::changed);
+    replaced = new ReplacedPods(services.ages::since, services.storedState::changed);
+    services.shareRules.provide(this);
     if (args.savesWork()) {
       services.rules.update(rules -> rules.with(SchedulerRule.SAVES_WORK, SchedulerRule.INHERITS_AGES, SchedulerRule.ORDERS_BY_AGE,
           SchedulerRule.SPENDS_ALLOWANCE_ON_ONE_NODE, SchedulerRule.GANGS_ASK_AGAIN_AFTER_LOSS, SchedulerRule.SKIPS_NEEDLESS_CYCLES));
-      PodAges.of(handle).inheritWith(replaced::inheritedTime);
     }
     if (services.rules.get().has(SchedulerRule.GANGS_ASK_AGAIN_AFTER_LOSS)) {
       PodGroupIndex groups = PodGroupIndex.of(handle);
       FurtherLosses losses = FurtherLosses.follow(handle);
       groups.onMemberLost((gang, member) -> losses.memberLost(gang, () -> groups.current(gang)));
     }
-    if (services.rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES)) {
-      NeedlessCycles.of(handle).provide(new FreedRoomRule(handle, this));
-    }
+    wakeUpRule = services.rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES) ? new FreedRoomRule(handle, this) : null;
     shares = new Shares(queues, args, handle.timers().now(), services.storedState::changed);
     ticker = new Ticker(handle, ReclaimRound.LOOP, this::tick);
     newPods = new NewPods(handle, ticker, () -> {
@@ -154,7 +152,6 @@ public final class SharedFairShare implements QueueListener {
     newReclaimers = new NewReclaimers(this, handle);
     if (args.reclaim()) {
       limits.remedies().reclaimWith(backlog, reclaimers);
-      ReclaimablePods.of(handle).provide(this::overTheirShareFor);
       MinResources.of(handle).findBorrowersWith(new Borrowers(queues)::reclaimable);
     }
     queues.subscribe(this);
@@ -330,6 +327,21 @@ public final class SharedFairShare implements QueueListener {
   /** Returns the demand by which a queue is ranked while this pod is its next. */
   public ShareAmounts rankedDemandOf(PodInfo next) {
     return hopeless != null && hopeless.contains(next) ? ShareAmounts.ZERO : demandOf(next);
+  }
+
+  @Override
+  public @Nullable Instant inheritedTime(PodInfo pod) {
+    return replaced.inheritedTime(pod);
+  }
+
+  @Override
+  public Optional<WakeUpRule> wakeUpRule() {
+    return Optional.ofNullable(wakeUpRule);
+  }
+
+  @Override
+  public Optional<Predicate<PodInfo>> reclaimableFor(PodInfo pod) {
+    return args.reclaim() ? overTheirShareFor(pod) : Optional.empty();
   }
 
   /** If the pod stays within its queue's share of GPUs, returns a test for the preemptible pods of the queues above theirs. */

@@ -8,7 +8,6 @@ import io.berth.resize.queues.QueueAmounts;
 import io.berth.resize.queues.QueuePod;
 import io.berth.resize.queues.QueueResource;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.Evictor;
 import io.berth.services.internal.state.StoredState;
 import java.util.Comparator;
@@ -49,8 +48,10 @@ final class StoredFairShare {
     List<PodInfo> victims = SchedulerServices.of(handle).room.leavingPods().stream()
         .filter(pod -> Evictor.isMarked(pod) || shared.keepsAgeAfterNodeLoss(pod)).toList();
     shared.replaced.restorePasts(pasts, pods, victims, handle.timers().now());
-    PodAges.of(handle).changed(pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
-        .sorted(Comparator.comparing(PodInfo::key)).toList());
+    List<PodInfo> heirs = pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
+        .sorted(Comparator.comparing(PodInfo::key)).toList();
+    SchedulerServices.of(handle).ages.changed(heirs);
+    handle.activator().activate(heirs); // a plugin that blocks a pod reads its age in PreEnqueue
   }
 
   /** Returns a hash of the queues, the pools and the pods that is the same in each process. It shows a change between two leaders. */

@@ -10,10 +10,12 @@ import io.berth.services.internal.ports.ClusterLabels;
 import io.berth.services.internal.ports.LateBound;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.ports.PlanPremises;
+import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.ports.SearchFailures;
+import io.berth.services.internal.ports.ShareRules;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.HeldRoom;
@@ -49,6 +51,7 @@ public final class SchedulerServices {
   public final UnreleasedPods unreleased;
   public final WaitAllowance waitAllowance;
   public final ShortcutCheck shortcutCheck;
+  public final PodAges ages;
   public final StoredState storedState;
   public final Refusals refusals;
   public final SearchFailures searchFailures;
@@ -63,6 +66,7 @@ public final class SchedulerServices {
   public final ClusterLabels clusterLabels = new ClusterLabels();
   public final LateBound<SchedulingRules> rules = new LateBound<>("scheduling rules", SchedulingRules.UPSTREAM);
   public final LateBound<QueueRules> queueRules = new LateBound<>("rules of the queues", QueueRules.NONE);
+  public final LateBound<ShareRules> shareRules = new LateBound<>("rules of fair share", ShareRules.NONE);
 
   /**
    * Creates the services of an engine.
@@ -76,7 +80,8 @@ public final class SchedulerServices {
     storedState = new StoredState(() -> profiles.apply(""));
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules);
+    ages = new PodAges(shareRules, rules, timers);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules, ages);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -103,5 +108,6 @@ public final class SchedulerServices {
   public void fixProviders() {
     rules.fix();
     queueRules.fix();
+    shareRules.fix();
   }
 }

@@ -3,18 +3,22 @@ package io.berth.services.internal.ports;
 import static io.berth.testkit.Fixtures.pod;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectBounds;
 import io.berth.objects.internal.ObjectTimes;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.FakeTimers;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class PodAgesTest {
   private static final Instant CREATED = FakeTimers.START.minusSeconds(60);
 
-  private final PodAges ages = PodAges.of(new FakeHandle());
+  private final SchedulerServices services = SchedulerServices.of(new FakeHandle());
+  private final PodAges ages = services.ages;
 
   @Test
   void aPodsAgeCountsFromItsCreationOrElseFromNow() {
@@ -38,7 +42,13 @@ class PodAgesTest {
   void onlyTheReplacementOfAnEvictedPodInheritsItsAge() {
     Instant ofEvicted = CREATED.minusSeconds(3600);
 
-    ages.inheritWith(pod -> pod.name().equals("replacement") ? ofEvicted : null);
+    services.rules.update(rules -> rules.with(SchedulerRule.INHERITS_AGES));
+    services.shareRules.provide(new ShareRules() {
+      @Override
+      public @Nullable Instant inheritedTime(PodInfo pod) {
+        return pod.name().equals("replacement") ? ofEvicted : null;
+      }
+    });
 
     assertThat(ages.sinceIfInherited(pod("replacement").creationTimestamp(CREATED).info())).isEqualTo(ofEvicted);
     assertThat(ages.sinceIfInherited(pod("other").creationTimestamp(CREATED).info())).isEqualTo(CREATED);

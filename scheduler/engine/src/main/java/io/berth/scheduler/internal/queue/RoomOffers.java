@@ -6,7 +6,7 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.EventResource;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.PodVersions;
-import io.berth.services.internal.ports.NeedlessCycles;
+import io.berth.services.internal.ports.WakeUpRule;
 import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
@@ -47,7 +47,7 @@ final class RoomOffers {
   private final IdentityHashMap<QueuedPod, Long> inLines = new IdentityHashMap<>();
   /** By UID, the pods that have left the pool only because of departures. They go on hearing events. */
   private final Map<String, Woken> woken = new LinkedHashMap<>();
-  private NeedlessCycles.@Nullable Rule rule;
+  private @Nullable WakeUpRule rule;
   private Runnable onSpared = () -> {};
 
   private record Woken(QueuedPod queued, PodInfo version, Object signature, long departure) {}
@@ -74,7 +74,7 @@ final class RoomOffers {
     this.order = podOrder.thenComparingLong(pod -> pod.sequence);
   }
 
-  void judgeBy(NeedlessCycles.Rule value, Runnable whenSpared) {
+  void judgeBy(WakeUpRule value, Runnable whenSpared) {
     rule = value;
     onSpared = whenSpared;
   }

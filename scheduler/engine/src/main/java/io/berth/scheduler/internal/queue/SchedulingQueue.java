@@ -10,8 +10,8 @@ import io.berth.framework.event.ClusterEvent;
 import io.berth.framework.event.QueueingHint;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.PodVersions;
-import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.ports.PodAges;
+import io.berth.services.internal.ports.WakeUpRule;
 import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.ShortcutCheck;
 import java.time.Instant;
@@ -238,7 +238,7 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   }
 
   /** Sets the rule by which {@link RoomOffers} pulls pods, and the callback for each pod that it passes over. */
-  public void judgeDeparturesBy(NeedlessCycles.Rule rule, Runnable onSpared) {
+  public void judgeDeparturesBy(WakeUpRule rule, Runnable onSpared) {
     places.offers.judgeBy(rule, onSpared);
   }
 

@@ -7,7 +7,6 @@ import io.berth.framework.disruption.Reservation;
 import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.ports.PodAges;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -75,7 +74,7 @@ public final class NomineeOrder {
 
   /** Returns the order in which a {@link Takeover} resumes equal priorities. The older pod has usually begun to wait first. */
   Comparator<PodInfo> afterRestart() {
-    return isOn() ? Comparator.comparing(PodAges.of(room.handle())::since).thenComparing(PodInfo::key) : Comparator.comparing(PodInfo::key);
+    return isOn() ? Comparator.comparing(room.parts().ages()::since).thenComparing(PodInfo::key) : Comparator.comparing(PodInfo::key);
   }
 
   private OpenReservation.@Nullable Slot slotOn(String node, PodInfo pod) {

@@ -16,7 +16,6 @@ import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.workloads.ControllerRef;
 import io.berth.objects.internal.workloads.OwnerReferences;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -131,7 +130,7 @@ final class RoomForecast {
     Stream<Job> returns = comingBack.stream().map(pod -> new Job(Role.COMING_BACK, List.of(pod.withNodeName("")), null, pod.nodeName()));
     Map<Job, Instant> ages = new LinkedHashMap<>();
     Stream.concat(returns, waiting.values().stream().map(this::waitingJob)).filter(job -> job.head().priority() >= lowestPriority)
-        .forEach(job -> ages.put(job, job.role == Role.COMING_BACK ? Instant.MIN : PodAges.of(handle).since(job.head())));
+        .forEach(job -> ages.put(job, job.role == Role.COMING_BACK ? Instant.MIN : room.parts().ages().since(job.head())));
     Comparator<Job> highestFirst = Comparator.comparingInt((Job job) -> job.head().priority()).reversed();
     return ages.keySet().stream()
         .sorted(highestFirst.thenComparing(job -> requireNonNull(ages.get(job))).thenComparing(job -> job.head().key())).toList();

@@ -2,6 +2,7 @@ package io.berth.services.internal.room;
 
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SchedulingRules;
@@ -20,4 +21,5 @@ public record RoomParts(
     SearchFailures searchFailures,
     ClusterLabels clusterLabels,
     Supplier<SchedulingRules> rules,
-    Supplier<QueueRules> queueRules) {}
+    Supplier<QueueRules> queueRules,
+    PodAges ages) {}
