@@ -52,7 +52,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.waiting.WaitMessage;
@@ -126,7 +125,7 @@ public final class Opsche
     SchedulerServices.of(handle).refusals.enableFor(handle.profileName());
     SchedulerServices.of(handle).refusals.explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
     SchedulerServices.of(handle).storedState.enable();
-    RemedyOrder.of(handle).beforeEachCycle(() -> awaitingRoom = "");
+    SchedulerServices.of(handle).engine.beforeEachCycle(() -> awaitingRoom = "");
   }
 
   /** Returns a factory of the plugin, with the solver that the arguments name. */

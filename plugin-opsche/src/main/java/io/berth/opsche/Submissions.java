@@ -19,7 +19,7 @@ import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
-import io.berth.services.internal.ports.SchedulerRole;
+import io.berth.services.internal.ports.EngineView;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -50,7 +50,7 @@ final class Submissions implements PlanObserver {
   private final SnapshotReader reader;
   private final Enforcer enforcer;
   private final Trigger trigger;
-  private final SchedulerRole role;
+  private final EngineView engine;
   private final RateWait rateWait;
   private final TemporaryRefusals refusals;
   private final Alarm poll;
@@ -76,7 +76,7 @@ final class Submissions implements PlanObserver {
     this.reader = reader;
     this.enforcer = enforcer;
     this.trigger = trigger;
-    role = SchedulerRole.of(handle);
+    engine = SchedulerServices.of(handle).engine;
     rateWait = RateWait.of(handle);
     refusals = new TemporaryRefusals(handle, args, reader);
     poll = new Alarm(handle, this::review);
@@ -98,7 +98,7 @@ final class Submissions implements PlanObserver {
   }
 
   private Optional<String> whyNotLeading() {
-    return role.whyNotLeading().or(() -> closed ? Optional.of(CLOSED) : Optional.empty());
+    return engine.whyNotLeading().or(() -> closed ? Optional.of(CLOSED) : Optional.empty());
   }
 
   /** May be called on any thread. If no task will run, the waiting plans are answered here. */

@@ -19,7 +19,6 @@ import io.berth.scenario.internal.WorldAccess;
 import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.Scheduler;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.Followers;
 import io.berth.whatif.internal.plan.Question;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -412,7 +411,7 @@ final class BackfillRun implements ThemeRun, WorldObserver {
 
   @Override
   public @Nullable PodInfo leaderOf(PodInfo pod) {
-    return plugin == null ? null : Followers.of(plugin).leaderOf(pod);
+    return plugin == null ? null : SchedulerServices.of(plugin).engine.leaderOf(pod);
   }
 
   @Override

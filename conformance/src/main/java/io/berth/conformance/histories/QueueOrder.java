@@ -7,8 +7,7 @@ import io.berth.scenario.internal.WorldObserver;
 import io.berth.scheduler.PendingPod;
 import io.berth.scheduler.PendingPod.Place;
 import io.berth.scheduler.Scheduler;
-import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.room.RoomEvents;
+import io.berth.services.internal.SchedulerServices;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -30,7 +29,7 @@ final class QueueOrder implements WorldObserver {
   public void schedulerStarted(World world, Scheduler scheduler) {
     before = List.of();
     // Plugins may activate pods just before the scheduler takes the next one. Their actions were added earlier, and so run first.
-    RemedyOrder.of(((RoomEvents) scheduler.room()).handle()).beforeEachCycle(() -> {
+    SchedulerServices.of(scheduler.room()).engine.beforeEachCycle(() -> {
       if (scheduler.equals(world.scheduler())) {
         before = scheduler.queue().pods();
       }

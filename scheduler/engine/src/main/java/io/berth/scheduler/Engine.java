@@ -55,15 +55,8 @@ import io.berth.services.internal.base.WatchedJobs;
 import io.berth.services.internal.gangs.IndexedGroup;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.guard.HandleGuard;
-import io.berth.services.internal.ports.Followers;
-import io.berth.services.internal.ports.NeedlessCycles;
-import io.berth.services.internal.ports.PeriodicRetries;
-import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.ports.RunningSearch;
-import io.berth.services.internal.ports.SchedulerRole;
 import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.ports.SchedulingRules;
-import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.OwnerEvents;
@@ -89,7 +82,6 @@ final class Engine {
   private final Map<String, ProfileRunner> profiles = new LinkedHashMap<>();
   private final Map<String, RequiredKinds> requiredKinds = new LinkedHashMap<>();
   private final SchedulingQueue queue;
-  private final RemedyOrder remedies;
   private final SnapshotFeed snapshots;
   private final SchedulingCycle cycle;
   private final @Nullable PodGroupCycle groupCycle;
@@ -125,20 +117,16 @@ final class Engine {
     }
     services.fixProviders();
     watchedScopes = parts.stores().scopes();
-    SharedWatches.of(handles.get(0)).connect(parts.stores());
-    SchedulerRole.of(handles.get(0)).connect(this::whyNotLeading);
+    parts.view().pluginsCreated(this::whyNotLeading);
     queue = newQueue();
     SchedulingRules rules = services.rules.get();
     if (rules.has(SchedulerRule.ORDERS_BY_AGE)) {
       queue.orderByAge(services.ages);
     }
     queue.formClassesFrom(rules.equalPodsFollowFrom());
-    Followers.of(handles.get(0)).connect(queue.view()::leaderOf);
     queue.alsoWake(services.awaitedEvents);
     queue.checkWith(services.shortcutCheck);
-    remedies = RemedyOrder.of(handles.get(0));
-    connect(NeedlessCycles.of(handles.get(0)));
-    PeriodicRetries.of(handles.get(0)).connect(queue.view()::wasFlushed);
+    parts.view().connect(queue, services.shareRules.get().wakeUpRule().orElse(null));
     EventMeter meter = new EventMeter(parts.metrics(), parts.timers());
     PodChanges changes = new PodChanges(parts.featureGates());
     PodReactions reactions = new PodReactions(parts.cache(), queue, changes, profiles.keySet(), new Interruption(), meter);
@@ -172,7 +160,7 @@ final class Engine {
     waits = new PodWaits(parts, queue.view(), cycle.bindings());
     handles.forEach(handle -> handle.complete(profiles.get(handle.profileName()), queue, planning, waits));
     List<Plugin> plugins = profiles.values().stream().flatMap(runner -> runner.plugins().all().stream()).toList();
-    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, RunningSearch.of(handles.get(0)),
+    watchdog = new BlockedThreadWatchdog(parts.thread(), parts.timers(), plugins, parts.view()::runningSearch,
         LoggerFactory.getLogger(Scheduler.class)::warn);
     parts.thread().afterTask(this::beginCycleIfReady);
     parts.thread().onError(parts.health()::taskDied);
@@ -257,13 +245,6 @@ final class Engine {
       return Set.of();
     }
     return profiles.values().stream().filter(ProfileRunner::evaluatesResizes).map(ProfileRunner::name).collect(Collectors.toSet());
-  }
-
-  private void connect(NeedlessCycles cycles) {
-    services.shareRules.get().wakeUpRule().ifPresent(rule -> {
-      queue.judgeDeparturesBy(rule, cycles::spared);
-      cycles.connect(queue::offer);
-    });
   }
 
   private void firstListsComplete() {
@@ -402,7 +383,7 @@ final class Engine {
     if (!mayBegin()) {
       return false;
     }
-    remedies.cycleBegins();
+    parts.view().cycleBegins();
     QueuedPod pod = queue.pop();
     if (pod == null) {
       return false;

@@ -66,6 +66,7 @@ record EngineParts(
     NodeChanges nodeChanges,
     Nominator nominator,
     SchedulerServices services,
+    PluginsEngineView view,
     Map<String, Handle> roomHandles,
     WaitingPods waitingPods,
     PreBindPods preBindPods,
@@ -104,8 +105,10 @@ record EngineParts(
         ? SchedulingObserver.NONE
         : PluginExceptions.guarding("", "the SchedulingObserver", SchedulingObserver.class, builder.observer);
     var podGroups = new PodGroupIndex(pods::get, cache::pod, nodeChanges, timers, lifecycle);
-    var services = new SchedulerServices(name -> requireNonNullElseGet(roomHandles.get(name), anyHandle), uid -> cache.pod(uid) != null,
-        new Refusals(pods::needsRoom, podGroups), timers, metrics);
+    var stores = new Stores();
+    var view = new PluginsEngineView(stores);
+    var services = new SchedulerServices(view, name -> requireNonNullElseGet(roomHandles.get(name), anyHandle),
+        uid -> cache.pod(uid) != null, new Refusals(pods::needsRoom, podGroups), timers, metrics);
     Optional.ofNullable(builder.storage(session)).ifPresent(services.storedState::keepIn);
     RoomEvents room = services.roomEvents;
     nominator.pinBy(room::pinnedNode);
@@ -141,11 +144,12 @@ record EngineParts(
         cache,
         pods,
         new UsageFeed(cache, pods),
-        new Stores(),
+        stores,
         new HashMap<>(Map.of(SchedulerServices.class, new ProfileHandle.Shared(services, List.of()))),
         nodeChanges,
         nominator,
         services,
+        view,
         roomHandles,
         new WaitingPods(timers, thread),
         new PreBindPods(),

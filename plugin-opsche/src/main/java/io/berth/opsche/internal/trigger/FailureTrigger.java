@@ -14,9 +14,10 @@ import io.berth.opsche.enforce.internal.Enforcer;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.ports.NeedlessCycles;
+import io.berth.services.internal.ports.WakeUpRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Starts a run in PostFilter. A pod that fails while no run can start is retried as soon as one can.
  *
- * <p>In a long queue, a pod that fits no freed node is {@linkplain NeedlessCycles spared} its cycle, although a plan could gather that room
+ * <p>In a long queue, a pod that fits no freed node is {@linkplain WakeUpRule spared} its cycle, although a plan could gather that room
  * on one node. For example, one GPU comes free on each of two nodes, and only jobs of two GPUs wait. One run a second stands in for all such
  * cycles.
  */
@@ -65,7 +66,7 @@ final class FailureTrigger implements Trigger {
     this.launcher = launcher;
     this.enforcer = enforcer;
     this.refusals = new PlanRefusals(handle);
-    NeedlessCycles.of(handle).onSpared(this::runSoon);
+    SchedulerServices.of(handle).engine.onSparedCycle(this::runSoon);
   }
 
   @Override

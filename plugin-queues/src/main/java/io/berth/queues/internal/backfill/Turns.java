@@ -21,8 +21,6 @@ import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.RemedyOrder;
-import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.waiting.Refusal;
@@ -146,9 +144,9 @@ final class Turns implements HeldRoom.TurnGiver {
       isReviewUrgent = true;
       forgetRivals();
     });
-    SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_SLICES,
+    SchedulerServices.of(handle).engine.ifWatched(ResourceKind.RESOURCE_SLICES,
         slices -> ObjectChanges.follow(slices, (before, after) -> isReviewUrgent |= after != null));
-    RemedyOrder.of(handle).beforeEachCycle(this::reviewIfUrgent);
+    SchedulerServices.of(handle).engine.beforeEachCycle(this::reviewIfUrgent);
     SchedulerServices.of(handle).held.onChange((hold, inForce) -> {
       if (hold.kind() == RoomHold.Kind.REQUEST && inForce) {
         reviewIfMember(hold.arriving().get(0).pod());

@@ -23,7 +23,6 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.gangs.IndexedGroup;
-import io.berth.services.internal.ports.SharedWatches;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.room.TrialView;
@@ -99,7 +98,7 @@ public final class EmptyCluster {
     });
     follow(ResourceKind.of(PersistentVolume.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
     follow(ResourceKind.of(StorageClass.class), any -> renew((needs, verdict) -> !needs.volumes().isEmpty()));
-    SharedWatches.of(handle).ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
+    SchedulerServices.of(handle).engine.ifWatched(ResourceKind.RESOURCE_CLAIMS, informer -> {
       claims = informer;
       ObjectChanges.follow(informer, NodeNeeds::isAllocated, eachVersion(this::allocationChanged));
     });
@@ -153,7 +152,7 @@ public final class EmptyCluster {
   }
 
   private <T extends HasMetadata> void follow(ResourceKind<T> kind, Consumer<T> onChange) {
-    SharedWatches.of(handle).ifWatched(kind, informer -> ObjectChanges.follow(informer, eachVersion(onChange)));
+    SchedulerServices.of(handle).engine.ifWatched(kind, informer -> ObjectChanges.follow(informer, eachVersion(onChange)));
   }
 
   private static <T> ObjectChanges<T> eachVersion(Consumer<T> callback) {

@@ -39,7 +39,6 @@ import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.QueueRules;
-import io.berth.services.internal.ports.RemedyOrder;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.StartCheck;
@@ -127,7 +126,7 @@ public final class Remedies implements QueueListener {
     preemption = new QueuePreemption(handle, queues);
     nodeWaits = new NodeWaits(handle, queues);
     checks = new Batch(handle, Duration.ZERO, this::checkAll);
-    RemedyOrder.of(handle).beforeEachCycle(answersOfCycle::clear);
+    SchedulerServices.of(handle).engine.beforeEachCycle(answersOfCycle::clear);
     queues.ended().onRelease(this::checkAllAgain);
   }
 

@@ -6,8 +6,8 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.waiting.Refusal;
@@ -102,7 +102,7 @@ public final class EvictionOutlook {
 
   private String jobOf(PodInfo pod) {
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pod);
-    return gang != null ? gang.root().name() : requireNonNullElse(Followers.of(handle).leaderOf(pod), pod).uid();
+    return gang != null ? gang.root().name() : requireNonNullElse(SchedulerServices.of(handle).engine.leaderOf(pod), pod).uid();
   }
 
   private static boolean blamesRule(Refusal refusal) {

@@ -18,8 +18,6 @@ import io.berth.queues.internal.search.WaitingJob;
 import io.berth.resize.queues.QueuePod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
-import io.berth.services.internal.ports.Followers;
-import io.berth.services.internal.ports.PeriodicRetries;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.berth.services.internal.room.PodControllers;
 import io.berth.services.internal.waiting.Refusal;
@@ -187,7 +185,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** A round serves all pods, so their periodic retries share one. Otherwise the work would grow with the square of the waiting pods. */
   private void requestRoundFor(PodInfo pod) {
-    boolean isAnswered = PeriodicRetries.of(handle).includes(pod) && !hasYetToRefuse(pod);
+    boolean isAnswered = SchedulerServices.of(handle).engine.isPeriodicRetry(pod) && !hasYetToRefuse(pod);
     if (!isAnswered || !handle.timers().now().isBefore(servedAt.plus(BETWEEN_PERIODIC_ROUNDS))) {
       shared.ticker.request();
     }
@@ -235,7 +233,7 @@ public final class Backlog implements Remedies.Reclaiming {
    */
   private boolean runRound() {
     List<Entry> open = withoutStandingRefusals();
-    List<Entry> first = withGangs(open.stream().filter(entry -> Followers.of(handle).leaderOf(entry.pod) == null).toList());
+    List<Entry> first = withGangs(open.stream().filter(entry -> SchedulerServices.of(handle).engine.leaderOf(entry.pod) == null).toList());
     if (first.size() == byUid.size()) {
       return shared.runRound(jobsOf(first), this::refuse, ReclaimRound.Mode.RECLAIM) == ReclaimRound.End.COMPLETE;
     }
@@ -284,7 +282,7 @@ public final class Backlog implements Remedies.Reclaiming {
 
   /** Gives a follower its leader's answer. */
   private void answerAsItsLeader(Entry entry) {
-    PodInfo leader = Followers.of(handle).leaderOf(entry.pod);
+    PodInfo leader = SchedulerServices.of(handle).engine.leaderOf(entry.pod);
     Entry first = leader == null ? null : byUid.get(leader.uid());
     Refusal answer = first == null || !(first.stands || served.contains(first.pod.uid())) ? null : answerTo(first.pod);
     if (first == null || answer == null) {
@@ -382,7 +380,7 @@ public final class Backlog implements Remedies.Reclaiming {
     } else {
       standing.answered(pod, refusal);
     }
-    if (refusal.hasSameCause(before) || (before != null && Followers.of(handle).leaderOf(pod) != null)) {
+    if (refusal.hasSameCause(before) || (before != null && SchedulerServices.of(handle).engine.leaderOf(pod) != null)) {
       return;
     }
     if (refusal.isNeeded()) {

@@ -22,7 +22,6 @@ import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
-import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.WakeUpRule;
 import io.berth.services.internal.room.EnginePlanning;
 import io.berth.services.internal.room.HeldRoom;
@@ -102,7 +101,7 @@ final class FreedRoomRule implements WakeUpRule {
         preemptors.add(wait.pod());
       }
     }
-    handle.activator().activate(Followers.of(handle).orTheirLeaders(preemptors));
+    handle.activator().activate(SchedulerServices.of(handle).engine.orTheirLeaders(preemptors));
   }
 
   private static boolean isShared(@Nullable ResourceSlice slice) {

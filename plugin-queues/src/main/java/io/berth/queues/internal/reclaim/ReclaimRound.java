@@ -20,7 +20,6 @@ import io.berth.resize.fairshare.ShareAmounts;
 import io.berth.resize.queues.QueueAmounts;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
-import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
@@ -224,7 +223,7 @@ final class ReclaimRound {
   /** A follower that is no gang's member has the shape of its leader. */
   private Question questionOf(AskingJob job) {
     PodInfo pod = job.head();
-    PodInfo leader = handle.podGroups().of(pod) == null ? Followers.of(handle).leaderOf(pod) : null;
+    PodInfo leader = handle.podGroups().of(pod) == null ? SchedulerServices.of(handle).engine.leaderOf(pod) : null;
     return new Question(shared.queues.pending().shapeOf(requireNonNullElse(leader, pod)), job.demand(shared.queues),
         pod.nominatedNodeName(), job.heldByOwnQueue(), shared.backlog.hasTriedToPreempt(pod));
   }

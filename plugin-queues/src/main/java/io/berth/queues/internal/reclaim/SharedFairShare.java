@@ -34,7 +34,6 @@ import io.berth.resize.queues.QueueResource;
 import io.berth.resize.queues.SharedGpus;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.gangs.PodGroupIndex;
-import io.berth.services.internal.ports.Followers;
 import io.berth.services.internal.ports.SchedulerRule;
 import io.berth.services.internal.ports.ShareRules;
 import io.berth.services.internal.ports.WakeUpRule;
@@ -445,7 +444,7 @@ public final class SharedFairShare implements QueueListener, ShareRules {
       return;
     }
     reclaims.releaseOverShare();
-    Followers.of(handle).orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
+    SchedulerServices.of(handle).engine.orTheirLeaders(replaced.takeReleased()).forEach(handle::activate);
     if (pathsChanged) {
       pathsChanged = false;
       handle.queueOrder().keysChanged(handle.podWaits().stream().map(wait -> wait.pod().uid()).toList());

@@ -50,7 +50,7 @@ final class StoredFairShare {
     shared.replaced.restorePasts(pasts, pods, victims, handle.timers().now());
     List<PodInfo> heirs = pods.stream().filter(pod -> pod.nodeName().isEmpty() && shared.replaced.inheritedTime(pod) != null)
         .sorted(Comparator.comparing(PodInfo::key)).toList();
-    SchedulerServices.of(handle).ages.changed(heirs);
+    SchedulerServices.of(handle).engine.agesChanged(heirs);
     handle.activator().activate(heirs); // a plugin that blocks a pod reads its age in PreEnqueue
   }
 

@@ -10,7 +10,6 @@ import io.berth.framework.podgroup.PodGroupState;
 import io.berth.queues.internal.accounting.NodeNeeds;
 import io.berth.queues.internal.formats.MinResources;
 import io.berth.services.internal.SchedulerServices;
-import io.berth.services.internal.ports.RunningSearch;
 import io.berth.services.internal.room.ShortcutCheck;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import io.berth.services.internal.victims.VictimPrice;
@@ -96,7 +95,7 @@ public final class VictimSearch {
   /** Returns the cheapest choice that it finds among the units. It changes nothing. */
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
-    Supplier<Result> once = () -> RunningSearch.of(inventory.handle).run("the search for the victims of " + job.name(), () -> {
+    Supplier<Result> once = () -> SchedulerServices.of(inventory.handle).engine.runSearch("the search for the victims of " + job.name(), () -> {
       var search = new VictimSearch(inventory, job, units, rule, trials, steps);
       search.logCandidates(units);
       Choice choice = search.run();

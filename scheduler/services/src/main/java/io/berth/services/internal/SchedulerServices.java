@@ -7,6 +7,7 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.LateBound;
 import io.berth.services.internal.ports.PendingPluginTimers;
 import io.berth.services.internal.ports.PlanPremises;
@@ -42,6 +43,7 @@ import java.util.function.Predicate;
  * {@code of(handle)}, so that its kinds are required only by the plugins that ask for it.
  */
 public final class SchedulerServices {
+  public final EngineView engine;
   public final RoomControl room;
   /** The same service as {@link #room}, for the engine. */
   public final RoomEvents roomEvents;
@@ -74,14 +76,15 @@ public final class SchedulerServices {
    * @param profiles returns a handle of the profile with this scheduler name, or of any profile for another name
    * @param placedUids whether the pod with this UID is assumed or bound
    */
-  public SchedulerServices(
-      Function<String, Handle> profiles, Predicate<String> placedUids, Refusals refusals, Timers timers, SchedulerMetrics metrics) {
+  public SchedulerServices(EngineView engine, Function<String, Handle> profiles, Predicate<String> placedUids, Refusals refusals,
+      Timers timers, SchedulerMetrics metrics) {
+    this.engine = engine;
     this.refusals = refusals;
     storedState = new StoredState(() -> profiles.apply(""));
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
     ages = new PodAges(shareRules, rules, timers);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules, ages);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules, ages, engine);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -96,7 +99,7 @@ public final class SchedulerServices {
   /** Returns the services of the handle's scheduler, and creates them for a handle without an engine. */
   public static SchedulerServices of(Handle handle) {
     return handle.shared(SchedulerServices.class, () -> new SchedulerServices(
-        name -> handle, uid -> false, new Refusals(pod -> true, handle.podGroups()), handle.timers(), handle.metrics()));
+        EngineView.NONE, name -> handle, uid -> false, new Refusals(pod -> true, handle.podGroups()), handle.timers(), handle.metrics()));
   }
 
   /** Returns the services of the scheduler whose {@code room()} this is. */

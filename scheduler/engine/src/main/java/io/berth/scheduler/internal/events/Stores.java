@@ -3,7 +3,6 @@ package io.berth.scheduler.internal.events;
 import io.berth.framework.cluster.Informer;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.cluster.WatchScope;
-import io.berth.services.internal.ports.SharedWatches;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,7 +14,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One store for each scope that a plugin reads. Owned by the scheduler's own thread once it has started. */
-public final class Stores implements SharedWatches.Informers {
+public final class Stores {
   private final Map<WatchScope<?>, ObjectStore<?>> stores = new LinkedHashMap<>();
 
   /** Returns the store of a whole kind, created on first use. */
@@ -34,7 +33,7 @@ public final class Stores implements SharedWatches.Informers {
     return (ObjectStore<T>) stores.computeIfAbsent(scope, k -> new ObjectStore<>(scope));
   }
 
-  @Override
+  /** Returns the informer of a kind, or {@code null} if no plugin watches all its objects. */
   public <T extends HasMetadata> @Nullable Informer<T> ifWatched(ResourceKind<T> kind) {
     return find(kind);
   }

@@ -255,12 +255,17 @@ public final class SchedulingQueue implements PodActivator, QueueOrder {
   /** Has pods of equal priority ordered by their age instead of their last attempt. Call it before the first pod is added. */
   public void orderByAge(PodAges source) {
     ages = source;
-    source.onChange(pods -> {
+  }
+
+  /** Reorders pending pods that have inherited an age after they were queued. */
+  public void agesChanged(List<PodInfo> pods) {
+    PodAges source = ages;
+    if (source != null) {
       for (PodInfo pod : pods) {
         Optional.ofNullable(places.known.find(pod.uid())).ifPresent(queued -> queued.keepPlace(source.since(pod)));
       }
       keysChanged(pods.stream().map(PodInfo::uid).toList());
-    });
+    }
   }
 
   /** Sets the function that tells the members of pod groups from single pods. It is asked whenever a pod becomes active or backs off. */

@@ -2,7 +2,6 @@ package io.berth.scheduler.internal.runtime;
 
 import io.berth.framework.Plugin;
 import io.berth.framework.Timers;
-import io.berth.services.internal.ports.RunningSearch;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +43,7 @@ public final class BlockedThreadWatchdog {
   private final Timers timers;
   private final Consumer<String> log;
   private final PluginClasses plugins;
-  private final RunningSearch search;
+  private final Supplier<String> search;
   private final Map<String, Instant> quietUntil = new HashMap<>();
   private final Map<String, Instant> warmFrom = new HashMap<>();
   private final Map<String, Integer> stacksInTask = new HashMap<>();
@@ -52,8 +52,12 @@ public final class BlockedThreadWatchdog {
   private Timers.@Nullable Timer timer;
   private boolean closed;
 
-  /** Creates a watchdog that is not started. The timers must run their tasks on another thread than the scheduler's. */
-  public BlockedThreadWatchdog(SchedulingThread thread, Timers timers, Collection<Plugin> plugins, RunningSearch search,
+  /**
+   * Creates a watchdog that is not started. The timers must run their tasks on another thread than the scheduler's.
+   *
+   * @param search returns the name of the search that occupies the thread, or the empty string
+   */
+  public BlockedThreadWatchdog(SchedulingThread thread, Timers timers, Collection<Plugin> plugins, Supplier<String> search,
       Consumer<String> log) {
     this.search = search;
     this.thread = thread;
@@ -84,7 +88,7 @@ public final class BlockedThreadWatchdog {
     if (busy == null || time.compareTo(STUCK_AFTER) < 0) {
       return Optional.empty();
     }
-    String running = search.name();
+    String running = search.get();
     List<StackTraceElement> stack = List.of(busy.getStackTrace());
     String culprit = !running.isEmpty() ? "; it is stuck in " + running
         : loadsClasses(stack) ? "; it is loading classes"
@@ -125,7 +129,7 @@ public final class BlockedThreadWatchdog {
 
   /** Blames a search, which calls many plugins, or else the innermost plugin: a PostFilter plugin may be running another plugin's Filter. */
   private void inspect(List<StackTraceElement> stack, boolean waits) {
-    String running = search.name();
+    String running = search.get();
     if (!running.isEmpty()) {
       report(running, STACKS_FOR_A_PLUGIN, "", stack);
       return;

@@ -5,7 +5,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.berth.framework.Plugin;
-import io.berth.services.internal.ports.RunningSearch;
 import io.berth.testkit.FakeTimers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,8 +18,8 @@ class BlockedThreadWatchdogTest {
   private final SchedulingThread thread = new SchedulingThread(Runnable::run);
   private final List<String> log = new ArrayList<>();
   private final Slow plugin = new Slow("Inventory", time);
-  private final RunningSearch search = new RunningSearch();
-  private final BlockedThreadWatchdog watchdog = new BlockedThreadWatchdog(thread, time, List.of(plugin), search, log::add);
+  private volatile String search = "";
+  private final BlockedThreadWatchdog watchdog = new BlockedThreadWatchdog(thread, time, List.of(plugin), () -> search, log::add);
 
   private record Slow(String name, FakeTimers time) implements Plugin {
     void callService(Duration duration) {
@@ -76,10 +75,11 @@ class BlockedThreadWatchdogTest {
   void aSlowSearchIsNamedWithItsJobInsteadOfThePluginsThatItCalls() {
     thread.measureBy(time);
     watchdog.start();
-    thread.execute(() -> log.add(search.run("the search for the victims of gang team/train", () -> {
+    thread.execute(() -> {
+      search = "the search for the victims of gang team/train";
       plugin.callService(ofSeconds(11));
-      return watchdog.stuck().orElseThrow();
-    })));
+      log.add(watchdog.stuck().orElseThrow());
+    });
     assertThat(log).hasSize(2).allSatisfy(line -> assertThat(line).contains("the search for the victims of gang team/train")
         .doesNotContain("plugin Inventory", "handle.blocking"));
   }

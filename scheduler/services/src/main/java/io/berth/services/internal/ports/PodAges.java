@@ -4,8 +4,6 @@ import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
 import java.time.Instant;
-import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The age by which waiting pods are ordered. It counts from a pod's creation, unless the pod has inherited that of an evicted pod. */
@@ -13,22 +11,11 @@ public final class PodAges {
   private final Supplier<ShareRules> shareRules;
   private final Supplier<SchedulingRules> rules;
   private final Timers timers;
-  private Consumer<List<PodInfo>> onChange = pods -> {};
 
   public PodAges(Supplier<ShareRules> shareRules, Supplier<SchedulingRules> rules, Timers timers) {
     this.shareRules = shareRules;
     this.rules = rules;
     this.timers = timers;
-  }
-
-  /** Sets the callback for {@link #changed}. */
-  public void onChange(Consumer<List<PodInfo>> callback) {
-    onChange = callback;
-  }
-
-  /** Reports pending pods that have inherited an age after they were queued, which happens only before the first cycle. */
-  public void changed(List<PodInfo> pods) {
-    onChange.accept(pods);
   }
 
   /** Returns the time from which the pod's age counts; the present for a pod without a creation timestamp. */

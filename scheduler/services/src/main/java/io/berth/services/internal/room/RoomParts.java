@@ -2,6 +2,7 @@ package io.berth.services.internal.room;
 
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.ports.QueueRules;
@@ -22,4 +23,5 @@ public record RoomParts(
     ClusterLabels clusterLabels,
     Supplier<SchedulingRules> rules,
     Supplier<QueueRules> queueRules,
-    PodAges ages) {}
+    PodAges ages,
+    EngineView engine) {}

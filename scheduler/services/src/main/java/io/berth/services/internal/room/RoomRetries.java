@@ -1,8 +1,6 @@
 package io.berth.services.internal.room;
 
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.ports.Followers;
-import io.berth.services.internal.ports.NeedlessCycles;
 import io.berth.services.internal.room.TrialView.Assumption;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +91,7 @@ public final class RoomRetries {
 
   /** As {@link #retry}, for a hold that has closed nothing but these nodes. */
   private void retryOn(Set<String> nodes, Map<String, PodInfo> keptOut) {
-    retryWith(keptOut, pods -> NeedlessCycles.of(room.handle()).offer(pods, nodes, room.handle().activator()));
+    retryWith(keptOut, pods -> room.parts().engine().offer(pods, nodes, room.handle().activator()));
   }
 
   private void retryWith(Map<String, PodInfo> keptOut, Consumer<List<PodInfo>> wake) {
@@ -103,7 +101,7 @@ public final class RoomRetries {
       dueRetries.add(pods);
       room.handle().schedulingExecutor().execute(() -> {
         dueRetries.remove(pods);
-        wake.accept(Followers.of(room.handle()).orTheirLeaders(pods));
+        wake.accept(room.parts().engine().orTheirLeaders(pods));
       });
     }
   }

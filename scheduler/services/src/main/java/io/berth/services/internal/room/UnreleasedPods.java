@@ -7,7 +7,6 @@ import io.berth.framework.VictimExtensions;
 import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.PodInfo;
 import io.berth.services.internal.base.Alarm;
-import io.berth.services.internal.ports.Followers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -179,7 +178,7 @@ public final class UnreleasedPods {
       }
     }
     if (changed) {
-      List<PodInfo> pods = Followers.of(handle).orTheirLeaders(waiting.values());
+      List<PodInfo> pods = room.parts().engine().orTheirLeaders(waiting.values());
       waiting.clear();
       handle.activator().activate(pods);
       listeners.forEach(Runnable::run);
