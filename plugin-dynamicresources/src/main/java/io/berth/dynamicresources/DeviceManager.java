@@ -27,7 +27,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.NodeChanges;
 import io.berth.framework.cluster.Lister;
 import io.berth.framework.cluster.ResourceKind;
-import io.berth.objects.internal.devices.DeviceSelectors;
 import io.berth.objects.internal.devices.DeviceTotals;
 import io.berth.services.internal.SchedulerServices;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
@@ -59,6 +58,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
   private final DevicePreemption preemption;
   private final NodeChanges changes;
   private final Map<String, PackingLink> links = new HashMap<>();
+  private final SharedDeviceRules rules = new SharedDeviceRules(this::selects);
   private AllocatedState allocated;
 
   private DeviceManager(Handle handle) {
@@ -68,7 +68,7 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     classes = handle.lister(ResourceKind.DEVICE_CLASSES);
     allocator = AllocatorAccess.get().allocator(features, this::deviceClass, cel, () -> shareId(random), SchedulerServices.of(handle).queueRules);
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
-    slices = new SliceFeed(handle, features);
+    slices = new SliceFeed(handle, features, this::selects);
     doublyOffered = DoublyOfferedGpus.watch(handle);
     claims.addListener(specialClaims);
     release = new ClaimRelease(claims, specialClaims::of, handle);
@@ -76,7 +76,11 @@ final class DeviceManager implements DeviceBooks, DeviceState {
     reservations = new Reservations(new ClaimWrites(handle), claims);
     preemption = gates.enabled(FeatureGates.DRA_PREEMPTION) ? NominationFeature.create(handle, this) : DevicePreemption.DISABLED;
     handle.informer(ResourceKind.RESOURCE_CLAIMS).addHandler(new EarlyReleases(handle, claims, new ClaimFeed(claims, handle.publisher())));
-    DeviceSelectors.of(handle).provide(this::selects);
+    SchedulerServices.of(handle).deviceRules.provide(rules);
+  }
+
+  SharedDeviceRules rules() {
+    return rules;
   }
 
   private boolean selects(String expression, String driver, Device device) {

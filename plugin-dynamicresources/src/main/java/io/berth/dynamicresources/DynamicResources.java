@@ -167,11 +167,11 @@ public final class DynamicResources
     departed = new DepartedPods(handle, manager);
     trial = new TrialClaims(manager, extendedResources, handle);
     manager.linkOf(handle.profileName()).follow(trial);
-    SchedulerServices.of(handle).held.readDevicesWith(trial::devicesOf);
     hints = new ClaimHints(podClaims, users(handle));
     preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
     filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, SchedulerServices.of(handle).undecidedNodes);
     nodeResources = new NodeResourceClaims(handle, manager, podClaims, trial, filter);
+    manager.rules().answerFrom(trial, nodeResources);
     oneOffer = new OneGpuOffer(handle, manager);
     gateAdvice = new GateAdvice(handle, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);

@@ -24,6 +24,7 @@ import io.berth.services.internal.base.PackingScore;
 import io.berth.services.internal.base.PlacedPodExplanation;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,7 @@ public final class GpuPacking {
     Scores(Handle handle, GpuNames named, boolean keepServersTogether) {
       manager = DeviceManager.of(handle);
       packer = new Packer(handle, manager, named, keepServersTogether);
+      Optional.ofNullable(packer.servers()).ifPresent(servers -> manager.rules().packServers(handle.profileName(), servers));
       link = manager.linkOf(handle.profileName());
       link.orderBy(packer::orderFor);
     }

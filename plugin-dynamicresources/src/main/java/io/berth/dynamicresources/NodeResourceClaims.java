@@ -18,6 +18,7 @@ import io.berth.framework.event.QueueingHint;
 import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
+import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.ResourceName;
 import io.berth.objects.internal.Beans;
 import io.berth.objects.internal.devices.DeviceClassResolver;
@@ -51,7 +52,6 @@ final class NodeResourceClaims {
   private final ClaimFilter search;
   private final NodeResourceDevices published;
   private final DeviceClassResolver classes;
-  private final SizeByNode.Pods pods;
   private final boolean reservesSizes;
   private final boolean isEnabled;
 
@@ -64,9 +64,16 @@ final class NodeResourceClaims {
     published = manager.nodeResourceDevices();
     classes = DeviceClassResolver.of(handle);
     isEnabled = handle.featureGates().enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES);
-    pods = SizeByNode.Pods.of(handle);
     reservesSizes = handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
-    pods.provide(this::isInUse, this::isPendingWithSuchClaims);
+  }
+
+  boolean isSizedByNode(PodInfo pod) {
+    return isInUse() && isPendingWithSuchClaims(pod);
+  }
+
+  boolean isJobSizedByNode(PodInfo pod) {
+    PodGroupState gang = isInUse() && pod.nodeName().isEmpty() ? handle.podGroups().of(pod) : null;
+    return isSizedByNode(pod) || (gang != null && gang.pending().stream().anyMatch(this::isPendingWithSuchClaims));
   }
 
   private boolean isInUse() {
@@ -131,9 +138,9 @@ final class NodeResourceClaims {
     return !isEnabled ? List.of() : List.of(
         ClusterEventWithHint.of(EventResource.TARGET_POD, ActionType.UPDATE_POD_SCALE_DOWN),
         ClusterEventWithHint.of(EventResource.ASSIGNED_POD, ActionType.DELETE.or(ActionType.UPDATE_POD_SCALE_DOWN),
-            (pod, before, after) -> queueIf(before != null && !before.uid().equals(pod.uid()) && pods.contains(pod))),
+            (pod, before, after) -> queueIf(before != null && !before.uid().equals(pod.uid()) && isSizedByNode(pod))),
         ClusterEventWithHint.of(EventResource.NODE, ActionType.UPDATE_NODE_DECLARED_FEATURE,
-            (pod, before, after) -> queueIf(!declaresFeature(before) && declaresFeature(after) && pods.contains(pod))));
+            (pod, before, after) -> queueIf(!declaresFeature(before) && declaresFeature(after) && isSizedByNode(pod))));
   }
 
   private static boolean declaresFeature(@Nullable NodeInfo node) {

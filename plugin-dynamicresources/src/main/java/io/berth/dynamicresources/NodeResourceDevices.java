@@ -3,7 +3,7 @@ package io.berth.dynamicresources;
 import static java.util.Objects.requireNonNullElse;
 
 import io.berth.dynamicresources.slices.PoolId;
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceClass;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * others while that one waits.
  */
 final class NodeResourceDevices {
-  private final DeviceSelectors selectors;
+  private final SelectorEvaluator selectors;
   private final Map<String, Published> bySlice = new HashMap<>();
   private final Map<PoolId, Map<String, Published>> byPool = new HashMap<>();
   private final Map<String, Integer> poolsByDriver = new TreeMap<>();
@@ -38,7 +38,7 @@ final class NodeResourceDevices {
   /** The slices in which a class selects such a device. They are examined only until one is known. */
   private record Selection(DeviceClass deviceClass, Set<String> matching, Set<String> unexamined) {}
 
-  NodeResourceDevices(DeviceSelectors selectors) {
+  NodeResourceDevices(SelectorEvaluator selectors) {
     this.selectors = selectors;
   }
 

@@ -13,7 +13,7 @@ import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.event.ActionType;
 import io.berth.framework.event.ClusterEvent;
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.berth.services.internal.base.FitCheckLink;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceTaintRule;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceSlice;
@@ -43,11 +43,11 @@ final class SliceFeed implements ResourceEventHandler<ResourceSlice> {
   private final boolean countsNodeResources;
   private DevicePools pools;
 
-  SliceFeed(Handle handle, Features features) {
+  SliceFeed(Handle handle, Features features, SelectorEvaluator selectors) {
     events = handle.publisher();
     this.handle = handle;
     pools = DevicePools.empty(features);
-    nodeResourceDevices = new NodeResourceDevices(DeviceSelectors.of(handle));
+    nodeResourceDevices = new NodeResourceDevices(selectors);
     countsNodeResources = handle.featureGates().enabled(FeatureGates.DRA_NODE_ALLOCATABLE_RESOURCES);
     if (!countsNodeResources) {
       FitCheckLink.of(handle).addStandingDoubts(() -> nodeResourceDevices.drivers().stream().map(SliceFeed::uncountedResources).toList());

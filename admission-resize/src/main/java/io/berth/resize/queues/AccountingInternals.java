@@ -1,6 +1,6 @@
 package io.berth.resize.queues;
 
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
@@ -11,7 +11,7 @@ import java.util.List;
 /** The way into this package for the internal ones. */
 final class AccountingInternals implements AccountingAccess {
   @Override
-  public void selectDevicesWith(QueueAccounting accounting, DeviceSelectors.Evaluator evaluator) {
+  public void selectDevicesWith(QueueAccounting accounting, SelectorEvaluator evaluator) {
     accounting.selectDevicesWith(evaluator);
   }
 

@@ -6,7 +6,7 @@ import static java.util.Objects.requireNonNullElse;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.devices.DeviceClassResolver;
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.objects.internal.gpus.GpuNames;
 import io.berth.objects.internal.gpus.GpuPart;
@@ -341,7 +341,7 @@ final class GpuCatalog {
     });
   }
 
-  void setEvaluator(DeviceSelectors.Evaluator evaluator) {
+  void setEvaluator(SelectorEvaluator evaluator) {
     estimates.setEvaluator(evaluator);
   }
 

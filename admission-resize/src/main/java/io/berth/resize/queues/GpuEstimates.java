@@ -1,6 +1,6 @@
 package io.berth.resize.queues;
 
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.berth.objects.internal.gpus.GpuPart;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuSupply;
@@ -43,7 +43,7 @@ final class GpuEstimates {
   private final Map<GpuPool, Map<List<String>, Map<GpuPart, Long>>> matches = new HashMap<>();
   /** The devices that each class matches in the pools without GPUs, by the pool's key. A class of GPUs mostly has none. */
   private final Map<String, Map<String, List<Device>>> otherDevices = new HashMap<>();
-  private DeviceSelectors.@Nullable Evaluator evaluator;
+  private @Nullable SelectorEvaluator evaluator;
 
   private static final class Estimate {
     /** The selectors of the class and of the ask, or {@code null} if they cannot be evaluated. */
@@ -87,7 +87,7 @@ final class GpuEstimates {
     this.supply = supply;
   }
 
-  void setEvaluator(DeviceSelectors.Evaluator value) {
+  void setEvaluator(SelectorEvaluator value) {
     evaluator = value;
     matches.clear();
     otherDevices.clear();

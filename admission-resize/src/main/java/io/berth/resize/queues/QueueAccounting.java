@@ -7,7 +7,7 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.internal.LikelyMistakes;
 import io.berth.framework.resource.EffectiveRequests;
 import io.berth.framework.resource.Resources;
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
@@ -167,7 +167,7 @@ public final class QueueAccounting {
    * Sets the evaluation of device selectors, by which the GPUs of a claim are known before it is allocated. Without it, such a claim is
    * charged only if the name of its class suggests GPUs. The evaluator is called only while the accounting is changed.
    */
-  void selectDevicesWith(DeviceSelectors.Evaluator evaluator) {
+  void selectDevicesWith(SelectorEvaluator evaluator) {
     gpus.setEvaluator(evaluator);
     rechargeDeviceUsers();
   }

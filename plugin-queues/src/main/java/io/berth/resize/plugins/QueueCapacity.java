@@ -67,6 +67,7 @@ import io.berth.services.internal.base.FitCheckLink;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.gangs.PodGroupIndex;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PoolRule;
 import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.PodControllers;
@@ -77,6 +78,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -138,7 +140,7 @@ public final class QueueCapacity
   private final QueueVictimRules victimRules;
   private final SharedGpus sharedGpus;
   private final PodControllers controllers;
-  private final SizeByNode.Pods sized;
+  private final Supplier<DeviceRules> deviceRules;
   private boolean preEnqueueEnabled;
 
   /** The checks of Filter: the node pool, if one confines the pod, and whether the room for its charge depends on the node. */
@@ -197,7 +199,7 @@ public final class QueueCapacity
     this.victimRules = new QueueVictimRules(handle, queues);
     this.sharedGpus = new SharedGpus(accounting);
     this.controllers = PodControllers.of(handle);
-    this.sized = SizeByNode.Pods.of(handle);
+    this.deviceRules = SchedulerServices.of(handle).deviceRules;
   }
 
   /** Returns the plugin's factory with default arguments. It makes {@code perContainer} the scheduler's default request rule. */
@@ -399,7 +401,7 @@ public final class QueueCapacity
 
   /** A pod that is resized stays on its node, in any pool. */
   private NodeChecks nodeChecks(PodInfo pod, @Nullable QueuePod pending) {
-    boolean dependsOnNode = pending != null && !queues.ignoresBounds() && (accounting.demandDependsOnNode(pending) || sized.contains(pod));
+    boolean dependsOnNode = pending != null && !queues.ignoresBounds() && (accounting.demandDependsOnNode(pending) || deviceRules.get().isSizedByNode(pod));
     return new NodeChecks(pod.resizeDeferred() ? null : queues.nodePoolOf(pod), sharedGpus.concerns(pod) || dependsOnNode);
   }
 

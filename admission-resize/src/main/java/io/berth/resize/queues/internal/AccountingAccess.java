@@ -1,7 +1,7 @@
 package io.berth.resize.queues.internal;
 
 import io.berth.framework.internal.Bridge;
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.berth.objects.internal.gpus.ClaimCeilings;
 import io.berth.objects.internal.gpus.GpuPool;
 import io.berth.objects.internal.gpus.GpuUse;
@@ -18,7 +18,7 @@ public interface AccountingAccess {
     return BRIDGE.get(QueueAccounting.class);
   }
 
-  void selectDevicesWith(QueueAccounting accounting, DeviceSelectors.Evaluator evaluator);
+  void selectDevicesWith(QueueAccounting accounting, SelectorEvaluator evaluator);
 
   List<GpuUse> gpuUses(QueueAccounting accounting, QueuePod pod);
 

@@ -65,7 +65,12 @@ public final class Packer implements NodeChanges.Listener {
     inventory = new Inventory(scarce, sharing);
     handle.informer(ResourceKind.DEVICE_CLASSES).addHandler(ResourceEventHandler.onChange(changed -> classesChanged = true));
     handle.nodeChanges().addListener(this);
-    servers = keepServersTogether ? ServerPacking.enable(handle, this::gpusOf) : null;
+    servers = keepServersTogether ? new ServerPacking(this::gpusOf) : null;
+  }
+
+  /** Returns the measure for servers, or {@code null} if they are placed like other pods. */
+  public @Nullable ServerPacking servers() {
+    return servers;
   }
 
   /** A request for all matching devices has at least one. */

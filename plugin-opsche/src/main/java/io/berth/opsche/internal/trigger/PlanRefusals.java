@@ -10,7 +10,6 @@ import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PoolRule;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
@@ -150,7 +149,7 @@ final class PlanRefusals {
 
   /** A wait for terminating pods says more than any other answer. */
   private void answer(PodInfo pod, Refusal refusal) {
-    boolean isLeftAlone = SizeByNode.Pods.of(handle).containsJobOf(pod);
+    boolean isLeftAlone = SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod);
     refusals.record(pod, Remedy.PLAN, waitOf(pod).orElse(isLeftAlone ? SIZED_BY_CLAIMS : refusal));
   }
 }

@@ -14,7 +14,7 @@ import io.berth.opsche.snapshot.Constraints;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
-import io.berth.services.internal.ports.SizeByNode;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.ComingRoom;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ public final class Obstacles {
   }
 
   private String whyNotPlaced(SnapshotPod pod) {
-    return SizeByNode.Pods.of(handle).contains(pod.info())
+    return SchedulerServices.of(handle).deviceRules.get().isSizedByNode(pod.info())
         ? "it fits, but plans leave it to the scheduler, because its claims take CPUs or memory of its node"
         : "it fits, but this plan does not place it";
   }

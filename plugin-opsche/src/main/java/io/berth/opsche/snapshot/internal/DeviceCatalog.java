@@ -1,10 +1,10 @@
 package io.berth.opsche.snapshot.internal;
 
 import io.berth.framework.resource.ExactQuantity;
-import io.berth.objects.internal.devices.DeviceSelectors;
 import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.PodDevices.Demand;
 import io.berth.opsche.snapshot.SnapshotNode;
+import io.berth.services.internal.ports.DeviceRules;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequestAllocationResult;
@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ final class DeviceCatalog {
   private record Entry(String driver, Device device, boolean local, Map<String, ExactQuantity> capacity) {}
 
   private final Set<ResourceSlice> slices = Collections.newSetFromMap(new IdentityHashMap<>());
-  private final DeviceSelectors selectors;
+  private final Supplier<DeviceRules> deviceRules;
   private final List<Entry> entries = new ArrayList<>();
   private final Map<String, Integer> numbers = new HashMap<>();
   private final Map<String, List<Integer>> byNode = new HashMap<>();
@@ -49,8 +50,8 @@ final class DeviceCatalog {
   private final Map<String, BitSet> selected = new HashMap<>();
   private final Map<List<Alternative>, Optional<Demand>> demands = new HashMap<>();
 
-  DeviceCatalog(List<ResourceSlice> published, DeviceSelectors selectors) {
-    this.selectors = selectors;
+  DeviceCatalog(List<ResourceSlice> published, Supplier<DeviceRules> deviceRules) {
+    this.deviceRules = deviceRules;
     slices.addAll(published);
     Map<String, Long> newest = published.stream().collect(Collectors.toMap(DeviceCatalog::pool, DeviceCatalog::generation, Math::max));
     List<ResourceSlice> current = published.stream()
@@ -148,7 +149,7 @@ final class DeviceCatalog {
   private BitSet select(String expression) {
     var matching = new BitSet();
     for (int number = 0; number < entries.size(); number++) {
-      matching.set(number, selectors.matches(expression, entries.get(number).driver(), entries.get(number).device()));
+      matching.set(number, deviceRules.get().selects(expression, entries.get(number).driver(), entries.get(number).device()));
     }
     return matching;
   }

@@ -10,11 +10,12 @@ import io.berth.framework.resource.ExactQuantity;
 import io.berth.framework.resource.ResourceName;
 import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.devices.DeviceClassResolver;
-import io.berth.objects.internal.devices.DeviceSelectors;
 import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.PodDevices.Demand;
 import io.berth.opsche.snapshot.internal.DeviceCatalog.Alternative;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.DeviceRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.resource.v1.CapacityRequirements;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +43,7 @@ final class DeviceReader {
   private final Lister<ResourceSlice> slices;
   private final Lister<DeviceClass> classes;
   private final DeviceClassResolver extendedResources;
-  private final DeviceSelectors selectors;
+  private final Supplier<DeviceRules> deviceRules;
   private final boolean movesClaims;
   private final Map<Integer, Integer> allocated = new HashMap<>();
   private DeviceCatalog catalog;
@@ -51,16 +53,16 @@ final class DeviceReader {
     slices = handle.lister(ResourceKind.RESOURCE_SLICES);
     classes = handle.lister(ResourceKind.DEVICE_CLASSES);
     extendedResources = DeviceClassResolver.of(handle);
-    selectors = DeviceSelectors.of(handle);
+    deviceRules = SchedulerServices.of(handle).deviceRules;
     movesClaims = handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
-    catalog = new DeviceCatalog(List.of(), selectors);
+    catalog = new DeviceCatalog(List.of(), deviceRules);
   }
 
   /** Reads slices and allocations; called at the start of each snapshot. */
   void refresh() {
     List<ResourceSlice> published = slices.list();
     if (!catalog.isReusableFor(published)) {
-      catalog = new DeviceCatalog(published, selectors);
+      catalog = new DeviceCatalog(published, deviceRules);
     }
     allocated.clear();
     claims.list().forEach(claim -> catalog.addAllocated(claim, allocated));

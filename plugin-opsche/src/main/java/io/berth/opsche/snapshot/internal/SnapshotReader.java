@@ -28,7 +28,6 @@ import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.ports.SearchFailures;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -212,9 +211,8 @@ public final class SnapshotReader {
     var held = new HeldNodes(SchedulerServices.of(handle).held, SchedulerServices.of(handle).precedence, nodes);
     var confined = new ConfinedNodes(SchedulerServices.of(handle).queueRules.get(), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();
-    SizeByNode.Pods ofUnknownSize = SizeByNode.Pods.of(handle);
     all.stream().filter(pod -> pod.pin() == null)
-        .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> ofUnknownSize.contains(pod.info()) ? Set.of()
+        .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> SchedulerServices.of(handle).deviceRules.get().isSizedByNode(pod.info()) ? Set.of()
             : held.openAmong(confined.allowedAmong(reading.volumes.reachedNodes(pod.arriving()), pod), pod)));
     return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), admitted, handle.featureGates());
   }

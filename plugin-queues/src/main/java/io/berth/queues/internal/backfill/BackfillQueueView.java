@@ -37,7 +37,6 @@ import io.berth.resize.queues.QueueUsage;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.ports.PodAges;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.TrialView;
@@ -148,7 +147,7 @@ public final class BackfillQueueView {
   /** Returns whether the pod's job stays within its quota, and a job that room is held for does not. */
   boolean isOwnerAgainst(PodInfo pod, Supplier<QuotaStanding> held) {
     QuotaStanding own = standingOf(pod);
-    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get()) && !SizeByNode.Pods.of(handle).containsJobOf(pod);
+    return own.ownsAnyLevel() && own.isOwnerAgainst(held.get()) && !SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod);
   }
 
   /** Must be called when holds may admit these pods, although they keep out pods that were equal to them. */

@@ -3,8 +3,8 @@ package io.berth.queues.internal.backfill;
 import io.berth.framework.model.PodInfo;
 import io.berth.queues.internal.reasons.TurnRefusals;
 import io.berth.queues.internal.search.WaitingJob;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
@@ -55,7 +55,7 @@ final class LimitTurns {
     if (own != null) {
       return own.stage() == LimitTurn.Stage.LATE ? null : untilNextStageOf(own, false).saying(own.notice());
     }
-    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head) || SizeByNode.Pods.of(parts.handle()).containsJobOf(head)) {
+    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head) || SchedulerServices.of(parts.handle()).deviceRules.get().isJobSizedByNode(head)) {
       return null;
     }
 

@@ -9,7 +9,6 @@ import io.berth.queues.internal.emptycluster.Verdict;
 import io.berth.queues.internal.search.WaitingJob;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
 import java.time.Instant;
@@ -47,7 +46,7 @@ final class TurnObstacles {
   @Nullable NoTurn beforeSearch(WaitingJob job) {
     Predicate<PodInfo> maySearch =
         head -> !emptyCluster.isHopeless(head) && !queues.awaitsPredecessor(head) && queues.leavesOthersTheirShares(head)
-            && !SizeByNode.Pods.of(handle).containsJobOf(head);
+            && !SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(head);
     return maySearch.test(job.head()) ? null : NoTurn.until(ofLatest(job.head(), maySearch));
   }
 

@@ -12,7 +12,7 @@ import io.berth.queues.internal.formats.GroupObjects;
 import io.berth.queues.internal.reasons.PreemptionRefusals;
 import io.berth.resize.kai.KaiPodGroup;
 import io.berth.resize.queues.PodJob;
-import io.berth.services.internal.ports.SizeByNode;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.JobRoom;
 import io.berth.services.internal.waiting.Refusal;
 import java.time.Duration;
@@ -62,7 +62,7 @@ public final class PreemptionDelays {
   }
 
   private boolean isSizedByClaims(PodInfo pod) {
-    return SizeByNode.Pods.of(handle).containsJobOf(pod);
+    return SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod);
   }
 
   private PreemptionEligibility mayPreemptForItsGang(PodInfo pod) {

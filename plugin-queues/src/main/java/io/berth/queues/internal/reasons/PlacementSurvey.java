@@ -29,7 +29,6 @@ import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.gangs.IndexedGroup;
-import io.berth.services.internal.ports.SizeByNode;
 import io.berth.services.internal.room.RoomHold;
 import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.waiting.Refusal;
@@ -269,7 +268,7 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (lacksRoom && hasUnmetAffinity(pod, snapshot)) {
       return PlacementRefusals.unmetAffinity(pod);
     }
-    if (others.isEmpty() && queues != null && queues.usesQueues(pod) && SizeByNode.Pods.of(handle).containsJobOf(pod)) {
+    if (others.isEmpty() && queues != null && queues.usesQueues(pod) && SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod)) {
       return PreemptionRefusals.SIZED_BY_CLAIMS;
     }
     Finding finding = find(pod, snapshot);

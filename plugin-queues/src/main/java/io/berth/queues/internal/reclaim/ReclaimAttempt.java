@@ -387,7 +387,7 @@ final class ReclaimAttempt {
    * Under KAI's rules the order of queues chooses the victims. An attempt with lifted rules evicts nothing, and asks for the least loss.
    */
   private Choice nearOtherServers(Choice cheapest, List<PricedUnit> units, ReclaimRule rule, PlanningTrials trials) {
-    ServerPacking packing = ServerPacking.of(job.handle());
+    ServerPacking packing = SchedulerServices.of(job.handle()).deviceRules.get().serverPackingOf(job.handle().profileName());
     if (packing == null || !shared.args.savesWork() || !lifted.equals(Lifted.NOTHING) || !job.isSingle() || job.isResize()) {
       return cheapest;
     }

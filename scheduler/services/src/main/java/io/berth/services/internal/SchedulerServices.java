@@ -7,6 +7,7 @@ import io.berth.framework.metrics.SchedulerMetrics;
 import io.berth.services.internal.base.LoopFailures;
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.LateBound;
 import io.berth.services.internal.ports.PendingPluginTimers;
@@ -69,6 +70,7 @@ public final class SchedulerServices {
   public final LateBound<SchedulingRules> rules = new LateBound<>("scheduling rules", SchedulingRules.UPSTREAM);
   public final LateBound<QueueRules> queueRules = new LateBound<>("rules of the queues", QueueRules.NONE);
   public final LateBound<ShareRules> shareRules = new LateBound<>("rules of fair share", ShareRules.NONE);
+  public final LateBound<DeviceRules> deviceRules = new LateBound<>("rules for devices", DeviceRules.NONE);
 
   /**
    * Creates the services of an engine.
@@ -84,7 +86,7 @@ public final class SchedulerServices {
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
     ages = new PodAges(shareRules, rules, timers);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules, ages, engine);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules, ages, engine, deviceRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;
@@ -112,5 +114,6 @@ public final class SchedulerServices {
     rules.fix();
     queueRules.fix();
     shareRules.fix();
+    deviceRules.fix();
   }
 }

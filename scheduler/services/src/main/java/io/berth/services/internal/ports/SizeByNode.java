@@ -1,21 +1,17 @@
 package io.berth.services.internal.ports;
 
 import io.berth.framework.CycleState;
-import io.berth.framework.Handle;
 import io.berth.framework.StateData;
 import io.berth.framework.StateKey;
 import io.berth.framework.internal.ExtraResources;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.resource.PodResources;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,39 +34,6 @@ public final class SizeByNode implements StateData<SizeByNode> {
 
   /** The pod with its resources on a node, and the entries that its status must get there. */
   public record Size(PodInfo pod, List<ExtraResources> entries) {}
-
-  /** The test for such pods, which the plugin for devices provides. For the scheduler's thread. */
-  public static final class Pods {
-    private final Handle handle;
-    private Predicate<PodInfo> test = pod -> false;
-    private BooleanSupplier mayBeAny = () -> false;
-
-    private Pods(Handle handle) {
-      this.handle = handle;
-    }
-
-    /** Returns the one instance of the handle's scheduler. */
-    public static Pods of(Handle handle) {
-      return handle.shared(Pods.class, () -> new Pods(handle));
-    }
-
-    /** Sets the test, which runs only while any device takes resources of its node. */
-    public void provide(BooleanSupplier hasSuchDevices, Predicate<PodInfo> implementation) {
-      mayBeAny = hasSuchDevices;
-      test = implementation;
-    }
-
-    /** Returns whether the pod is not bound, and its claims may take resources of its node. */
-    public boolean contains(PodInfo pod) {
-      return mayBeAny.getAsBoolean() && test.test(pod);
-    }
-
-    /** Returns whether that holds for the pod, or for a pending member of its gang. */
-    public boolean containsJobOf(PodInfo pod) {
-      PodGroupState gang = mayBeAny.getAsBoolean() && pod.nodeName().isEmpty() ? handle.podGroups().of(pod) : null;
-      return contains(pod) || (gang != null && gang.pending().stream().anyMatch(test));
-    }
-  }
 
   /**
    * Creates the state of a cycle.

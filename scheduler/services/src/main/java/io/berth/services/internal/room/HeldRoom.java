@@ -24,7 +24,6 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +56,6 @@ public final class HeldRoom {
   private final Set<OpenReservation.Slot> holdingDomains = new LinkedHashSet<>();
   /** The holds whose own pods close topology domains. */
   private final Set<RoomHold> withRules = new LinkedHashSet<>();
-  private Function<PodInfo, List<AllocationResult>> deviceReader = pod -> List.of();
   private BiConsumer<RoomHold, Boolean> onChange = (hold, inForce) -> {};
   private Consumer<RoomHold> onGivenUp = hold -> {};
   private @Nullable Supplier<TurnGiver> turnsFactory;
@@ -114,21 +112,16 @@ public final class HeldRoom {
     return Optional.ofNullable(turns);
   }
 
-  /** Sets the function that returns the devices of a placed pod, in a trial or in the cluster. */
-  public void readDevicesWith(Function<PodInfo, List<AllocationResult>> reader) {
-    deviceReader = reader;
-  }
-
   /** Returns the allocation of each claim of a placed pod, in the order of its claims. */
   public List<AllocationResult> devicesOf(PodInfo placed) {
-    return deviceReader.apply(placed);
+    return room.parts().deviceRules().get().devicesOf(placed);
   }
 
   /** Returns the devices of these placed pods by node, in a trial or in the cluster. A claim that they share counts once. */
   public Map<String, List<AllocationResult>> devicesOf(List<PodInfo> placed) {
     Map<String, List<AllocationResult>> devices = new TreeMap<>();
     Set<AllocationResult> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-    placed.forEach(pod -> deviceReader.apply(pod).stream().filter(seen::add)
+    placed.forEach(pod -> devicesOf(pod).stream().filter(seen::add)
         .forEach(allocation -> devices.computeIfAbsent(pod.nodeName(), node -> new ArrayList<>()).add(allocation)));
     return devices;
   }

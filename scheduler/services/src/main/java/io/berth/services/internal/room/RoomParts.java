@@ -2,6 +2,7 @@ package io.berth.services.internal.room;
 
 import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.ports.ClusterLabels;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.PodAges;
 import io.berth.services.internal.ports.ProtectionEnds;
@@ -24,4 +25,5 @@ public record RoomParts(
     Supplier<SchedulingRules> rules,
     Supplier<QueueRules> queueRules,
     PodAges ages,
-    EngineView engine) {}
+    EngineView engine,
+    Supplier<DeviceRules> deviceRules) {}

@@ -6,12 +6,12 @@ import io.berth.dynamicresources.internal.cel.CelAccess;
 import io.berth.dynamicresources.internal.cel.CelDevice;
 import io.berth.dynamicresources.internal.cel.CelEvaluationException;
 import io.berth.dynamicresources.internal.cel.CompiledSelector;
-import io.berth.objects.internal.devices.DeviceSelectors;
+import io.berth.objects.internal.devices.SelectorEvaluator;
 import io.fabric8.kubernetes.api.model.resource.v1.Device;
 import org.jspecify.annotations.Nullable;
 
 /** Evaluates device selectors outside a scheduler. The compiler is slow to load, so it is created on first use. */
-public final class CelSelectors implements DeviceSelectors.Evaluator {
+public final class CelSelectors implements SelectorEvaluator {
 
   private @Nullable CelCompiler cel;
 
