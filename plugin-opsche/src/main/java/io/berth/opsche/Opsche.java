@@ -43,7 +43,9 @@ import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.enforce.internal.Enforcer;
 import io.berth.opsche.enforce.internal.Enforcer.Restriction;
+import io.berth.opsche.internal.OpscheAccess;
 import io.berth.opsche.snapshot.Pods;
+import io.berth.opsche.snapshot.internal.Outages;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.internal.ProcessSolver;
@@ -117,6 +119,10 @@ public final class Opsche
   /** The UID of this cycle's pod, if it gets no plan because room is coming free. No later PostFilter plugin may evict for it. */
   private String awaitingRoom = "";
 
+  static {
+    OpscheAccess.BRIDGE.set(Opsche::factoryOf);
+  }
+
   private Opsche(Handle handle, SharedParts parts) {
     this.handle = handle;
     this.parts = parts;
@@ -135,7 +141,7 @@ public final class Opsche
 
   /** As {@link #factory(OpscheArgs)}, with an observer of each run. */
   public static PluginFactory factory(OpscheArgs args, PlanObserver observer) {
-    return factoryOf(args, args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand()), observer);
+    return factoryOf(args, args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand()), observer, Outages.COUNTED);
   }
 
   /**
@@ -149,13 +155,13 @@ public final class Opsche
       LikelyMistakes.inInput().warn(NAME + " ignores the argument " + field + ", since Opsche.factory was given a solver; "
           + "remove the argument, or call factory(args, observer)");
     }
-    return factoryOf(args, solver, observer);
+    return factoryOf(args, solver, observer, Outages.COUNTED);
   }
 
-  private static PluginFactory factoryOf(OpscheArgs args, Solver solver, PlanObserver observer) {
+  private static PluginFactory factoryOf(OpscheArgs args, Solver solver, PlanObserver observer, Outages outages) {
     Objects.requireNonNull(solver, "solver");
     Objects.requireNonNull(observer, "observer");
-    return (FeatureFactory) handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer));
+    return (FeatureFactory) handle -> new Opsche(handle, SharedParts.join(handle, args, solver, observer, outages));
   }
 
   private static Solver solver(String name) {

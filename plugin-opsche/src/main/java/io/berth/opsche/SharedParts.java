@@ -6,7 +6,9 @@ import io.berth.framework.internal.PluginExceptions;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.internal.Enforcer;
+import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.internal.trigger.Trigger;
+import io.berth.opsche.snapshot.internal.Outages;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.internal.Planner;
@@ -25,8 +27,8 @@ record SharedParts(
 
   /** Adds the handle's profile. The first profile's solver serves all of them, and each observer follows all runs. */
   @SuppressWarnings("ReferenceEquality") // equal observers still keep separate records
-  static SharedParts join(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer) {
-    SharedParts parts = handle.shared(SharedParts.class, () -> create(handle, args, solver, observer));
+  static SharedParts join(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer, Outages outages) {
+    SharedParts parts = handle.shared(SharedParts.class, () -> create(handle, args, solver, observer, outages));
     if (!parts.args.equals(args)) {
       throw new IllegalArgumentException(
           "profile " + handle.profileName() + " gives " + Opsche.NAME + " other arguments than " + String.join(", ", parts.profiles)
@@ -39,20 +41,21 @@ record SharedParts(
     return parts;
   }
 
-  private static SharedParts create(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer) {
+  private static SharedParts create(Handle handle, OpscheArgs args, Solver solver, PlanObserver observer, Outages outages) {
     if (!handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
       LOG.warn("{} moves no pod that has a resource claim; enable the feature gate DRAPreemption to allow it", Opsche.NAME);
     }
     Set<String> profiles = new LinkedHashSet<>();
-    SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable());
+    SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable(), outages);
     if (args.protectServices()) {
       reader.protectServices();
     }
     List<PlanObserver> observers = new CopyOnWriteArrayList<>(List.of(observer));
     PlanObserver all = event -> observers.forEach(each -> PluginExceptions.run(Opsche.NAME, "its observer", () -> each.changed(event)));
     Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), all);
-    Trigger trigger = Trigger.create(handle, args, reader, enforcer);
-    var submissions = new Submissions(handle, args, reader, enforcer, trigger);
+    var rateWait = new RateWait();
+    Trigger trigger = Trigger.create(handle, args, reader, enforcer, rateWait);
+    var submissions = new Submissions(handle, args, reader, enforcer, trigger, rateWait);
     observers.add(submissions);
     return new SharedParts(args, profiles, reader, enforcer, trigger, observers, submissions);
   }

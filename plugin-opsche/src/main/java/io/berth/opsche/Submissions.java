@@ -70,14 +70,14 @@ final class Submissions implements PlanObserver {
     }
   }
 
-  Submissions(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, Trigger trigger) {
+  Submissions(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, Trigger trigger, RateWait rateWait) {
     this.handle = handle;
     this.args = args;
     this.reader = reader;
     this.enforcer = enforcer;
     this.trigger = trigger;
     engine = SchedulerServices.of(handle).engine;
-    rateWait = RateWait.of(handle);
+    this.rateWait = rateWait;
     refusals = new TemporaryRefusals(handle, args, reader);
     poll = new Alarm(handle, this::review);
   }

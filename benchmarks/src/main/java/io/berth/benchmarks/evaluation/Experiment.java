@@ -14,6 +14,7 @@ import io.berth.opsche.config.Mode;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanEvent;
 import io.berth.opsche.enforce.PlanObserver;
+import io.berth.opsche.internal.OpscheAccess;
 import io.berth.opsche.snapshot.internal.Outages;
 import io.berth.opsche.solver.LocalSearch;
 import io.berth.opsche.solver.Solver;
@@ -102,8 +103,8 @@ public final class Experiment {
       if (mode == Mode.PERIODIC && parameters.is(Parameter.TICKS, "unchanged")) {
         SkippedTicks.start(handle, args.periodicInterval());
       }
-      (parameters.is(Parameter.OUTAGES, "counted") ? Outages.COUNTED : Outages.IGNORED).unlessSet(handle);
-      return Opsche.factory(args, new FixedCostSolver(solver, handle.timers(), cost), observer).create(handle);
+      Outages outages = parameters.is(Parameter.OUTAGES, "counted") ? Outages.COUNTED : Outages.IGNORED;
+      return OpscheAccess.get().factory(args, new FixedCostSolver(solver, handle.timers(), cost), observer, outages).create(handle);
     };
   }
 

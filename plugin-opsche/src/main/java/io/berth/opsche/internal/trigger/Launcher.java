@@ -51,6 +51,7 @@ final class Launcher {
   private final MoveLimit moveLimit;
   private final SnapshotReader reader;
   private final Enforcer enforcer;
+  private final RateWait rateWait;
   private final Set<Long> solved = new LinkedHashSet<>();
   private final Alarm protectionEnd;
   private final Alarm afterFailure;
@@ -65,7 +66,7 @@ final class Launcher {
   private int failures;
   private long resumeAt;
 
-  Launcher(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {
+  Launcher(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, RateWait rateWait) {
     this.handle = handle;
     this.timers = handle.timers();
     this.firstBackoff = args.failureBackoff();
@@ -73,6 +74,7 @@ final class Launcher {
     this.moveLimit = MoveLimit.of(args);
     this.reader = reader;
     this.enforcer = enforcer;
+    this.rateWait = rateWait;
     this.resumeAt = timers.nanoTime();
     protectionEnd = new Alarm(handle, this::protectionEnded);
     SchedulerServices.of(handle).loopFailures.register(LOOP);
@@ -140,7 +142,7 @@ final class Launcher {
   }
 
   boolean isReady() {
-    return enforcer.state() == PlanState.IDLE && remainingBackoff().isZero() && !RateWait.of(handle).isActive();
+    return enforcer.state() == PlanState.IDLE && remainingBackoff().isZero() && !rateWait.isActive();
   }
 
   /** Returns whether the current state is worth waiting for: it is unsolved, and runs do not keep failing. */

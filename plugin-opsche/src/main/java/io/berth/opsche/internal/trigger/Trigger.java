@@ -6,6 +6,7 @@ import io.berth.framework.PostFilterResult;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.internal.Enforcer;
+import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 /** Decides when a run starts. Owned by the scheduler's thread. */
 public interface Trigger {
   /** Creates the trigger of the configured mode. */
-  static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer) {
-    Launcher launcher = new Launcher(handle, args, reader, enforcer);
+  static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, RateWait rateWait) {
+    Launcher launcher = new Launcher(handle, args, reader, enforcer, rateWait);
     return switch (args.mode()) {
       case SCHEDULING_FAILURE -> new FailureTrigger(handle, launcher, enforcer);
       case PERIODIC, STABLE_QUEUE -> new BackgroundTrigger(handle, args, reader, launcher, enforcer);

@@ -89,7 +89,12 @@ public final class SnapshotReader {
    * @param lifted the members of {@link Pin#LIFTABLE} that do not keep a pod on its node
    */
   public SnapshotReader(Handle handle, Predicate<String> ownScheduler, Set<Pin> lifted) {
-    this(handle, ownScheduler, lifted, pod -> false);
+    this(handle, ownScheduler, lifted, Outages.COUNTED);
+  }
+
+  /** Creates a reader whose snapshots have this rule for outages. */
+  public SnapshotReader(Handle handle, Predicate<String> ownScheduler, Set<Pin> lifted, Outages outages) {
+    this(handle, ownScheduler, lifted, pod -> false, outages);
   }
 
   /**
@@ -97,6 +102,10 @@ public final class SnapshotReader {
    * autoscaler would move them, or if {@link Pin#SYSTEM} is lifted. None is ever left without a node.
    */
   public SnapshotReader(Handle handle, Predicate<String> ownScheduler, Set<Pin> lifted, Predicate<PodInfo> systemPods) {
+    this(handle, ownScheduler, lifted, systemPods, Outages.COUNTED);
+  }
+
+  private SnapshotReader(Handle handle, Predicate<String> ownScheduler, Set<Pin> lifted, Predicate<PodInfo> systemPods, Outages outages) {
     if (!Pin.LIFTABLE.containsAll(lifted)) {
       throw new IllegalArgumentException("only members of Pin.LIFTABLE can be lifted, but got " + lifted);
     }
@@ -107,7 +116,7 @@ public final class SnapshotReader {
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
     failures = SchedulerServices.of(handle).searchFailures;
-    outages = Outages.COUNTED.unlessSet(handle);
+    this.outages = outages;
     devices = new DeviceReader(handle);
     storageByProfile = Storage.byProfile(handle);
     missingReplacements = MissingReplacements.of(handle);
