@@ -14,7 +14,8 @@ import io.berth.framework.disruption.VictimRank;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.GroupLosses;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt of a pod to preempt: which pods it may evict from a node, and in which units. */
@@ -38,6 +40,8 @@ final class Attempt {
   final VictimRules rules;
   final SpreadWinners earlierWinners;
   private final Handle handle;
+  private final Supplier<QueueRules> queueRules;
+  private final RejectionKinds rejectionKinds;
   private final PreemptionEvaluator.PossibleVictims possible;
   private final VictimOrder order;
   private final Snapshot snapshot;
@@ -67,9 +71,11 @@ final class Attempt {
     }
   }
 
-  Attempt(Handle handle, PodInfo preemptor, VictimRules rules, PreemptionEvaluator.PossibleVictims possible, VictimOrder order,
-      Snapshot snapshot, LowestRanks lowest) {
+  Attempt(Handle handle, Supplier<QueueRules> queueRules, RejectionKinds rejectionKinds, PodInfo preemptor, VictimRules rules,
+      PreemptionEvaluator.PossibleVictims possible, VictimOrder order, Snapshot snapshot, LowestRanks lowest) {
     this.handle = handle;
+    this.queueRules = queueRules;
+    this.rejectionKinds = rejectionKinds;
     this.preemptor = preemptor;
     this.rules = rules;
     this.earlierWinners = SpreadWinners.before(handle, List.of(preemptor));
@@ -88,14 +94,14 @@ final class Attempt {
 
   /** Returns the search of the preemptor's queue, if it has one. A user's own order comes before that. */
   Optional<QueueSearch> searchOfQueue() {
-    return order.equals(VictimOrder.UPSTREAM) ? SchedulerServices.of(handle).queueRules.get().searchFor(preemptor) : Optional.empty();
+    return order.equals(VictimOrder.UPSTREAM) ? queueRules.get().searchFor(preemptor) : Optional.empty();
   }
 
   /** Makes the state of a dry run count the earlier winners. Filter adds those of the dry run's own node by itself. */
   void countEarlierWinners(CycleState state, NodeInfo except) {
     PreFilterExtensions spread =
         earlierWinners.isEmpty() ? null
-            : SchedulerServices.of(handle).rejectionKinds.spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
+            : rejectionKinds.spreadPluginOf(preemptor).map(PreFilterPlugin::preFilterExtensions).orElse(null);
     for (PodInfo winner : earlierWinners.placed()) {
       NodeInfo node = snapshot.node(winner.nodeName());
       if (spread != null && node != null && !node.name().equals(except.name()) && node.pod(winner.uid()) == null) {
@@ -162,7 +168,7 @@ final class Attempt {
 
   /** The message puts a number of nodes before each reason, which must not read as a number of pods. Users' reasons stay as they are. */
   private String asReasonOfNodes(PreemptionEligibility.NotEligible refusal) {
-    return switch (SchedulerServices.of(handle).rejectionKinds.kindOf(refusal.plugin())) {
+    return switch (rejectionKinds.kindOf(refusal.plugin())) {
       case QUEUE, PRECEDENCE -> "node(s) where " + refusal.reason();
       default -> refusal.reason();
     };

@@ -15,7 +15,7 @@ import io.berth.framework.internal.PluginExceptions;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.RejectionKinds;
 import io.berth.services.internal.room.CustomReleases;
 import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.UndecidedNodes;
@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ComingRelease {
   private final Handle handle;
+  private final RejectionKinds rejectionKinds;
   private final RoomControl room;
   private final UnreleasedPods unreleased;
   private final DisruptionBudgets budgets;
@@ -56,10 +57,11 @@ final class ComingRelease {
     }
   }
 
-  ComingRelease(Handle handle) {
+  ComingRelease(Handle handle, RoomControl room, UnreleasedPods unreleased, RejectionKinds rejectionKinds) {
     this.handle = handle;
-    this.room = SchedulerServices.of(handle).room;
-    this.unreleased = SchedulerServices.of(handle).unreleased;
+    this.rejectionKinds = rejectionKinds;
+    this.room = room;
+    this.unreleased = unreleased;
     this.budgets = DisruptionBudgets.of(handle);
   }
 
@@ -71,7 +73,7 @@ final class ComingRelease {
   List<String> await(CycleState state, Attempt attempt, NodeToStatus statuses, Predicate<PreemptionCost> isBetter) {
     PodInfo pod = attempt.preemptor;
     Set<PodInfo> ofAllPlugins = new LinkedHashSet<>(
-        pod.resizeDeferred() || SchedulerServices.of(handle).room.followsUpstream(pod) ? List.of() : unreleased.exceptVictims());
+        pod.resizeDeferred() || room.followsUpstream(pod) ? List.of() : unreleased.exceptVictims());
     Map<String, List<PodInfo>> byNode = Stream.concat(ofAllPlugins.stream(), unreleased.ofCustomPlugins(handle).stream()).distinct()
         .filter(ended -> !pod.resizeDeferred() || ended.nodeName().equals(pod.nodeName()))
         .collect(Collectors.groupingBy(PodInfo::nodeName, TreeMap::new, Collectors.toList()));
@@ -97,9 +99,9 @@ final class ComingRelease {
    */
   Set<String> pluginsToAwait(Attempt attempt, List<Status> rejections) {
     Set<String> plugins = new TreeSet<>(attempt.rules.refusedBy());
-    rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(SchedulerServices.of(handle).rejectionKinds::isCustom)
+    rejections.stream().flatMap(status -> Stream.ofNullable(status.plugin())).filter(rejectionKinds::isCustom)
         .forEach(plugins::add);
-    if (!SchedulerServices.of(handle).room.followsUpstream(attempt.preemptor) && !unreleased.all().isEmpty()) {
+    if (!room.followsUpstream(attempt.preemptor) && !unreleased.all().isEmpty()) {
       List<Status> temporary = !unreleased.exceptVictims().isEmpty() ? rejections
           : rejections.stream().filter(status -> status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE).toList();
       handle.runner().victimExtensions().stream().map(Plugin::name)

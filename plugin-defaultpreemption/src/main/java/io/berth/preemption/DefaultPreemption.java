@@ -28,6 +28,7 @@ import io.berth.framework.podgroup.PodGroupPostFilterPlugin;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.internal.PreemptionAccess;
 import io.berth.preemption.internal.PreemptionObserver;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
@@ -95,7 +96,7 @@ public final class DefaultPreemption
     this.rules = rules;
     this.evaluator =
         PreemptionEvaluator.builder(handle, NAME).args(args).order(rules.order()).observer(observer).ownRules(this).build();
-    this.gangs = new GangPreemption(handle, this, rules.order());
+    this.gangs = new GangPreemption(handle, SchedulerServices.of(handle), this, rules.order());
   }
 
   /** Returns the plugin with kube-scheduler's arguments and rules, for a profile. */

@@ -28,9 +28,14 @@ import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.preemption.Attempt.Unit;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
+import io.berth.services.internal.room.AwaitedEvents;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
+import io.berth.services.internal.room.UndecidedNodes;
 import io.berth.services.internal.room.UnreleasedPods;
 import io.berth.services.internal.victims.GroupLosses;
 import java.time.Duration;
@@ -49,6 +54,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +76,12 @@ final class GangPreemption {
   private static final long PRIORITY = 1L << 20;
 
   private final Handle handle;
+  private final RoomControl room;
+  private final UnreleasedPods unreleased;
+  private final AwaitedEvents awaitedEvents;
+  private final Supplier<QueueRules> queueRules;
+  private final RejectionKinds rejectionKinds;
+  private final UndecidedNodes undecidedNodes;
   private final PreemptionExtensions ownRules;
   private final VictimOrder order;
   private final DisruptionBudgets budgets;
@@ -77,24 +89,30 @@ final class GangPreemption {
   /** The custom plugins that have refused since the latest search began. In the cycle, a lack of room may have hidden their filters. */
   private final Set<String> customRefusers = new TreeSet<>();
 
-  GangPreemption(Handle handle, PreemptionExtensions ownRules, VictimOrder order) {
+  GangPreemption(Handle handle, SchedulerServices services, PreemptionExtensions ownRules, VictimOrder order) {
     this.handle = handle;
+    this.room = services.room;
+    this.unreleased = services.unreleased;
+    this.awaitedEvents = services.awaitedEvents;
+    this.queueRules = services.queueRules;
+    this.rejectionKinds = services.rejectionKinds;
+    this.undecidedNodes = services.undecidedNodes;
     this.ownRules = ownRules;
     this.order = order;
     this.budgets = DisruptionBudgets.of(handle);
     this.lowestRanks = new LowestRanks(handle);
-    SchedulerServices.of(handle).rejectionKinds.onCustomRefusal(customRefusers::add);
+    services.rejectionKinds.onCustomRefusal(customRefusers::add);
   }
 
   PostFilterResult preempt(PodGroupState group, List<PodInfo> members) {
     List<Reservation> earlier = members.stream().map(handle.room()::reservationOf).filter(Objects::nonNull).distinct().toList();
-    earlier.forEach(SchedulerServices.of(handle).room::judgeNodes);
+    earlier.forEach(room::judgeNodes);
     if (earlier.stream().anyMatch(it -> !it.isReplaceable() || awaitsVictimsOfAnother(it) || awaitsRelease(it, group))) {
       return result(Code.SUCCESS, "ongoing preemption on nominated nodes" + unreleased(earlier), Set.of());
     }
     earlier.forEach(reservation -> reservation.abandon("gang " + group.root().name() + " does not fit into its room any more"));
     if (members.stream().anyMatch(PodInfo::neverPreempts)) {
-      members.forEach(SchedulerServices.of(handle).unreleased::retryAtRelease);
+      members.forEach(unreleased::retryAtRelease);
       return result(Code.UNSCHEDULABLE, "not eligible due to preemptionPolicy=Never.", Set.of());
     }
     VictimRules ranks = handle.room().victimRules(EvictionCause.PREEMPTION, members.get(0), ownRules);
@@ -102,12 +120,13 @@ final class GangPreemption {
     PodInfo weakest = Collections.min(core, Comparator.comparingInt(member -> ranks.rankOf(member).priority()));
     VictimRules rules = handle.room().victimRules(EvictionCause.PREEMPTION, weakest, ownRules);
     if (rules.mayPreempt() instanceof PreemptionEligibility.NotEligible not) {
-      SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, rules, members);
+      awaitedEvents.awaitOwnRules(handle, rules, members);
       return result(Code.UNSCHEDULABLE, not.reason(), rules.refusedBy());
     }
     handle.metrics().preemptionAttempt();
     Snapshot snapshot = handle.planning().currentSnapshot();
-    var attempt = new Attempt(handle, weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order, snapshot, lowestRanks);
+    var attempt = new Attempt(handle, queueRules, rejectionKinds, weakest, rules, PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, order,
+        snapshot, lowestRanks);
     int priority = ranks.rankOf(weakest).priority(); // the victims may outrank a weaker member
     return new Search(group, members.stream().filter(member -> ranks.rankOf(member).priority() >= priority).toList(), attempt).run();
   }
@@ -134,7 +153,7 @@ final class GangPreemption {
 
   private String unreleased(List<Reservation> reservations) {
     List<String> resources =
-        reservations.stream().filter(SchedulerServices.of(handle).room::hasOnlyDepartedVictims).flatMap(each -> each.awaited().stream()).toList();
+        reservations.stream().filter(room::hasOnlyDepartedVictims).flatMap(each -> each.awaited().stream()).toList();
     return resources.isEmpty() ? "" : ", waiting for the release of " + UnreleasedPods.inWords(resources);
   }
 
@@ -178,7 +197,7 @@ final class GangPreemption {
         return ofQueue.get().forGang(group, members, List.copyOf(allowed.values()), budgets).map(this::open).orElseGet(this::noVictims);
       }
       findRemovable(allowed);
-      Outcome outcome = SchedulerServices.of(handle).undecidedNodes.avoidedBy(this::search, this::isJustified);
+      Outcome outcome = undecidedNodes.avoidedBy(this::search, this::isJustified);
       if (outcome == null) {
         return result(Code.ERROR, "a plugin has timed out, so it is unknown which victims are needed", Set.of());
       }
@@ -238,7 +257,7 @@ final class GangPreemption {
     }
 
     private PostFilterResult noVictims() {
-      SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, attempt.rules, members);
+      awaitedEvents.awaitOwnRules(handle, attempt.rules, members);
       Set<String> waitsFor = new TreeSet<>(attempt.rules.refusedBy());
       waitsFor.addAll(customRefusers);
       return result(Code.UNSCHEDULABLE, "No preemption victims found for incoming preemptor", waitsFor);
@@ -257,10 +276,10 @@ final class GangPreemption {
     }
 
     private void findRemovable(Map<String, PodInfo> allowed) {
-      UnreleasedPods ended = SchedulerServices.of(handle).unreleased;
-      List<PodInfo> going =
-          new ArrayList<>(handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) ? ended.all() : ended.ofCustomPlugins(handle));
-      boolean evicting = SchedulerServices.of(handle).room.hasVictims();
+        List<PodInfo> going =
+          new ArrayList<>(handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) ? unreleased.all()
+              : unreleased.ofCustomPlugins(handle));
+      boolean evicting = room.hasVictims();
       for (NodeInfo node : snapshot.nodes()) {
         if (evicting || lowestRanks.mayHaveTerminatingPod(node, attempt.rules)) {
           node.pods().stream().filter(handle.room()::isLeaving).forEach(going::add);

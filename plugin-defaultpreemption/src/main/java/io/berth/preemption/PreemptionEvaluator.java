@@ -22,6 +22,10 @@ import io.berth.objects.internal.ResizeEvaluation;
 import io.berth.preemption.internal.Candidate;
 import io.berth.preemption.internal.PreemptionObserver;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.room.AwaitedEvents;
+import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.UnreleasedPods;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +47,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PreemptionEvaluator {
   private final Handle handle;
+  private final Supplier<QueueRules> queueRules;
+  private final RejectionKinds rejectionKinds;
+  private final AwaitedEvents awaitedEvents;
+  private final RoomPrecedence precedence;
   private final String plugin;
   private final PossibleVictims possibleVictims;
   private final VictimOrder order;
@@ -71,16 +80,21 @@ public final class PreemptionEvaluator {
 
   private PreemptionEvaluator(Builder builder) {
     handle = builder.handle;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.queueRules = services.queueRules;
+    this.rejectionKinds = services.rejectionKinds;
+    this.awaitedEvents = services.awaitedEvents;
+    this.precedence = services.precedence;
     plugin = builder.plugin;
     possibleVictims = builder.possibleVictims;
     order = builder.order;
     observer = builder.observer;
     ownRules = builder.ownRules;
     budgets = DisruptionBudgets.of(handle);
-    preemptors = new PreemptorCheck(handle);
+    preemptors = new PreemptorCheck(handle, services.room);
     dryRun = new DryRun(handle, builder.args, budgets);
-    comingRelease = new ComingRelease(handle);
-    terminationWait = new TerminationWait(handle, plugin);
+    comingRelease = new ComingRelease(handle, services.room, services.unreleased, services.rejectionKinds);
+    terminationWait = new TerminationWait(handle, services.room, services.queueRules, services.held, plugin);
     lowestRanks = new LowestRanks(handle);
     executor = new PreemptionExecutor(handle, plugin);
   }
@@ -130,16 +144,16 @@ public final class PreemptionEvaluator {
     }
     EvictionCause cause = EvictionCause.ofPreemptor(latest);
     VictimRules rules = ownRules == null ? handle.room().victimRules(cause, latest) : handle.room().victimRules(cause, latest, ownRules);
-    var attempt = new Attempt(handle, latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
+    var attempt = new Attempt(handle, queueRules, rejectionKinds, latest, rules, possibleVictims, order, handle.snapshot(), lowestRanks);
     if (preemptors.eligible(state, attempt, statuses) instanceof PreemptionEligibility.NotEligible not) {
       if (latest.neverPreempts()) {
         comingRelease.await(state, attempt, statuses, cost -> false);
       }
-      SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
+      awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
       Set<String> waitsFor = not.plugin() == null ? rules.refusedBy() : Set.of(not.plugin());
       return new PostFilterResult(Status.unschedulable(not.reason()), NominatingInfo.NOOP, waitsFor);
     }
-    var ofQueue = new QueueChoice(handle, attempt, state, statuses, budgets);
+    var ofQueue = new QueueChoice(handle, rejectionKinds, queueRules, precedence, attempt, state, statuses, budgets);
     if (ofQueue.fitsOnceEarlierWinnersRun()) {
       return PostFilterResult.unschedulable("waiting for nominated pods that its spread constraints count.");
     }
@@ -165,7 +179,7 @@ public final class PreemptionEvaluator {
       return new PostFilterResult(found.error(), NominatingInfo.NOOP);
     }
     ofQueue.refusedWithoutVictims(found.reasons());
-    SchedulerServices.of(handle).awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
+    awaitedEvents.awaitOwnRules(handle, rules, List.of(latest));
     String message = NoCandidates.message(latest, handle.snapshot().nodes().size(), found.reasons());
     return new PostFilterResult(Status.unschedulable(message), NominatingInfo.CLEAR,
         comingRelease.pluginsToAwait(attempt, found.reasons()));

@@ -10,9 +10,9 @@ import io.berth.framework.disruption.PreemptionExecutor;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomReleases;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Instant;
 import java.util.List;
@@ -35,9 +35,11 @@ final class PreemptorCheck {
       PreemptionEligibility.notEligible("not eligible for up to a minute, in which the nominated node may recover.");
 
   private final Handle handle;
+  private final RoomControl room;
 
-  PreemptorCheck(Handle handle) {
+  PreemptorCheck(Handle handle, RoomControl room) {
     this.handle = handle;
+    this.room = room;
   }
 
   PreemptionEligibility eligible(CycleState state, Attempt attempt, NodeToStatus statuses) {
@@ -58,7 +60,7 @@ final class PreemptorCheck {
       if (eligibility instanceof PreemptionEligibility.NotEligible) {
         return eligibility;
       }
-    } else if (SchedulerServices.of(handle).room.awaitsReturnOfNode(pod, statuses.get(nominated))) {
+    } else if (room.awaitsReturnOfNode(pod, statuses.get(nominated))) {
       return NODE_IS_AWAY;
     }
     return nominated.isEmpty() ? attempt.rules.mayPreempt() : afterRelease(state, attempt, statuses.get(nominated));

@@ -12,11 +12,12 @@ import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionKinds;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.QueueSearch;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.SpreadWinners;
 import io.berth.services.internal.victims.VictimPrefixSearch;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -40,6 +42,9 @@ import java.util.stream.Stream;
  */
 final class QueueChoice implements QueueSearch.DryRuns {
   private final Handle handle;
+  private final RejectionKinds rejectionKinds;
+  private final Supplier<QueueRules> queueRules;
+  private final RoomPrecedence precedence;
   private final Attempt attempt;
   private final CycleState state;
   private final NodeToStatus statuses;
@@ -50,8 +55,12 @@ final class QueueChoice implements QueueSearch.DryRuns {
   private final Map<String, List<PodInfo>> yieldingByNode = new LinkedHashMap<>();
   private Status error = Status.SUCCESS;
 
-  QueueChoice(Handle handle, Attempt attempt, CycleState state, NodeToStatus statuses, DisruptionBudgets budgets) {
+  QueueChoice(Handle handle, RejectionKinds rejectionKinds, Supplier<QueueRules> queueRules, RoomPrecedence precedence, Attempt attempt,
+      CycleState state, NodeToStatus statuses, DisruptionBudgets budgets) {
     this.handle = handle;
+    this.rejectionKinds = rejectionKinds;
+    this.queueRules = queueRules;
+    this.precedence = precedence;
     this.attempt = attempt;
     this.state = state;
     this.statuses = statuses;
@@ -68,14 +77,13 @@ final class QueueChoice implements QueueSearch.DryRuns {
 
   /** Returns whether a node has room for the pod, which only has to start after the {@link SpreadWinners}. Their start wakes it. */
   boolean fitsOnceEarlierWinnersRun() {
-    RejectionKinds kinds = SchedulerServices.of(handle).rejectionKinds;
     return !attempt.earlierWinners.isEmpty() && statuses.nodesForStatusCode(Code.UNSCHEDULABLE).stream()
-        .anyMatch(node -> kinds.kindOf(statuses.get(node.name())) == RejectionKind.SPREAD && fitsWithout(node.name(), List.of()));
+        .anyMatch(node -> rejectionKinds.kindOf(statuses.get(node.name())) == RejectionKind.SPREAD && fitsWithout(node.name(), List.of()));
   }
 
   /** Reports the rejections of a dry run that has found no candidate. */
   void refusedWithoutVictims(List<Status> rejections) {
-    SchedulerServices.of(handle).queueRules.get().searchFor(attempt.preemptor).ifPresent(search -> search.refusedWithoutVictims(attempt.preemptor, rejections));
+    queueRules.get().searchFor(attempt.preemptor).ifPresent(search -> search.refusedWithoutVictims(attempt.preemptor, rejections));
   }
 
   /** Returns the last error of a plugin, or success. */
@@ -115,7 +123,7 @@ final class QueueChoice implements QueueSearch.DryRuns {
     if (winners.isEmpty()) {
       return;
     }
-    boolean passesWinners = winners.stream().allMatch(winner -> SchedulerServices.of(handle).precedence.isHeldOnlyByQueue(winner, preemptor));
+    boolean passesWinners = winners.stream().allMatch(winner -> precedence.isHeldOnlyByQueue(winner, preemptor));
     Instant now = handle.timers().now();
     Instant firstEnd = allowed.stream().filter(pod -> !handle.room().isLeaving(pod)).map(pod -> LeavingPods.endOfGrace(pod, now))
         .min(Comparator.naturalOrder()).orElse(Instant.MIN);
@@ -129,7 +137,7 @@ final class QueueChoice implements QueueSearch.DryRuns {
 
   /** A winner's devices are those of its victims, so they never count twice. */
   private boolean getsDevices() {
-    return SchedulerServices.of(handle).rejectionKinds.devicePluginOf(attempt.preemptor).filter(plugin -> !state.skipFilterPlugins().contains(plugin.name()))
+    return rejectionKinds.devicePluginOf(attempt.preemptor).filter(plugin -> !state.skipFilterPlugins().contains(plugin.name()))
         .isPresent();
   }
 

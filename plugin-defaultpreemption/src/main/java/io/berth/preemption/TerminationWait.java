@@ -13,15 +13,17 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.disruption.RoomService;
 import io.berth.framework.model.PodInfo;
 import io.berth.preemption.internal.Candidate;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.EnginePlanning;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.room.RoomControl;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,11 +32,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class TerminationWait implements RoomListener {
   private final Handle handle;
+  private final RoomControl room;
+  private final Supplier<QueueRules> queueRules;
+  private final HeldRoom held;
   private final String plugin;
   private final @Nullable ComingRoom coming;
 
-  TerminationWait(Handle handle, String plugin) {
+  TerminationWait(Handle handle, RoomControl room, Supplier<QueueRules> queueRules, HeldRoom held, String plugin) {
     this.handle = handle;
+    this.room = room;
+    this.queueRules = queueRules;
+    this.held = held;
     this.plugin = plugin;
     this.coming = isEnabled(handle) ? ComingRoom.of(handle) : null;
   }
@@ -64,13 +72,13 @@ final class TerminationWait implements RoomListener {
   }
 
   private boolean mayWait(PodInfo pod) {
-    return !pod.resizeDeferred() && EnginePlanning.canBeginTrial(handle) && !SchedulerServices.of(handle).room.isManaged(pod)
-        && SchedulerServices.of(handle).queueRules.get().searchFor(pod).isEmpty();
+    return !pod.resizeDeferred() && EnginePlanning.canBeginTrial(handle) && !room.isManaged(pod)
+        && queueRules.get().searchFor(pod).isEmpty();
   }
 
   /** On the node of a plan or reclaim, a nomination would make its winners wait for these pods too. There the pod waits without one. */
   private boolean begin(PodInfo pod, ComingRoom.Wait wait) {
-    if (!SchedulerServices.of(handle).held.isExclusiveOn(wait.placed().get(0).nodeName())) {
+    if (!held.isExclusiveOn(wait.placed().get(0).nodeName())) {
       return hold(pod, wait);
     }
     new Alarm(handle, () -> handle.activate(pod)).ringBy(wait.until().plus(LeavingPods.OVERRUN));
@@ -89,7 +97,6 @@ final class TerminationWait implements RoomListener {
 
   /** The room service would also wait for all other pods that are leaving the node, however long they take. */
   private void giveUpIfOverdue(Reservation reservation, PodInfo pod) {
-    RoomControl room = SchedulerServices.of(handle).room;
     boolean awaitsRelease = room.hasOnlyDepartedVictims(reservation) && !reservation.awaited().isEmpty();
     if (!handle.planning().isClosed() && !room.isPlaced(pod) && !awaitsRelease) {
       reservation.abandon("the terminating pods have not made room in time");

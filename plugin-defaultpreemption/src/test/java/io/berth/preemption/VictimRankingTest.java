@@ -7,6 +7,7 @@ import io.berth.framework.VictimOrder;
 import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimGroup;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.testkit.FakeHandle;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,7 +34,8 @@ class VictimRankingTest {
   private List<String> cheapestFirst(String... taken) {
     var handle = new FakeHandle();
     PodInfo preemptor = pod("p").priority(100).info();
-    var attempt = new Attempt(handle, preemptor, handle.room().victimRules(EvictionCause.PREEMPTION, preemptor),
+    var attempt = new Attempt(handle, SchedulerServices.of(handle).queueRules, SchedulerServices.of(handle).rejectionKinds, preemptor,
+        handle.room().victimRules(EvictionCause.PREEMPTION, preemptor),
         PreemptionEvaluator.PossibleVictims.LOWER_PRIORITY, VictimOrder.UPSTREAM, handle.snapshot(), new LowestRanks(handle));
     return Stream.of("a", "b", "c").sorted(new VictimRanking(units, overBudget, attempt).order(Set.of(taken))).toList();
   }

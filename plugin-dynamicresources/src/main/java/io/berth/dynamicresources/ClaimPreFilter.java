@@ -21,7 +21,6 @@ import io.berth.framework.Timers;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroupState;
 import io.berth.framework.podgroup.PodGroups;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.RoomRetries;
@@ -79,17 +78,17 @@ final class ClaimPreFilter {
     }
   }
 
-  ClaimPreFilter(
-      DeviceManager manager, PodClaims podClaims, TrialClaims trial, Handle handle, Options options) {
+  ClaimPreFilter(DeviceManager manager, PodClaims podClaims, TrialClaims trial, Handle handle, HeldRoom jobHolds, RoomPrecedence precedence,
+      RoomRetries retries, Options options) {
     this.manager = manager;
     this.podClaims = podClaims;
     this.trial = trial;
     this.link = manager.linkOf(handle.profileName());
     this.timers = handle.timers();
     this.groups = handle.podGroups();
-    this.jobHolds = SchedulerServices.of(handle).held;
-    this.precedence = SchedulerServices.of(handle).precedence;
-    this.retries = SchedulerServices.of(handle).retries;
+    this.jobHolds = jobHolds;
+    this.precedence = precedence;
+    this.retries = retries;
     this.options = options;
     this.slowSearches = new SlowSearches(timers, options.searchLimit(), manager::deviceClass);
   }

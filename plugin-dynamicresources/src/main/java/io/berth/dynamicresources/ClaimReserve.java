@@ -10,7 +10,6 @@ import io.berth.dynamicresources.internal.claims.PendingAllocation;
 import io.berth.framework.Handle;
 import io.berth.framework.Status;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.QueueRules;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import java.util.List;
@@ -34,13 +33,13 @@ final class ClaimReserve {
   private final DevicePreemption preemption;
   private final Supplier<QueueRules> queueRules;
 
-  ClaimReserve(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
+  ClaimReserve(DeviceManager manager, ExtendedResources extendedResources, Handle handle, Supplier<QueueRules> queueRules) {
     this.tracker = manager.claims();
     this.reservations = manager.reservations();
     this.preemption = manager.preemption();
     this.extendedResources = extendedResources;
     this.handle = handle;
-    this.queueRules = SchedulerServices.of(handle).queueRules;
+    this.queueRules = queueRules;
   }
 
   Status reserve(ClaimsState state, PodInfo pod, String nodeName) {

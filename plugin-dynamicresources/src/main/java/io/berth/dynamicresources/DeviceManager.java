@@ -62,21 +62,23 @@ final class DeviceManager implements DeviceBooks, DeviceState {
   private AllocatedState allocated;
 
   private DeviceManager(Handle handle) {
+    SchedulerServices services = SchedulerServices.of(handle);
     FeatureGates gates = handle.featureGates();
     Features features = Features.of(gates);
     RandomGenerator random = handle.random();
     classes = handle.lister(ResourceKind.DEVICE_CLASSES);
-    allocator = AllocatorAccess.get().allocator(features, this::deviceClass, cel, () -> shareId(random), SchedulerServices.of(handle).queueRules);
+    allocator = AllocatorAccess.get().allocator(features, this::deviceClass, cel, () -> shareId(random), services.queueRules);
     allocated = AllocatedState.empty(gates.enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     slices = new SliceFeed(handle, features, this::selects);
     doublyOffered = DoublyOfferedGpus.watch(handle);
     claims.addListener(specialClaims);
-    release = new ClaimRelease(claims, specialClaims::of, handle);
+    release = new ClaimRelease(claims, specialClaims::of, handle, services.room);
     changes = handle.nodeChanges();
     reservations = new Reservations(new ClaimWrites(handle), claims);
-    preemption = gates.enabled(FeatureGates.DRA_PREEMPTION) ? NominationFeature.create(handle, this) : DevicePreemption.DISABLED;
-    handle.informer(ResourceKind.RESOURCE_CLAIMS).addHandler(new EarlyReleases(handle, claims, new ClaimFeed(claims, handle.publisher())));
-    SchedulerServices.of(handle).deviceRules.provide(rules);
+    preemption = gates.enabled(FeatureGates.DRA_PREEMPTION) ? NominationFeature.create(handle, services, this) : DevicePreemption.DISABLED;
+    handle.informer(ResourceKind.RESOURCE_CLAIMS)
+        .addHandler(new EarlyReleases(handle, services.rules, claims, new ClaimFeed(claims, handle.publisher())));
+    services.deviceRules.provide(rules);
   }
 
   SharedDeviceRules rules() {

@@ -147,6 +147,7 @@ public final class DynamicResources
 
   private DynamicResources(Handle handle, DynamicResourcesArgs args) {
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
     gates = handle.featureGates();
     manager = DeviceManager.of(handle);
     claimLister = handle.lister(ResourceKind.RESOURCE_CLAIMS);
@@ -165,20 +166,20 @@ public final class DynamicResources
     var writers = new ClaimPreBind.Writers(new ClaimBinder(writes, claims, handle.timers(), conditions), manager.reservations());
     podClaims = new PodClaims(claims);
     departed = new DepartedPods(handle, manager);
-    trial = new TrialClaims(manager, extendedResources, handle);
+    trial = new TrialClaims(manager, extendedResources, handle, services.held);
     manager.linkOf(handle.profileName()).follow(trial);
     hints = new ClaimHints(podClaims, users(handle));
-    preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, options);
-    filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, SchedulerServices.of(handle).undecidedNodes);
+    preFilter = new ClaimPreFilter(manager, podClaims, trial, handle, services.held, services.precedence, services.retries, options);
+    filter = new ClaimFilter(manager.allocator(), extendedResources, preemption, services.undecidedNodes);
     nodeResources = new NodeResourceClaims(handle, manager, podClaims, trial, filter);
     manager.rules().answerFrom(trial, nodeResources);
-    oneOffer = new OneGpuOffer(handle, manager);
-    gateAdvice = new GateAdvice(handle, manager, filter);
+    oneOffer = new OneGpuOffer(handle, services.rules, manager);
+    gateAdvice = new GateAdvice(handle, services.shareRules, manager, filter);
     wideAdvice = new WideDeviceAdvice(handle, manager, filter);
-    queueRules = SchedulerServices.of(handle).queueRules;
+    queueRules = services.queueRules;
     signatures = new FilterSignatures(manager, extendedResources, queueRules);
     postFilter = new ClaimPostFilter(manager, writes, extendedResources, preFilter, trial);
-    reserve = new ClaimReserve(manager, extendedResources, handle);
+    reserve = new ClaimReserve(manager, extendedResources, handle, services.queueRules);
     preBind = new ClaimPreBind(handle, claims, writers, extendedResources, waits);
   }
 
@@ -354,7 +355,8 @@ public final class DynamicResources
 
   /** A pod whose queues have ruled out some alternatives is also retried when they may afford more. */
   private PostFilterResult awaitingQueues(PostFilterResult result, Stream<ClaimInfo> claims) {
-    if (result.status().code() != Code.UNSCHEDULABLE || claims.allMatch(claim -> queueRules.get().alternatives().restrictionsOf(claim.key()).isEmpty())) {
+    if (result.status().code() != Code.UNSCHEDULABLE
+        || claims.allMatch(claim -> queueRules.get().alternatives().restrictionsOf(claim.key()).isEmpty())) {
       return result;
     }
     Set<String> plugins = new LinkedHashSet<>(result.waitsFor());

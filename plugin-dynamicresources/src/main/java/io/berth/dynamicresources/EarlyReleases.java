@@ -7,11 +7,11 @@ import io.berth.framework.Handle;
 import io.berth.framework.cluster.ResourceEventHandler;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.gangs.PodGroupIndex;
 import io.berth.services.internal.ports.ProfileRule;
+import io.berth.services.internal.ports.SchedulingRules;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaim;
 import java.time.Duration;
@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class EarlyReleases implements ResourceEventHandler<ResourceClaim> {
   private static final Duration LONGEST_LAG = Duration.ofSeconds(5);
 
   private final Handle handle;
+  private final Supplier<SchedulingRules> rules;
   private final ClaimTracker claims;
   private final ClaimFeed feed;
   private final Alarm alarm;
@@ -44,8 +46,9 @@ final class EarlyReleases implements ResourceEventHandler<ResourceClaim> {
   /** A claim as it was before its release, and all events of its name since. */
   private record Release(ClaimInfo claim, PodInfo member, Instant deadline, List<Runnable> events) {}
 
-  EarlyReleases(Handle handle, ClaimTracker claims, ClaimFeed feed) {
+  EarlyReleases(Handle handle, Supplier<SchedulingRules> rules, ClaimTracker claims, ClaimFeed feed) {
     this.handle = handle;
+    this.rules = rules;
     this.claims = claims;
     this.feed = feed;
     alarm = new Alarm(handle, this::passOnDue);
@@ -104,7 +107,7 @@ final class EarlyReleases implements ResourceEventHandler<ResourceClaim> {
     return claim.reservedFor().stream().filter(ClaimInfo::isPod)
         .flatMap(consumer -> Stream.ofNullable(handle.pod(claim.namespace() + "/" + consumer.getName())))
         .filter(pod -> claim.isReservedFor(pod.uid()) && !pod.nodeName().isEmpty() && !pod.terminating())
-        .filter(pod -> SchedulerServices.of(handle).rules.get().has(ProfileRule.KEEPS_DEVICES_UNTIL_MEMBER_ENDS, pod) && handle.podGroups().of(pod) != null).findFirst();
+        .filter(pod -> rules.get().has(ProfileRule.KEEPS_DEVICES_UNTIL_MEMBER_ENDS, pod) && handle.podGroups().of(pod) != null).findFirst();
   }
 
   private void passOnDue() {

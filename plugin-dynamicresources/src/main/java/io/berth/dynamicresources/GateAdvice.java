@@ -11,7 +11,6 @@ import io.berth.framework.disruption.EvictionCause;
 import io.berth.framework.disruption.VictimRules;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.ShareRules;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,11 +51,11 @@ final class GateAdvice {
 
   private record Kind(int priority, boolean mayReclaim) {}
 
-  GateAdvice(Handle handle, DeviceManager manager, ClaimFilter filter) {
+  GateAdvice(Handle handle, Supplier<ShareRules> shareRules, DeviceManager manager, ClaimFilter filter) {
     this.handle = handle;
     this.manager = manager;
     this.filter = filter;
-    shareRules = SchedulerServices.of(handle).shareRules;
+    this.shareRules = shareRules;
     gateIsOff = !handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
     warning = handle.shared(Warning.class, Warning::new);
   }

@@ -20,6 +20,7 @@ import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.gpus.GpuNames;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.PackingScore;
 import io.berth.services.internal.base.PlacedPodExplanation;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class GpuPacking {
 
     Scores(Handle handle, GpuNames named, boolean keepServersTogether) {
       manager = DeviceManager.of(handle);
-      packer = new Packer(handle, manager, named, keepServersTogether);
+      packer = new Packer(handle, SchedulerServices.of(handle).clusterLabels, manager, named, keepServersTogether);
       Optional.ofNullable(packer.servers()).ifPresent(servers -> manager.rules().packServers(handle.profileName(), servers));
       link = manager.linkOf(handle.profileName());
       link.orderBy(packer::orderFor);

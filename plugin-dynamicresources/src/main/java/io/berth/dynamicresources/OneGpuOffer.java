@@ -18,7 +18,6 @@ import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
 import io.berth.objects.internal.gpus.GpuNames;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.ProfileRule;
 import io.berth.services.internal.ports.SchedulingRules;
 import io.fabric8.kubernetes.api.model.PodExtendedResourceClaimStatus;
@@ -46,10 +45,10 @@ final class OneGpuOffer {
   private final PackingLink packing;
   private final String profile;
 
-  OneGpuOffer(Handle handle, DeviceManager manager) {
+  OneGpuOffer(Handle handle, Supplier<SchedulingRules> rules, DeviceManager manager) {
     this.manager = manager;
     offers = manager.doublyOffered();
-    rules = SchedulerServices.of(handle).rules;
+    this.rules = rules;
     profile = handle.profileName();
     packing = manager.linkOf(profile);
   }

@@ -14,7 +14,6 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.podgroup.PodGroups;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.TrialView.Assumption;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
@@ -55,8 +54,8 @@ final class TrialClaims {
   private @Nullable AllocatedState allocated;
   private @Nullable PersistentMap<String, ClaimAllocation> booked;
 
-  TrialClaims(DeviceManager manager, ExtendedResources extendedResources, Handle handle) {
-    held = SchedulerServices.of(handle).held;
+  TrialClaims(DeviceManager manager, ExtendedResources extendedResources, Handle handle, HeldRoom held) {
+    this.held = held;
     groups = handle.podGroups();
     none = AllocatedState.empty(handle.featureGates().enabled(FeatureGates.DRA_CONSUMABLE_CAPACITY));
     this.manager = manager;

@@ -10,6 +10,7 @@ import io.berth.dynamicresources.internal.claims.ClaimTracker;
 import io.berth.dynamicresources.internal.claims.DeviceBooks;
 import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
+import io.berth.services.internal.SchedulerServices;
 import io.berth.testkit.FakeCache;
 import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
@@ -72,7 +73,7 @@ class ClaimTouchPropertyTest {
                   news += there[0].isOfPodsOnTheirWayOut(claim) ? 1 : 0;
                 }
               });
-      release = new ClaimRelease(tracker, pod -> null, handle);
+      release = new ClaimRelease(tracker, pod -> null, handle, SchedulerServices.of(handle).room);
       there[0] = release;
       for (String name : NAMES) {
         pods.add(pod(name, random.nextInt(4) == 0));

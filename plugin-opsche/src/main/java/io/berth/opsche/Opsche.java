@@ -55,7 +55,10 @@ import io.berth.services.internal.base.FailureSigner;
 import io.berth.services.internal.base.RejectionKind;
 import io.berth.services.internal.base.RejectionSource;
 import io.berth.services.internal.ports.SchedulerRule;
+import io.berth.services.internal.ports.SchedulingRules;
+import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.ComingRoom;
+import io.berth.services.internal.room.RoomControl;
 import io.berth.services.internal.waiting.WaitMessage;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +67,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +118,10 @@ public final class Opsche
   private static final StateKey.Immutable<Predicate<String>> CLOSED_NODES = StateKey.ofImmutable(NAME);
 
   private final Handle handle;
+  private final RoomControl room;
+  private final SearchFailures searchFailures;
+  private final Supplier<SchedulingRules> rules;
+  private final ComingRoom coming;
   private final SharedParts parts;
   private final Enforcer enforcer;
   /** The UID of this cycle's pod, if it gets no plan because room is coming free. No later PostFilter plugin may evict for it. */
@@ -125,13 +133,18 @@ public final class Opsche
 
   private Opsche(Handle handle, SharedParts parts) {
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.room = services.room;
+    this.searchFailures = services.searchFailures;
+    this.rules = services.rules;
+    this.coming = ComingRoom.of(handle);
     this.parts = parts;
     this.enforcer = parts.enforcer();
-    SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
-    SchedulerServices.of(handle).refusals.enableFor(handle.profileName());
-    SchedulerServices.of(handle).refusals.explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
-    SchedulerServices.of(handle).storedState.enable();
-    SchedulerServices.of(handle).engine.beforeEachCycle(() -> awaitingRoom = "");
+    services.rules.update(rules -> rules.withAllProfileRules(handle.profileName()));
+    services.refusals.enableFor(handle.profileName());
+    services.refusals.explainHoldsOf(NAME, WaitMessage.PLAN_UNDER_WAY);
+    services.storedState.enable();
+    services.engine.beforeEachCycle(() -> awaitingRoom = "");
   }
 
   /** Returns a factory of the plugin, with the solver that the arguments name. */
@@ -141,7 +154,8 @@ public final class Opsche
 
   /** As {@link #factory(OpscheArgs)}, with an observer of each run. */
   public static PluginFactory factory(OpscheArgs args, PlanObserver observer) {
-    return factoryOf(args, args.solverCommand().isEmpty() ? solver(args.solver()) : new ProcessSolver(args.solverCommand()), observer, Outages.COUNTED);
+    return factoryOf(args, args.solverCommand().isEmpty() ? solver(args.solver())
+        : new ProcessSolver(args.solverCommand()), observer, Outages.COUNTED);
   }
 
   /**
@@ -301,14 +315,13 @@ public final class Opsche
 
   /** A pod whose own request holds that room cannot evict anyway, and does not wait for this plugin. */
   private boolean awaitsRoom(PodInfo pod) {
-    ComingRoom coming = ComingRoom.of(handle);
-    return !state().isActive() && !SchedulerServices.of(handle).room.isManaged(pod)
+    return !state().isActive() && !room.isManaged(pod)
         && (coming.waitOf(pod).isPresent() || coming.endOfRolloutStep(pod).isPresent());
   }
 
   /** A plan leaves out a pod for which a plugin has failed, and the pod's condition says so. */
   private PostFilterResult withPluginFailure(PostFilterResult result, PodInfo pod) {
-    String failure = result.status().isSuccess() ? null : SchedulerServices.of(handle).searchFailures.latest(pod);
+    String failure = result.status().isSuccess() ? null : searchFailures.latest(pod);
     return failure == null ? result : PostFilterResult.unschedulable("plan: " + failure);
   }
 
@@ -329,7 +342,7 @@ public final class Opsche
    */
   @Override
   public @Nullable Object failureSignature(CycleState state, PodInfo pod) {
-    return SchedulerServices.of(handle).rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES) && !state().isActive() ? pod.uid() : null;
+    return rules.get().has(SchedulerRule.SKIPS_NEEDLESS_CYCLES) && !state().isActive() ? pod.uid() : null;
   }
 
   @Override
@@ -368,7 +381,7 @@ public final class Opsche
 
   @Override
   public Status reserve(CycleState state, PodInfo pod, String nodeName) {
-    ComingRoom.of(handle).notePlacement(pod);
+    coming.notePlacement(pod);
     return enforcer.reserve(pod, nodeName);
   }
 

@@ -12,6 +12,7 @@ import io.berth.opsche.snapshot.internal.Outages;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.internal.Planner;
+import io.berth.services.internal.SchedulerServices;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,7 @@ record SharedParts(
     if (!handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION)) {
       LOG.warn("{} moves no pod that has a resource claim; enable the feature gate DRAPreemption to allow it", Opsche.NAME);
     }
+    SchedulerServices services = SchedulerServices.of(handle);
     Set<String> profiles = new LinkedHashSet<>();
     SnapshotReader reader = new SnapshotReader(handle, profiles::contains, args.movable(), outages);
     if (args.protectServices()) {
@@ -54,8 +56,9 @@ record SharedParts(
     PlanObserver all = event -> observers.forEach(each -> PluginExceptions.run(Opsche.NAME, "its observer", () -> each.changed(event)));
     Enforcer enforcer = Enforcer.create(handle, args, new Planner(handle, reader, solver), all);
     var rateWait = new RateWait();
-    Trigger trigger = Trigger.create(handle, args, reader, enforcer, rateWait);
-    var submissions = new Submissions(handle, args, reader, enforcer, trigger, rateWait);
+    Trigger trigger = Trigger.create(handle, services, args, reader, enforcer, rateWait);
+    var submissions =
+        new Submissions(handle, services.engine, services.protectionEnds, services.room, args, reader, enforcer, trigger, rateWait);
     observers.add(submissions);
     return new SharedParts(args, profiles, reader, enforcer, trigger, observers, submissions);
   }

@@ -17,9 +17,10 @@ import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.internal.trigger.Trigger;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.ports.EngineView;
+import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.room.RoomControl;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -46,6 +47,7 @@ final class Submissions implements PlanObserver {
   private static final String CLOSED = "the scheduler is closed";
 
   private final Handle handle;
+  private final RoomControl room;
   private final OpscheArgs args;
   private final SnapshotReader reader;
   private final Enforcer enforcer;
@@ -70,15 +72,17 @@ final class Submissions implements PlanObserver {
     }
   }
 
-  Submissions(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, Trigger trigger, RateWait rateWait) {
+  Submissions(Handle handle, EngineView engine, ProtectionEnds protectionEnds, RoomControl room, OpscheArgs args, SnapshotReader reader,
+      Enforcer enforcer, Trigger trigger, RateWait rateWait) {
     this.handle = handle;
+    this.room = room;
     this.args = args;
     this.reader = reader;
     this.enforcer = enforcer;
     this.trigger = trigger;
-    engine = SchedulerServices.of(handle).engine;
+    this.engine = engine;
     this.rateWait = rateWait;
-    refusals = new TemporaryRefusals(handle, args, reader);
+    refusals = new TemporaryRefusals(handle, protectionEnds, args, reader);
     poll = new Alarm(handle, this::review);
   }
 
@@ -173,7 +177,7 @@ final class Submissions implements PlanObserver {
       return pod != null && !pod.nodeName().isEmpty() && !pod.nodeName().equals(target.getValue());
     }).count();
     return victims <= MoveLimit.of(args).moves() && !args.limits().reportOnly()
-        && !SchedulerServices.of(handle).room.allowsEvictions(args.limits(), victims);
+        && !room.allowsEvictions(args.limits(), victims);
   }
 
   private void start(Submission plan) {

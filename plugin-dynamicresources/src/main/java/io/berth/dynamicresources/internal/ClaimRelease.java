@@ -10,7 +10,7 @@ import io.berth.framework.FeatureGates;
 import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.resource.ResourceName;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.room.RoomControl;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimConsumerReference;
@@ -43,13 +43,15 @@ public final class ClaimRelease {
   private final ClaimTracker tracker;
   private final Function<PodInfo, @Nullable ClaimInfo> writtenSpecialClaims;
   private final Handle handle;
+  private final RoomControl room;
   private final boolean schedulesGroups;
 
   /** The function returns the claim for extended resources that the cluster has for a pod. */
-  public ClaimRelease(ClaimTracker tracker, Function<PodInfo, @Nullable ClaimInfo> writtenSpecialClaims, Handle handle) {
+  public ClaimRelease(ClaimTracker tracker, Function<PodInfo, @Nullable ClaimInfo> writtenSpecialClaims, Handle handle, RoomControl room) {
     this.writtenSpecialClaims = writtenSpecialClaims;
     this.tracker = tracker;
     this.handle = handle;
+    this.room = room;
     this.schedulesGroups = handle.featureGates().enabled(FeatureGates.GENERIC_WORKLOAD);
   }
 
@@ -213,7 +215,7 @@ public final class ClaimRelease {
     }
     PodInfo pod = known(claim, consumer);
     return pod != null && pod.terminating() && node.equals(pod.nodeName()) && takesPart(pod)
-        && SchedulerServices.of(handle).room.isLeaving(pod);
+        && room.isLeaving(pod);
   }
 
   /** Whether the claim is reserved for a pod that is on its way out, wherever that is. */

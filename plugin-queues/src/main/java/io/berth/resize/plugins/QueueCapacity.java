@@ -401,7 +401,8 @@ public final class QueueCapacity
 
   /** A pod that is resized stays on its node, in any pool. */
   private NodeChecks nodeChecks(PodInfo pod, @Nullable QueuePod pending) {
-    boolean dependsOnNode = pending != null && !queues.ignoresBounds() && (accounting.demandDependsOnNode(pending) || deviceRules.get().isSizedByNode(pod));
+    boolean dependsOnNode =
+        pending != null && !queues.ignoresBounds() && (accounting.demandDependsOnNode(pending) || deviceRules.get().isSizedByNode(pod));
     return new NodeChecks(pod.resizeDeferred() ? null : queues.nodePoolOf(pod), sharedGpus.concerns(pod) || dependsOnNode);
   }
 

@@ -224,7 +224,8 @@ final class DraRun implements ThemeRun {
 
   private boolean usesOneOffer(Pod pod) {
     String profile = Objects.requireNonNullElse(pod.getSpec().getSchedulerName(), Profile.DEFAULT_SCHEDULER_NAME);
-    return others.stream().anyMatch(ThemeRun::packsGpus) || (handle != null && SchedulerServices.of(handle).rules.get().has(ProfileRule.USES_ONE_GPU_OFFER, profile));
+    return others.stream().anyMatch(ThemeRun::packsGpus)
+        || (handle != null && SchedulerServices.of(handle).rules.get().has(ProfileRule.USES_ONE_GPU_OFFER, profile));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.berth.framework.NominationLoss;
 import io.berth.framework.metrics.Counter;
 import io.berth.framework.metrics.Gauge;
 import io.berth.framework.metrics.SchedulerMetrics;
+import io.berth.services.internal.SchedulerServices;
 
 /** Assembles claim nomination for the plugin. Embedders read holds with {@link io.berth.dynamicresources.DeviceHolds}. */
 public final class NominationFeature {
@@ -14,7 +15,7 @@ public final class NominationFeature {
   private NominationFeature() {}
 
   /** Creates the feature for all profiles of a scheduler. */
-  public static DevicePreemption create(Handle handle, DeviceState devices) {
+  public static DevicePreemption create(Handle handle, SchedulerServices services, DeviceState devices) {
     NominatedDevices holds = new NominatedDevices(handle.nodeChanges());
     VictimClaims victims = new VictimClaims(devices.release()::isSettling, handle.nodeChanges());
     WakeUps wakeUps = new WakeUps(handle, devices, holds, victims);
@@ -24,8 +25,9 @@ public final class NominationFeature {
     devices.claims().addListener(victims);
     devices.claims().addListener(releases);
     measure(holds, handle.metrics());
-    var wide = new WideHolds(handle, devices, holds);
-    NominationLifecycle lifecycle = new NominationLifecycle(handle, devices, holds, wide, victims, simulator, releases, wakeUps);
+    var wide = new WideHolds(handle, services.room, devices, holds);
+    NominationLifecycle lifecycle = new NominationLifecycle(handle, services.room, services.retries, services.held, devices, holds, wide,
+        victims, simulator, releases, wakeUps);
     devices.claims().addListener(lifecycle::claimChanged);
     return new ClaimPreemption(devices, lifecycle, wide, simulator, releases, wakeUps);
   }

@@ -29,9 +29,10 @@ import io.berth.framework.internal.BuiltInPlugin;
 import io.berth.framework.model.NodeInfo;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.workloads.OwnerReferences;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.RefusedNomination;
+import io.berth.services.internal.room.HeldRoom;
 import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.RoomRetries;
 import io.fabric8.kubernetes.api.model.resource.v1.ResourceClaimSpec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,9 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   private static final Duration SEARCH_LIMIT = Duration.ofSeconds(1);
 
   private final Handle handle;
+  private final RoomControl room;
+  private final RoomRetries retries;
+  private final HeldRoom held;
   private final DeviceState devices;
   private final NominatedDevices holds;
   private final WideHolds wide;
@@ -70,10 +74,12 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   /** Holds between the pod's assumption and the end of Reserve, by pod UID. Empty between two tasks. */
   private final Map<String, ClaimNomination> reserving = new LinkedHashMap<>();
 
-  NominationLifecycle(
-      Handle handle, DeviceState devices, NominatedDevices holds, WideHolds wide, VictimClaims victimClaims, DeviceSimulator simulator,
-      PendingReleases releases, WakeUps wakeUps) {
+  NominationLifecycle(Handle handle, RoomControl room, RoomRetries retries, HeldRoom held, DeviceState devices, NominatedDevices holds,
+      WideHolds wide, VictimClaims victimClaims, DeviceSimulator simulator, PendingReleases releases, WakeUps wakeUps) {
     this.handle = handle;
+    this.room = room;
+    this.retries = retries;
+    this.held = held;
     this.devices = devices;
     this.holds = holds;
     this.wide = wide;
@@ -95,7 +101,6 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
     NodeInfo node = handle.snapshot().node(nodeName);
     List<PodInfo> unbound = start != null && node != null && isResumed(pod) ? unboundVictims(start, pod, node, victims) : List.of();
     List<PodInfo> leaving = Stream.concat(victims.stream(), unbound.stream()).toList();
-    RoomControl room = SchedulerServices.of(handle).room;
     boolean preemptsInCycle = !victims.isEmpty() && !room.isManaged(pod) && !isResumed(pod);
     if (room.isOpeningFor(pod)) {
       renewOtherHolds(pod, nodeName);
@@ -293,7 +298,6 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   }
 
   private List<PodInfo> leavingFor(PodInfo pod, List<PodInfo> onItsNode) {
-    RoomControl room = SchedulerServices.of(handle).room;
     return room.isManaged(pod) ? room.leavingFor(requireNonNull(room.reservationOf(pod))) : onItsNode;
   }
 
@@ -326,7 +330,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return false; // two pods with holds of their own must not wait for each other
     }
     List<PodInfo> ahead = holders.stream().filter(holder -> handle.room().isHeldAgainst(holder, pod)).toList();
-    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> SchedulerServices.of(handle).retries.retryAfter(holder, pod));
+    ahead.stream().filter(holder -> holder.priority() < pod.priority()).forEach(holder -> retries.retryAfter(holder, pod));
     return !ahead.isEmpty();
   }
 
@@ -355,7 +359,6 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return;
     }
     NodeInfo info = handle.snapshot().node(node);
-    RoomControl room = SchedulerServices.of(handle).room;
     List<PodInfo> leaving = room.leavingFor(pod).stream().filter(other -> other.nodeName().equals(node))
         .filter(other -> info == null || info.pod(other.uid()) == null || room.isVictim(other)).toList();
     Prepared prepared = computeHold(new Simulation(demand.get()), pod, info, leaving);
@@ -450,7 +453,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
       return;
     }
     for (ClaimNomination hold : holdsWithinReachOf(requireNonNull(before.allocation()))) {
-      if (SchedulerServices.of(handle).room.isManaged(hold.pod()) && isClaimOf(hold.pod(), before)
+      if (room.isManaged(hold.pod()) && isClaimOf(hold.pod(), before)
           && holds.holders(before.uid()).findAny().isEmpty()) {
         renewHold(hold);
       }
@@ -482,7 +485,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   @Override
   public PreemptionEligibility podEligibleToPreempt(PodInfo pod, String nominatedNodeName) {
     List<String> settling = victimClaims.settling(nominatedNodeName).stream()
-        .filter(uid -> !(isKeptByHangingPod(uid) && SchedulerServices.of(handle).room.avoidsHangingPods(pod))).toList();
+        .filter(uid -> !(isKeptByHangingPod(uid) && room.avoidsHangingPods(pod))).toList();
     if (settling.isEmpty() || !holds.needsDevices(pod, nominatedNodeName, devices.release())) {
       return PreemptionEligibility.ELIGIBLE;
     }
@@ -500,7 +503,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   private boolean isKeptByHangingPod(String claimUid) {
     ClaimInfo claim = devices.claims().byUid(claimUid);
     return claim != null && claim.reservedFor().stream().flatMap(consumer -> Stream.ofNullable(devices.release().known(claim, consumer)))
-        .anyMatch(SchedulerServices.of(handle).room::hangs);
+        .anyMatch(room::hangs);
   }
 
   private String claimName(String uid) {
@@ -537,7 +540,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
   void reserveEnded(PodInfo pod, List<ClaimInfo> reserved) {
     ClaimNomination hold = reserving.remove(pod.uid());
     if (hold != null) {
-      if (SchedulerServices.of(handle).held.isExclusiveOn(hold.node())) { // a preemptor may take the devices of a later reclaim, and leave its own
+      if (held.isExclusiveOn(hold.node())) { // a preemptor may take the devices of a later reclaim, and leave its own
         renewOtherHolds(pod, hold.node());
       }
       wakeUps.holdEnded(hold, hold.claims().stream().flatMap(this::bookedDevices).toList());

@@ -8,7 +8,6 @@ import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.framework.Handle;
 import io.berth.framework.disruption.Reservation;
 import io.berth.framework.model.PodInfo;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.RoomControl;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,14 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class WideHolds {
   private final Handle handle;
+  private final RoomControl room;
   private final DeviceState devices;
   private final Map<String, WideHold> byHolder = new LinkedHashMap<>();
   /** The members of a gang are nominated in a row, and share this result. */
   private @Nullable Reservation lastRequest;
   private List<PodInfo> lastVictims = List.of();
 
-  WideHolds(Handle handle, DeviceState devices, NominatedDevices holds) {
+  WideHolds(Handle handle, RoomControl room, DeviceState devices, NominatedDevices holds) {
     this.handle = handle;
+    this.room = room;
     this.devices = devices;
     holds.addListener((before, after, reason) -> Optional.ofNullable(before).ifPresent(hold -> byHolder.remove(hold.pod().uid())));
   }
@@ -74,7 +75,6 @@ final class WideHolds {
 
   /** Returns the pods on any node that give up such devices for the pod's request. A preemptor in its cycle has no request yet. */
   List<PodInfo> victimsOf(PodInfo pod) {
-    RoomControl room = SchedulerServices.of(handle).room;
     Reservation request = room.reservationOf(pod);
     if (request == null || !room.isManaged(pod)) {
       return List.of();

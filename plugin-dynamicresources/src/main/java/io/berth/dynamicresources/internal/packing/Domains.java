@@ -2,7 +2,6 @@ package io.berth.dynamicresources.internal.packing;
 
 import io.berth.framework.Handle;
 import io.berth.framework.model.NodeInfo;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.ClusterLabels;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -50,9 +49,9 @@ final class Domains {
 
   private record Counted(List<String> path, Use use) {}
 
-  Domains(Handle handle) {
+  Domains(Handle handle, ClusterLabels clusterLabels) {
     this.handle = handle;
-    this.clusterLabels = SchedulerServices.of(handle).clusterLabels;
+    this.clusterLabels = clusterLabels;
   }
 
   void changed(String node) {

@@ -11,12 +11,12 @@ import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.framework.podgroup.PodGroupFit;
 import io.berth.framework.podgroup.PodGroupState;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
+import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +51,7 @@ final class EarlyStarts {
   private static final int NODES_PER_POD = 3;
 
   private final Handle handle;
+  private final UnreleasedPods ended;
   private final Slots slots;
   private final RemainingSteps remaining;
   private final boolean mayChangeNodes;
@@ -61,10 +62,11 @@ final class EarlyStarts {
   private List<PodInfo> unreleased = List.of();
 
   /** Takes whether a pod may start on another node than the plan's. */
-  EarlyStarts(Handle handle, Slots slots, boolean mayChangeNodes) {
+  EarlyStarts(Handle handle, UnreleasedPods ended, Slots slots, boolean mayChangeNodes) {
     this.handle = handle;
+    this.ended = ended;
     this.slots = slots;
-    this.remaining = new RemainingSteps(handle, slots);
+    this.remaining = new RemainingSteps(handle, ended, slots);
     this.mayChangeNodes = mayChangeNodes;
     this.seen = handle.snapshot();
   }
@@ -88,7 +90,7 @@ final class EarlyStarts {
       due.forEach(reviewed::addAll);
     }
     seen = handle.planning().currentSnapshot(); // after the trials, which renew the nodes that they touch
-    unreleased = SchedulerServices.of(handle).unreleased.all();
+    unreleased = ended.all();
   }
 
   /** Sends the pods whose cycle has failed back to the plan. Once no start is under way, all pods are nominated again. */
@@ -138,7 +140,7 @@ final class EarlyStarts {
     Snapshot cluster = handle.planning().currentSnapshot();
     Stream<String> edited = cluster.version() == seen.version() ? Stream.empty()
         : cluster.nodes().stream().filter(node -> !node.equals(seen.node(node.name()))).map(NodeInfo::name);
-    Set<PodInfo> stillUnreleased = Set.copyOf(SchedulerServices.of(handle).unreleased.all());
+    Set<PodInfo> stillUnreleased = Set.copyOf(ended.all());
     Stream<String> released = unreleased.stream().filter(pod -> !stillUnreleased.contains(pod)).map(PodInfo::nodeName);
     return Stream.concat(edited, released).distinct().toList();
   }

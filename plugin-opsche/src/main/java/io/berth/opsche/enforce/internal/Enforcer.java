@@ -14,6 +14,7 @@ import io.berth.opsche.enforce.PlanObserver;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.solver.internal.Planner;
+import io.berth.services.internal.SchedulerServices;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -25,7 +26,7 @@ public interface Enforcer {
 
   /** Creates an idle enforcer; call it while plugins are created. */
   static Enforcer create(Handle handle, OpscheArgs args, Planner planner, PlanObserver observer) {
-    return new PlanMachine(handle, args, planner, new RunReporter(handle, observer));
+    return new PlanMachine(handle, SchedulerServices.of(handle), args, planner, new RunReporter(handle, observer));
   }
 
   /** Returns the current state. */

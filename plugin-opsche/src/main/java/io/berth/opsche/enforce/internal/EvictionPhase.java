@@ -11,9 +11,10 @@ import io.berth.opsche.config.Hold;
 import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.PlanState;
 import io.berth.opsche.plan.Step;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.LeavingPods;
+import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -23,6 +24,8 @@ import java.util.Set;
 /** Watches over the evictions of one plan, which the room service carries out. The phase is over when the plan's room is free. */
 final class EvictionPhase implements RoomListener {
   private final Handle handle;
+  private final RoomControl room;
+  private final UnreleasedPods unreleased;
   private final OpscheArgs args;
   private final Slots slots;
   private final boolean isAmendable;
@@ -33,8 +36,11 @@ final class EvictionPhase implements RoomListener {
   private long boundElsewhere;
 
   /** Takes whether the plan spares the victims that no pod needs any more, and ends as soon as its pods are bound. */
-  EvictionPhase(Handle handle, OpscheArgs args, Slots slots, boolean isAmendable, RunControl run) {
+  EvictionPhase(Handle handle, RoomControl room, UnreleasedPods unreleased, OpscheArgs args, Slots slots, boolean isAmendable,
+      RunControl run) {
     this.handle = handle;
+    this.room = room;
+    this.unreleased = unreleased;
     this.args = args;
     this.slots = slots;
     this.isAmendable = isAmendable;
@@ -64,7 +70,7 @@ final class EvictionPhase implements RoomListener {
     if (awaited.isEmpty() || needsNothingMore(reservation, isOverdue)) {
       finished.run();
     } else if (isOverdue) {
-      SchedulerServices.of(handle).room.keepWaiting(reservation,
+      room.keepWaiting(reservation,
           () -> run.end(PlanState.TIMED_OUT, "the evictions took too long; still waiting for " + RunReporter.some(awaited)));
     } else {
       run.after(Collections.min(List.of(args.evictionPollInterval(), left)), () -> {
@@ -83,11 +89,11 @@ final class EvictionPhase implements RoomListener {
    * which its pods may not need. Pods that are held until this phase ends cannot show that by a binding, so a trial precedes the time-out.
    */
   private boolean needsNothingMore(Reservation reservation, boolean isOverdue) {
-    boolean areVictimsGone = SchedulerServices.of(handle).room.hasOnlyDepartedVictims(reservation);
+    boolean areVictimsGone = room.hasOnlyDepartedVictims(reservation);
     if (reservation.state() == Reservation.State.BOUND) {
       return isAmendable || areVictimsGone;
     }
-    return isOverdue && areVictimsGone && new RemainingSteps(handle, slots).fitBeforeReleases();
+    return isOverdue && areVictimsGone && new RemainingSteps(handle, unreleased, slots).fitBeforeReleases();
   }
 
   /** Ends the run if a placement or a destination is lost, since further evictions might then serve nothing. */
@@ -116,7 +122,7 @@ final class EvictionPhase implements RoomListener {
     long before = boundElsewhere;
     boundElsewhere = slots.boundElsewhere();
     if (isAmendable && boundElsewhere != before) {
-      new RemainingSteps(handle, slots).needlessAmong(slots.victimsThatCanStay(evicted)).forEach(slots::spare);
+      new RemainingSteps(handle, unreleased, slots).needlessAmong(slots.victimsThatCanStay(evicted)).forEach(slots::spare);
     }
   }
 

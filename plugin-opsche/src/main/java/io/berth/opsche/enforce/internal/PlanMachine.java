@@ -28,10 +28,15 @@ import io.berth.opsche.solver.StopSignal;
 import io.berth.opsche.solver.internal.Planner;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.EnginePlanning;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.RoomControl;
+import io.berth.services.internal.room.RoomPrecedence;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
+import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -56,6 +61,11 @@ final class PlanMachine implements Enforcer {
   private static final Restriction NOT_YET = held("waiting for earlier steps of its placement plan");
 
   private final Handle handle;
+  private final RoomPrecedence precedence;
+  private final HeldRoom heldRoom;
+  private final RoomControl room;
+  private final Supplier<QueueRules> queueRules;
+  private final UnreleasedPods unreleased;
   private final OpscheArgs args;
   private final Planner planner;
   private final RunReporter reporter;
@@ -64,13 +74,18 @@ final class PlanMachine implements Enforcer {
   private @Nullable Run current;
   private long runs;
 
-  PlanMachine(Handle handle, OpscheArgs args, Planner planner, RunReporter reporter) {
+  PlanMachine(Handle handle, SchedulerServices services, OpscheArgs args, Planner planner, RunReporter reporter) {
     this.handle = handle;
+    this.precedence = services.precedence;
+    this.heldRoom = services.held;
+    this.room = services.room;
+    this.queueRules = services.queueRules;
+    this.unreleased = services.unreleased;
     this.args = args;
     this.planner = planner;
     this.reporter = reporter;
-    this.plannedFirst = new PlannedFirst(handle, this::slots);
-    SchedulerServices.of(handle).precedence.openPlansWith(job -> current != null && current.openTo(job));
+    this.plannedFirst = new PlannedFirst(handle, services.customLimits, this::slots);
+    services.precedence.openPlansWith(job -> current != null && current.openTo(job));
   }
 
   private static Restriction held(String reason) {
@@ -116,13 +131,13 @@ final class PlanMachine implements Enforcer {
     Restriction restriction = byPlan(pod);
     String own = restriction.equals(NONE)
         ? null
-        : SchedulerServices.of(handle).precedence.nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
+        : precedence.nodeBeforePlan(pod, node -> restriction.equals(OTHER_NODES) && touches(node));
     return own == null ? restriction : new Restriction.OneNode(own);
   }
 
   /** A turn that could not renew its room during a run would lose it to the pods that are released afterwards. */
   private boolean looksAhead() {
-    return planner.isSearching() || SchedulerServices.of(handle).held.view().assumes(Assumption.NO_PAUSES);
+    return planner.isSearching() || heldRoom.view().assumes(Assumption.NO_PAUSES);
   }
 
   private Restriction byPlan(PodInfo pod) {
@@ -130,7 +145,7 @@ final class PlanMachine implements Enforcer {
     if (slots == null) {
       return state == PlanState.SOLVING && args.blocking() && !Pods.isProtected(pod) && !looksAhead() ? BLOCKED : NONE;
     }
-    if (slots.isUnrestricted() || Pods.isProtected(pod) || SchedulerServices.of(handle).held.view().assumes(Assumption.NO_PLANS)) {
+    if (slots.isUnrestricted() || Pods.isProtected(pod) || heldRoom.view().assumes(Assumption.NO_PLANS)) {
       return NONE;
     }
     Step step = slots.assign(pod);
@@ -164,8 +179,8 @@ final class PlanMachine implements Enforcer {
     if (slots == null || slots.isUnrestricted() || looksAhead() || !sharesNodesWith(pod)) {
       return Set.of();
     }
-    String ownNode = SchedulerServices.of(handle).held.ownNode(pod);
-    return SchedulerServices.of(handle).room.leavingPods().stream().filter(leaving -> touches(leaving.nodeName()) && isGone(leaving, trial))
+    String ownNode = heldRoom.ownNode(pod);
+    return room.leavingPods().stream().filter(leaving -> touches(leaving.nodeName()) && isGone(leaving, trial))
         .map(PodInfo::nodeName).filter(node -> !node.equals(ownNode)).collect(Collectors.toUnmodifiableSet());
   }
 
@@ -296,22 +311,22 @@ final class PlanMachine implements Enforcer {
     }
 
     private void install(Plan valid) {
-      Slots installed = new Slots(handle, valid, this);
+      Slots installed = new Slots(handle, queueRules, room, valid, this);
       boolean isAmendable = args.hold() == Hold.PLAN_NODES && !isSubmitted; // a program wants the very steps that it has submitted
-      EvictionPhase evictions = new EvictionPhase(handle, args, installed, isAmendable, this);
+      EvictionPhase evictions = new EvictionPhase(handle, room, unreleased, args, installed, isAmendable, this);
       RoomRequest request = installed.request().limits(args.limits()).build();
       RoomService.Opening opening = handle.room().open(request, evictions);
       if (opening instanceof RoomService.Opening.Opened opened) {
         installed.opened(opened.reservation());
         slots = installed;
-        earlyStarts = args.hold() == Hold.PLAN_NODES ? new EarlyStarts(handle, installed, isAmendable) : null;
+        earlyStarts = args.hold() == Hold.PLAN_NODES ? new EarlyStarts(handle, unreleased, installed, isAmendable) : null;
         PlanEvent event = enter(PlanState.EVICTING, "");
         if (args.blocking()) {
           wakeHeldPods(event);
         }
         evictions.poll(opened.reservation(), () -> review(installed), () -> activate(installed));
       } else if (opening instanceof RoomService.Opening.Refused refused) {
-        boolean isProtected = isSubmitted && SchedulerServices.of(handle).room.protectionIn(request).isPresent();
+        boolean isProtected = isSubmitted && room.protectionIn(request).isPresent();
         // A discarded state is not solved again, and a failed one is after a backoff.
         end(isProtected || args.limits().reportOnly() ? PlanState.DISCARDED : PlanState.FAILED, refused.status().message());
       }
@@ -347,7 +362,7 @@ final class PlanMachine implements Enforcer {
       if (open.isEmpty()) {
         finish(installed);
       } else {
-        SchedulerServices.of(handle).room.keepWaiting(installed.reservation(),
+        room.keepWaiting(installed.reservation(),
             () -> end(PlanState.TIMED_OUT, "not done in time: " + RunReporter.some(open)));
       }
     }

@@ -6,7 +6,6 @@ import io.berth.framework.WaitingPod;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.StartCheck;
 import java.time.Duration;
@@ -32,9 +31,9 @@ final class PlannedFirst {
   private final CustomLimits limits;
   private final Supplier<@Nullable Slots> activePlan;
 
-  PlannedFirst(Handle handle, Supplier<@Nullable Slots> activePlan) {
+  PlannedFirst(Handle handle, CustomLimits limits, Supplier<@Nullable Slots> activePlan) {
     this.handle = handle;
-    this.limits = SchedulerServices.of(handle).customLimits;
+    this.limits = limits;
     this.activePlan = activePlan;
   }
 

@@ -6,11 +6,11 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.framework.planning.Trial;
 import io.berth.opsche.plan.Step;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
+import io.berth.services.internal.room.UnreleasedPods;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -29,10 +29,12 @@ final class RemainingSteps {
   private static final TrialView VIEW = TrialView.REAL.assuming(Assumption.NO_BOUNDS, Assumption.ONLY_A_CHECK);
 
   private final Handle handle;
+  private final UnreleasedPods unreleased;
   private final Slots slots;
 
-  RemainingSteps(Handle handle, Slots slots) {
+  RemainingSteps(Handle handle, UnreleasedPods unreleased, Slots slots) {
     this.handle = handle;
+    this.unreleased = unreleased;
     this.slots = slots;
   }
 
@@ -72,7 +74,7 @@ final class RemainingSteps {
   }
 
   private Set<Slot> misfits(Map<Slot, String> startingNow, Set<Step> staying) {
-    return misfits(startingNow, staying, SchedulerServices.of(handle).unreleased.all());
+    return misfits(startingNow, staying, unreleased.all());
   }
 
   /** Returns the slots whose pods would not fit, if some of them started at once, some victims stayed, and these pods released all. */

@@ -23,10 +23,11 @@ import io.berth.opsche.plan.internal.ReplacementGpus;
 import io.berth.opsche.snapshot.Pods;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
 import io.berth.opsche.snapshot.internal.StandIns;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.WatchedJobs;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.PodControllers;
+import io.berth.services.internal.room.RoomControl;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,6 +55,9 @@ final class Slots {
   private static final Logger LOG = LoggerFactory.getLogger(Slots.class);
 
   private final Handle handle;
+  private final RoomControl room;
+  private final WatchedJobs jobs;
+  private final PodControllers controllers;
   private final RunControl run;
   private final ArrivalOrder order;
   private final Set<String> nodes;
@@ -73,13 +77,16 @@ final class Slots {
   private boolean unrestricted;
   private boolean activated;
 
-  Slots(Handle handle, Plan plan, RunControl run) {
+  Slots(Handle handle, Supplier<QueueRules> queueRules, RoomControl room, Plan plan, RunControl run) {
     this.handle = handle;
+    this.room = room;
+    this.jobs = WatchedJobs.of(handle);
+    this.controllers = PodControllers.of(handle);
     this.run = run;
     this.order = new ArrivalOrder(plan);
     this.nodes = Set.copyOf(plan.nodes());
     this.plan = plan;
-    replacementGpus = new ReplacementGpus(handle, plan);
+    replacementGpus = new ReplacementGpus(handle, queueRules, plan);
     movedJobs = plan.moves().stream().map(step -> WatchedJobs.jobOf(step.pod().info())).filter(uid -> !uid.isEmpty()).toList();
     if (!movedJobs.isEmpty()) {
       WatchedJobs.of(handle).watch();
@@ -126,7 +133,7 @@ final class Slots {
 
   /** Returns when the wait for replacements begins: at this time, or after the backoff of their Jobs. Ask again when the wait is over. */
   Instant afterBackoff(Instant start) {
-    return WatchedJobs.of(handle).afterBackoff(movedJobs, start);
+    return jobs.afterBackoff(movedJobs, start);
   }
 
   /** Returns the moves that never got a replacement, although their workloads want one. One that was deleted again is not missed. */
@@ -137,9 +144,7 @@ final class Slots {
 
   /** A controller that cannot be read wants its pod. */
   private boolean isStillWanted(PodInfo moved) {
-    WatchedJobs jobs = WatchedJobs.of(handle);
     JobState job = jobs.state(WatchedJobs.jobOf(moved));
-    PodControllers controllers = PodControllers.of(handle);
     PodControllers.Replica replica = controllers.replicaOf(moved);
     if (replica == null) {
       return job == null ? !jobs.isDeleted(WatchedJobs.jobOf(moved)) : job.missing() > 0;
@@ -242,7 +247,7 @@ final class Slots {
   /** Calls off an eviction, and gives up the room of the replacement. */
   void spare(Step victim) {
     spared.add(victim);
-    SchedulerServices.of(handle).room.callOff(reservation(), victim.pod().info());
+    room.callOff(reservation(), victim.pod().info());
     Slot slot = byStep.get(victim);
     if (slot != null) {
       vacantByWorkload.values().forEach(vacant -> vacant.remove(slot));

@@ -27,7 +27,7 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.room.AwayNodes;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetStatus;
@@ -53,13 +53,15 @@ public final class TemporaryRefusals {
       Pin.NOT_REPLACED.name(), Pin.LAST_READY.name(), "protect-services", BLOCKED_REPLACEMENT);
 
   private final Handle handle;
+  private final ProtectionEnds protectionEnds;
   private final OpscheArgs args;
   private final SnapshotReader reader;
   private final Lister<PodDisruptionBudget> budgets;
 
   /** Call it while plugins are created. */
-  public TemporaryRefusals(Handle handle, OpscheArgs args, SnapshotReader reader) {
+  public TemporaryRefusals(Handle handle, ProtectionEnds protectionEnds, OpscheArgs args, SnapshotReader reader) {
     this.handle = handle;
+    this.protectionEnds = protectionEnds;
     this.args = args;
     this.reader = reader;
     this.budgets = handle.lister(ResourceKind.POD_DISRUPTION_BUDGETS);
@@ -101,12 +103,12 @@ public final class TemporaryRefusals {
       return !NodeRemoval.undisruptedUntil(pod.info().pod()).isAfter(handle.timers().now());
     }
     NodeInfo node = requireNonNull(snapshot.node(pod.node())).info();
-    return !pin.isVictimRule() || SchedulerServices.of(handle).protectionEnds.collectDuring(() -> handle.room().refusalsToMove(pod.info(), node)).isEmpty();
+    return !pin.isVictimRule() || protectionEnds.collectDuring(() -> handle.room().refusalsToMove(pod.info(), node)).isEmpty();
   }
 
   private boolean isProtectedForNow(SnapshotPod victim, Plan plan, PlanSnapshot snapshot) {
     NodeInfo node = requireNonNull(snapshot.node(victim.node())).info();
-    List<Instant> ends = SchedulerServices.of(handle).protectionEnds.collectDuring(() -> plan.placements()
+    List<Instant> ends = protectionEnds.collectDuring(() -> plan.placements()
         .forEach(winner -> handle.room().victimRules(EvictionCause.PLAN_EVICTION, winner.pod().info()).mayEvict(victim.info(), node)));
     return !ends.isEmpty();
   }

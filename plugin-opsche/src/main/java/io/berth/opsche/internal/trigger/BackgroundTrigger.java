@@ -44,7 +44,7 @@ final class BackgroundTrigger implements Trigger {
 
   @Override
   public CompletionStage<PostFilterResult> podFailed(PodInfo pod, Cancellation cancellation) {
-    new PlanRefusals(handle).explainFirstWait(pod, launcher);
+    launcher.refusals.explainFirstWait(pod, launcher);
     return Trigger.super.podFailed(pod, cancellation);
   }
 

@@ -14,9 +14,9 @@ import io.berth.opsche.enforce.internal.Enforcer;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotPod;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
+import io.berth.services.internal.ports.EngineView;
 import io.berth.services.internal.ports.WakeUpRule;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,12 +61,12 @@ final class FailureTrigger implements Trigger {
   /** The pending pods of a solved state. They fail one after the other, and share one snapshot. */
   private record Burst(long version, long start, Set<String> uids) {}
 
-  FailureTrigger(Handle handle, Launcher launcher, Enforcer enforcer) {
+  FailureTrigger(Handle handle, EngineView engine, Launcher launcher, Enforcer enforcer) {
     this.handle = handle;
     this.launcher = launcher;
     this.enforcer = enforcer;
-    this.refusals = new PlanRefusals(handle);
-    SchedulerServices.of(handle).engine.onSparedCycle(this::runSoon);
+    this.refusals = launcher.refusals;
+    engine.onSparedCycle(this::runSoon);
   }
 
   @Override

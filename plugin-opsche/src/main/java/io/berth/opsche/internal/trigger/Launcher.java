@@ -18,7 +18,11 @@ import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.Alarm;
 import io.berth.services.internal.base.GangLookup;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.ports.SearchFailures;
+import io.berth.services.internal.room.AwaitedEvents;
 import io.berth.services.internal.room.ComingRoom;
+import io.berth.services.internal.room.HeldRoom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashSet;
@@ -26,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,7 +49,14 @@ final class Launcher {
   /** On a busy cluster some protection is always about to end. */
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(30);
 
+  final PlanRefusals refusals;
   private final Handle handle;
+  private final AwaitedEvents awaitedEvents;
+  private final Supplier<QueueRules> queueRules;
+  private final LoopFailures loopFailures;
+  private final HeldRoom held;
+  private final SearchFailures searchFailures;
+  private final ComingRoom coming;
   private final Timers timers;
   private final Duration firstBackoff;
   private final Duration minPendingTime;
@@ -66,8 +78,14 @@ final class Launcher {
   private int failures;
   private long resumeAt;
 
-  Launcher(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, RateWait rateWait) {
+  Launcher(Handle handle, SchedulerServices services, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, RateWait rateWait) {
     this.handle = handle;
+    this.awaitedEvents = services.awaitedEvents;
+    this.queueRules = services.queueRules;
+    this.loopFailures = services.loopFailures;
+    this.held = services.held;
+    this.searchFailures = services.searchFailures;
+    this.coming = ComingRoom.of(handle);
     this.timers = handle.timers();
     this.firstBackoff = args.failureBackoff();
     this.minPendingTime = args.minPendingTime();
@@ -75,32 +93,33 @@ final class Launcher {
     this.reader = reader;
     this.enforcer = enforcer;
     this.rateWait = rateWait;
+    refusals = new PlanRefusals(handle, services.refusals, services.queueRules, services.deviceRules);
     this.resumeAt = timers.nanoTime();
     protectionEnd = new Alarm(handle, this::protectionEnded);
-    SchedulerServices.of(handle).loopFailures.register(LOOP);
+    services.loopFailures.register(LOOP);
     afterFailure = new Alarm(handle, () -> {
       if (handle.planning().isRunning() && isUnsolved(snapshot())) {
         retryFrom(timers.now());
       }
     });
-    SchedulerServices.of(handle).protectionEnds.onProtection(until -> {
+    services.protectionEnds.onProtection(until -> {
       if ((reading || enforcer.state() != PlanState.IDLE) && until.isBefore(timers.now().plus(FORESIGHT))) {
         retryFrom(until);
       }
     });
-    SchedulerServices.of(handle).rejectionKinds.onCustomRefusal(plugin -> {
+    services.rejectionKinds.onCustomRefusal(plugin -> {
       if ((reading || enforcer.state() != PlanState.IDLE) && customRefusers.add(plugin)) {
         awaitCustomEvents();
       }
     });
-    SchedulerServices.of(handle).awaitedEvents.onHelpfulEvent(() -> {
+    services.awaitedEvents.onHelpfulEvent(() -> {
       if (!customRefusers.isEmpty() && enforcer.state() == PlanState.IDLE) {
         retryFrom(timers.now());
       } else {
         isRunOutdated |= !customRefusers.isEmpty();
       }
     });
-    SchedulerServices.of(handle).held.onGivenUp(hold -> {
+    services.held.onGivenUp(hold -> {
       // A single preemptor is in the way only while its victims terminate, and their end retries the waiting pods.
       if (metHeldRoom && !hold.isOfSinglePreemptor() && !hold.plugin().equals(SnapshotReader.PLUGIN)) {
         retryFrom(timers.now());
@@ -110,7 +129,7 @@ final class Launcher {
 
   private void awaitCustomEvents() {
     if (!customRefusers.isEmpty()) {
-      reader.pending().forEach(pod -> SchedulerServices.of(handle).awaitedEvents.add(pod, customRefusers));
+      reader.pending().forEach(pod -> awaitedEvents.add(pod, customRefusers));
     }
   }
 
@@ -133,7 +152,7 @@ final class Launcher {
     customRefusers.clear();
     nextRetry = timers.now().plus(RETRY_PAUSE);
     List<PodInfo> pending = handle.planning().isRunning() ? reader.pending() : List.of();
-    pending.forEach(SchedulerServices.of(handle).queueRules.get()::startOver);
+    pending.forEach(queueRules.get()::startOver);
     handle.activator().activate(pending);
   }
 
@@ -154,12 +173,11 @@ final class Launcher {
 
   /** Returns whether the pod is too young for a plan, or an earlier remedy has yet to refuse it. */
   boolean mustWait(PodInfo pod) {
-    return endOfFirstWait(pod).isPresent() || SchedulerServices.of(handle).queueRules.get().haveYetToRefuse(pod);
+    return endOfFirstWait(pod).isPresent() || queueRules.get().haveYetToRefuse(pod);
   }
 
   /** Returns when a new pod is old enough for a plan, unless that has passed. */
   Optional<Instant> endOfFirstWait(PodInfo pod) {
-    ComingRoom coming = ComingRoom.of(handle);
     return endOfMinPendingTime(pod).or(() -> coming.endOfOutdatedWait(pod)).or(() -> coming.endOfRolloutStep(pod));
   }
 
@@ -176,7 +194,7 @@ final class Launcher {
     List<PodInfo> due = pending.stream().filter(pod -> !waiting.contains(jobOf(pod))).toList();
     reading = true;
     try {
-      return SchedulerServices.of(handle).loopFailures.call(LOOP, () -> reader.take(timers.now(), due), this::retryAfterFailure);
+      return loopFailures.call(LOOP, () -> reader.take(timers.now(), due), this::retryAfterFailure);
     } finally {
       reading = false;
     }
@@ -204,7 +222,7 @@ final class Launcher {
 
   void launch(PlanSnapshot snapshot, PlanObserver progress) {
     long fingerprint = snapshot.fingerprint();
-    metHeldRoom |= !SchedulerServices.of(handle).held.isEmpty();
+    metHeldRoom |= !held.isEmpty();
     awaitCustomEvents();
     enforcer.start(snapshot, event -> {
       switch (event.state()) {
@@ -221,9 +239,9 @@ final class Launcher {
         followCustomEvents();
       }
       if (event.state() == PlanState.NO_PLAN) {
-        new PlanRefusals(handle).noPlanIn(snapshot, moveLimit);
+        refusals.noPlanIn(snapshot, moveLimit);
       } else if (event.state() == PlanState.EVICTING || event.state() == PlanState.DISCARDED) {
-        new PlanRefusals(handle).waitsIn(snapshot);
+        refusals.waitsIn(snapshot);
       }
       progress.changed(event);
     });
@@ -240,7 +258,7 @@ final class Launcher {
   /** A pod whose nomination has failed is left out of the next snapshot, so the other pods need not wait. */
   private void backOff(PlanSnapshot snapshot, PlanEvent failure) {
     Stream<SnapshotPod> pending = Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream));
-    if (!failure.plan().isEmpty() || pending.allMatch(pod -> SchedulerServices.of(handle).searchFailures.ofNomination(pod.info()) == null)) {
+    if (!failure.plan().isEmpty() || pending.allMatch(pod -> searchFailures.ofNomination(pod.info()) == null)) {
       resumeAt = timers.nanoTime() + (firstBackoff.toNanos() << Math.min(failures++, MAX_DOUBLINGS));
     }
   }

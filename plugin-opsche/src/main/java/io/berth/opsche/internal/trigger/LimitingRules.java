@@ -39,6 +39,7 @@ final class LimitingRules {
   private static final int MAX_PODS_READ = 200_000;
 
   private final Handle handle;
+  private final DisruptionBudgets budgets;
   private final PlanSnapshot snapshot;
   private final MoveLimit limit;
   private final Map<String, Resources> freeByNode = new LinkedHashMap<>();
@@ -58,6 +59,7 @@ final class LimitingRules {
 
   LimitingRules(Handle handle, PlanSnapshot snapshot, MoveLimit limit) {
     this.handle = handle;
+    this.budgets = DisruptionBudgets.of(handle);
     this.snapshot = snapshot;
     this.limit = limit;
     snapshot.nodes().stream().filter(node -> node.unusable() == null)
@@ -163,7 +165,7 @@ final class LimitingRules {
   /** A snapshot also has budgets for the ready pod of a service, the minimum of a gang and the retries of a Job. */
   private Refusal ofBudget(List<SnapshotPod> excess) {
     boolean isDisruptionBudget =
-        DisruptionBudgets.of(handle).all().stream().anyMatch(budget -> budget.key().equals(excess.get(0).budget()));
+        budgets.all().stream().anyMatch(budget -> budget.key().equals(excess.get(0).budget()));
     String rule = isDisruptionBudget ? "a disruption budget" : "their workload's minimum (protectServices, a gang or a Job's retries)";
     return refusal("budget", "more pods would have to move at once than " + rule + " allows", "ask their owner to move some",
         isDisruptionBudget ? rule : "the minimum of another workload", excess, pod -> "exceeds the budget " + pod.budget());

@@ -8,8 +8,9 @@ import io.berth.opsche.internal.RoomEstimate;
 import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
-import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PoolRule;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.waiting.Refusal;
 import io.berth.services.internal.waiting.RefusalKind;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +43,17 @@ final class PlanRefusals {
       withoutPlan(SEARCHED, "its claims take CPUs or memory of its node, which plans cannot count");
 
   private final Handle handle;
+  private final Supplier<QueueRules> queueRules;
+  private final Supplier<DeviceRules> deviceRules;
+  private final ComingRoom coming;
   private final Refusals refusals;
 
-  PlanRefusals(Handle handle) {
+  PlanRefusals(Handle handle, Refusals refusals, Supplier<QueueRules> queueRules, Supplier<DeviceRules> deviceRules) {
     this.handle = handle;
-    this.refusals = SchedulerServices.of(handle).refusals;
+    this.queueRules = queueRules;
+    this.deviceRules = deviceRules;
+    this.coming = ComingRoom.of(handle);
+    this.refusals = refusals;
   }
 
   /** Answers all jobs of a run that has found no plan. */
@@ -54,7 +62,7 @@ final class PlanRefusals {
     Map<Object, Refusal> byShape = new HashMap<>();
     Stream.concat(snapshot.pending().stream().map(List::of), snapshot.gangs().stream()).forEach(job -> {
       PodInfo first = job.get(0).info();
-      PoolRule pool = SchedulerServices.of(handle).queueRules.get().nodePoolOf(first);
+      PoolRule pool = queueRules.get().nodePoolOf(first);
       List<SnapshotPod> core = coreOf(job);
       Object shape = Arrays.asList(core.stream().map(RoomEstimate::needs).toList(), first.priority(),
           first.requiredNodeAffinity(), first.tolerations(), pool);
@@ -84,7 +92,7 @@ final class PlanRefusals {
   }
 
   private Optional<Refusal> waitOf(PodInfo pod) {
-    return ComingRoom.of(handle).waitOf(pod).map(wait -> {
+    return coming.waitOf(pod).map(wait -> {
       Instant until = wait.until().truncatedTo(ChronoUnit.SECONDS);
       List<String> details = wait.awaited().stream().limit(LISTED_PODS).map(other -> other.key() + " on " + other.nodeName()).toList();
       return WaitMessage.TERMINATING_PODS.refusal(TERMINATING, wait.inWords(), until).endingAt(until).withDetails(details);
@@ -94,7 +102,7 @@ final class PlanRefusals {
   /** Answers a job that is too young for a plan, unless only for the moment of a rollout's step. */
   void explainFirstWait(PodInfo pod, Launcher launcher) {
     launcher.endOfMinPendingTime(pod).ifPresentOrElse(end -> firstWaits(pod, end, "minPendingTime"),
-        () -> ComingRoom.of(handle).endOfOutdatedWait(pod).ifPresent(end -> firstWaits(pod, end, "its rollout may delete it")));
+        () -> coming.endOfOutdatedWait(pod).ifPresent(end -> firstWaits(pod, end, "its rollout may delete it")));
   }
 
   private void firstWaits(PodInfo pod, Instant end, String cause) {
@@ -149,7 +157,7 @@ final class PlanRefusals {
 
   /** A wait for terminating pods says more than any other answer. */
   private void answer(PodInfo pod, Refusal refusal) {
-    boolean isLeftAlone = SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod);
+    boolean isLeftAlone = deviceRules.get().isJobSizedByNode(pod);
     refusals.record(pod, Remedy.PLAN, waitOf(pod).orElse(isLeftAlone ? SIZED_BY_CLAIMS : refusal));
   }
 }

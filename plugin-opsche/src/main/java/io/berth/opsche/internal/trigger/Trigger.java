@@ -8,16 +8,18 @@ import io.berth.opsche.config.OpscheArgs;
 import io.berth.opsche.enforce.internal.Enforcer;
 import io.berth.opsche.internal.RateWait;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
+import io.berth.services.internal.SchedulerServices;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Decides when a run starts. Owned by the scheduler's thread. */
 public interface Trigger {
   /** Creates the trigger of the configured mode. */
-  static Trigger create(Handle handle, OpscheArgs args, SnapshotReader reader, Enforcer enforcer, RateWait rateWait) {
-    Launcher launcher = new Launcher(handle, args, reader, enforcer, rateWait);
+  static Trigger create(Handle handle, SchedulerServices services, OpscheArgs args, SnapshotReader reader, Enforcer enforcer,
+      RateWait rateWait) {
+    Launcher launcher = new Launcher(handle, services, args, reader, enforcer, rateWait);
     return switch (args.mode()) {
-      case SCHEDULING_FAILURE -> new FailureTrigger(handle, launcher, enforcer);
+      case SCHEDULING_FAILURE -> new FailureTrigger(handle, services.engine, launcher, enforcer);
       case PERIODIC, STABLE_QUEUE -> new BackgroundTrigger(handle, args, reader, launcher, enforcer);
     };
   }

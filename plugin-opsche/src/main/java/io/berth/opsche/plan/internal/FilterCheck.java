@@ -16,6 +16,8 @@ import io.berth.opsche.snapshot.PlanSnapshot;
 import io.berth.opsche.snapshot.SnapshotNode;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
+import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.CustomLimits;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.UndecidedNodes;
@@ -28,12 +30,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One run of a plan through the steps of the {@link StartCheck}, job after job. It turns their rejections into cuts. */
 final class FilterCheck {
   private final Handle handle;
+  private final Supplier<QueueRules> queueRules;
+  private final CustomLimits limits;
+  private final SearchFailures searchFailures;
   private final Trial trial;
   private final PlanSnapshot snapshot;
   private final Plan plan;
@@ -41,17 +47,20 @@ final class FilterCheck {
   private final Set<SnapshotPod> removed = new HashSet<>();
   private final Set<String> admittedGangs = new HashSet<>();
 
-  FilterCheck(Handle handle, Trial trial, PlanSnapshot snapshot, Plan plan, Goal goal) {
+  FilterCheck(Handle handle, SchedulerServices services, Trial trial, PlanSnapshot snapshot, Plan plan, Goal goal) {
     this.handle = handle;
+    this.queueRules = services.queueRules;
+    this.limits = services.customLimits;
+    this.searchFailures = services.searchFailures;
     this.trial = trial;
     this.snapshot = snapshot;
     this.plan = plan;
-    this.devices = new MovedDevices(handle, plan.moves().stream().map(Step::pod), goal.emptiesNodes());
+    this.devices = new MovedDevices(handle, services.held, plan.moves().stream().map(Step::pod), goal.emptiesNodes());
   }
 
   /** Applies the plan to the trial. Like the scheduler, it tries a rejected pod again after other pods have arrived. */
   Verdict run() {
-    var replacements = new ReplacementGpus(handle, plan);
+    var replacements = new ReplacementGpus(handle, queueRules, plan);
     plan.steps().forEach(step -> remove(step.pod()));
     return replacements.restricting(this::startAll);
   }
@@ -79,7 +88,6 @@ final class FilterCheck {
 
   /** Replacements come first where a custom plugin may have a quota, so that a pending pod is refused instead. Gangs come last, each as one. */
   private List<Step> inOrderOfArrival() {
-    CustomLimits limits = SchedulerServices.of(handle).customLimits;
     Comparator<Step> replacementsFirst = Comparator.comparing(step -> !(step.isMove() && limits.applyTo(step.pod().info())));
     return plan.arrivals().stream().sorted(replacementsFirst.thenComparing(step -> requireNonNullElse(step.pod().gang(), ""))).toList();
   }
@@ -88,7 +96,7 @@ final class FilterCheck {
     Status gate = admit(step.pod());
     Status status = gate.isSuccess() ? devices.place(step.pod(), step.to(), trial) : gate;
     if (status.isError() && step.isPlacement()) {
-      SchedulerServices.of(handle).searchFailures.searchFailed(step.pod().info(), status.message());
+      searchFailures.searchFailed(step.pod().info(), status.message());
     }
     return status;
   }

@@ -8,7 +8,6 @@ import io.berth.objects.internal.gpus.ChosenDevices;
 import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.opsche.snapshot.internal.ClaimsOfPods;
 import io.berth.opsche.snapshot.internal.SnapshotReader;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.HeldRoom;
 import io.fabric8.kubernetes.api.model.resource.v1.AllocationResult;
 import io.fabric8.kubernetes.api.model.resource.v1.DeviceRequest;
@@ -36,8 +35,8 @@ public final class MovedDevices {
    *
    * @param allowsSmallerAlternatives true for a plan that empties nodes, whose user reads that cost before any pod moves
    */
-  public MovedDevices(Handle handle, Stream<SnapshotPod> pods, boolean allowsSmallerAlternatives) {
-    this.held = SchedulerServices.of(handle).held;
+  public MovedDevices(Handle handle, HeldRoom held, Stream<SnapshotPod> pods, boolean allowsSmallerAlternatives) {
+    this.held = held;
     this.claims = ClaimsOfPods.of(handle);
     this.allowsSmallerAlternatives = allowsSmallerAlternatives;
     pods.map(SnapshotPod::info).filter(this::hasChoice).forEach(pod -> before.put(pod.uid(), held.devicesOf(pod)));

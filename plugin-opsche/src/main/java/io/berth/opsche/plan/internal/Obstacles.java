@@ -33,6 +33,8 @@ import java.util.stream.Stream;
 /** The reasons why a valid plan does not achieve more, for any solver. Runs trials, so it is called on the scheduler's thread. */
 public final class Obstacles {
   private final Handle handle;
+  private final SchedulerServices services;
+  private final ComingRoom coming;
   private final PlanSnapshot snapshot;
   private final Goal goal;
   private final Plan plan;
@@ -46,18 +48,20 @@ public final class Obstacles {
   /** Creates the explanation of a plan, which may be empty, for a snapshot that is still current. */
   public Obstacles(Handle handle, PlanSnapshot snapshot, Goal goal, Plan plan) {
     this.handle = handle;
+    services = SchedulerServices.of(handle);
+    this.coming = ComingRoom.of(handle);
     this.snapshot = snapshot;
     this.goal = goal;
     this.plan = plan;
     constraints = new Constraints(snapshot);
-    devices = new MovedDevices(handle, snapshot.nodes().stream().flatMap(node -> node.pods().stream()), goal.emptiesNodes());
+    devices = new MovedDevices(handle, services.held, snapshot.nodes().stream().flatMap(node -> node.pods().stream()), goal.emptiesNodes());
     planned = plan.steps().stream().map(step -> step.pod().uid()).collect(Collectors.toSet());
     victims = plan.victims().stream().map(Step::pod).toList();
     emptied = Set.copyOf(goal.emptied(snapshot, plan));
   }
 
   private String whyNotPlaced(SnapshotPod pod) {
-    return SchedulerServices.of(handle).deviceRules.get().isSizedByNode(pod.info())
+    return services.deviceRules.get().isSizedByNode(pod.info())
         ? "it fits, but plans leave it to the scheduler, because its claims take CPUs or memory of its node"
         : "it fits, but this plan does not place it";
   }
@@ -71,7 +75,7 @@ public final class Obstacles {
           .forEach(pod -> reasons.put(pod.info().key(), rejections(trial, pod, nodes).orElseGet(() -> whyNotPlaced(pod))));
       snapshot.gangs().forEach(members -> explainGang(trial, members, reasons));
       Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().flatMap(List::stream)).map(SnapshotPod::info)
-          .forEach(pod -> ComingRoom.of(handle).waitOf(pod)
+          .forEach(pod -> coming.waitOf(pod)
               .ifPresent(wait -> reasons.replace(pod.key(), "it needs no move, and waits for " + wait.inWords())));
       return reasons;
     });
@@ -104,7 +108,7 @@ public final class Obstacles {
 
   private <T> T afterPlan(Function<Trial, T> question) {
     return handle.planning().trial(trial -> {
-      new FilterCheck(handle, trial, snapshot, plan, goal).run();
+      new FilterCheck(handle, services, trial, snapshot, plan, goal).run();
       return question.apply(trial);
     });
   }

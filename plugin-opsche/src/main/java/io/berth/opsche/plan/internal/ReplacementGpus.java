@@ -4,8 +4,8 @@ import io.berth.framework.Handle;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.AlternativeRules;
+import io.berth.services.internal.ports.QueueRules;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,8 @@ public final class ReplacementGpus {
   private final Map<String, BigDecimal> byMovedUid;
 
   /** Reads the bounds of queues. The plan must not hold room yet, and no trial may have removed its pods. */
-  public ReplacementGpus(Handle handle, Plan plan) {
-    queues = SchedulerServices.of(handle).queueRules.get().alternatives();
+  public ReplacementGpus(Handle handle, Supplier<QueueRules> queueRules, Plan plan) {
+    queues = queueRules.get().alternatives();
     moves = plan.moves();
     byMovedUid = queues.gpusForReplacements(moves.stream().map(step -> step.pod().info()).toList(),
         plan.placements().stream().map(step -> step.pod().info().withNodeName(step.to())).toList());

@@ -53,11 +53,13 @@ public final class Validator {
   public static final String VICTIM_RULES = PlanChecks.VICTIM_RULES;
 
   private final Handle handle;
+  private final SchedulerServices services;
   private final SnapshotReader reader;
 
   /** Creates a validator that takes its snapshots from the reader. */
   public Validator(Handle handle, SnapshotReader reader) {
     this.handle = handle;
+    services = SchedulerServices.of(handle);
     this.reader = reader;
   }
 
@@ -65,7 +67,7 @@ public final class Validator {
   public Verdict validate(Plan plan, Goal goal, Cancellation run) {
     PlanSnapshot fresh = reader.take();
     Verdict verdict = validate(plan, goal, run, fresh);
-    return verdict instanceof Verdict.Valid valid && SchedulerServices.of(handle).planPremises.isForSubmission()
+    return verdict instanceof Verdict.Valid valid && services.planPremises.isForSubmission()
         ? validate(valid.plan(), Goal.SUBMITTED, run, fresh)
         : verdict;
   }
@@ -90,13 +92,14 @@ public final class Validator {
         .or(() -> check(PlanChecks.BUDGETS, exceededBudgets(current.victims().stream().map(Step::pod).toList(), fresh)))
         .or(() -> new VictimCheck(handle.room(), fresh).check(current, goal))
         .or(() -> objectionOfQueues(current, fresh))
-        .or(() -> goal.emptiesNodes() ? Optional.empty() : new WaitCheck(handle, fresh, current).run())
-        .orElseGet(() -> handle.planning().trial(trial -> withGangs(new FilterCheck(handle, trial, fresh, current, goal).run(), trial)));
+        .or(() -> goal.emptiesNodes() ? Optional.empty() : new WaitCheck(handle, services.protectionEnds, fresh, current).run())
+        .orElseGet(() -> handle.planning()
+            .trial(trial -> withGangs(new FilterCheck(handle, services, trial, fresh, current, goal).run(), trial)));
   }
 
   /** Has queues restrict the claims of each pending job, as before a cycle. A job may have had none since its queues last changed. */
   private void fitAlternatives(Plan plan) {
-    SchedulerServices.of(handle).queueRules.get().attemptsBegin(handle.podGroups(), plan.placements().stream().map(step -> step.pod().info()).toList());
+    services.queueRules.get().attemptsBegin(handle.podGroups(), plan.placements().stream().map(step -> step.pod().info()).toList());
   }
 
   /** Asks each gang whether its group cycle would accept the members' nodes. The trial has the whole plan applied. */
@@ -126,7 +129,7 @@ public final class Validator {
         .collect(Collectors.groupingBy(step -> Objects.requireNonNullElse(step.pod().gang(), step.pod().uid()), LinkedHashMap::new,
             Collectors.mapping(Validator::atDestination, Collectors.toList())));
     for (List<PodInfo> job : victims.isEmpty() ? List.<List<PodInfo>>of() : jobs.values()) {
-      String objection = SchedulerServices.of(handle).queueRules.get().objectionTo(job, arriving, victims);
+      String objection = services.queueRules.get().objectionTo(job, arriving, victims);
       if (objection == null && mayFitUndecidedNode(job)) {
         objection = "the search for its devices has timed out on a node that it may fit";
       }
@@ -147,7 +150,7 @@ public final class Validator {
     }
     List<PodInfo> pending = job.stream().map(pod -> pod.withNodeName("")).toList();
     PodGroupState gang = GangLookup.gangOf(handle.podGroups(), pending.get(0));
-    return Stream.of(List.<PodInfo>of(), SchedulerServices.of(handle).unreleased.all()).distinct()
+    return Stream.of(List.<PodInfo>of(), services.unreleased.all()).distinct()
         .anyMatch(gone -> UndecidedNodes.isUndecided(StartCheck.withoutVictims(handle, pending, gang, TrialView.REAL.without(gone))));
   }
 

@@ -8,8 +8,8 @@ import io.berth.opsche.plan.Cut;
 import io.berth.opsche.plan.Plan;
 import io.berth.opsche.plan.Step;
 import io.berth.opsche.snapshot.PlanSnapshot;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.GangLookup;
+import io.berth.services.internal.ports.ProtectionEnds;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
@@ -25,13 +25,15 @@ import java.util.stream.Stream;
  */
 final class WaitCheck {
   private final Handle handle;
+  private final ProtectionEnds protectionEnds;
   private final ComingRoom coming;
   private final PlanSnapshot snapshot;
   private final Plan plan;
   private final List<PodInfo> victims;
 
-  WaitCheck(Handle handle, PlanSnapshot snapshot, Plan plan) {
+  WaitCheck(Handle handle, ProtectionEnds protectionEnds, PlanSnapshot snapshot, Plan plan) {
     this.handle = handle;
+    this.protectionEnds = protectionEnds;
     this.coming = ComingRoom.of(handle);
     this.snapshot = snapshot;
     this.plan = plan;
@@ -45,7 +47,7 @@ final class WaitCheck {
     List<ComingRoom.Wait> waits = coming.insteadOfPlan(victims, plan.placements().stream().map(WaitCheck::arrived).toList());
     Optional<Verdict> rejection = placesWaitingPod(waits).or(() -> takesAwaitedRoom(waits));
     if (rejection.isPresent()) { // no event shows that a pod has begun to hang
-      waits.forEach(wait -> SchedulerServices.of(handle).protectionEnds.reportProtection(coming.givesUpAt(wait)));
+      waits.forEach(wait -> protectionEnds.reportProtection(coming.givesUpAt(wait)));
     }
     return rejection;
   }

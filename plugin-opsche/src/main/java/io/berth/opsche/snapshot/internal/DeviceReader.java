@@ -14,7 +14,6 @@ import io.berth.opsche.snapshot.Pin;
 import io.berth.opsche.snapshot.PodDevices;
 import io.berth.opsche.snapshot.PodDevices.Demand;
 import io.berth.opsche.snapshot.internal.DeviceCatalog.Alternative;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.DeviceRules;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodResourceClaim;
@@ -48,12 +47,12 @@ final class DeviceReader {
   private final Map<Integer, Integer> allocated = new HashMap<>();
   private DeviceCatalog catalog;
 
-  DeviceReader(Handle handle) {
+  DeviceReader(Handle handle, Supplier<DeviceRules> deviceRules) {
     claims = handle.lister(ResourceKind.RESOURCE_CLAIMS);
     slices = handle.lister(ResourceKind.RESOURCE_SLICES);
     classes = handle.lister(ResourceKind.DEVICE_CLASSES);
     extendedResources = DeviceClassResolver.of(handle);
-    deviceRules = SchedulerServices.of(handle).deviceRules;
+    this.deviceRules = deviceRules;
     movesClaims = handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION);
     catalog = new DeviceCatalog(List.of(), deviceRules);
   }

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  */
 final class MissingReplacements implements RoomListener {
   private final Handle handle;
+  private final StoredState storedState;
   /** The UIDs of each workload's pods when its plan ended. */
   private final Map<String, Set<String>> podsByWorkload = new HashMap<>();
   /** The moved pods of the active plan, less the replacements that it has seen, by workload. */
@@ -33,10 +34,11 @@ final class MissingReplacements implements RoomListener {
   /** A workload with the UIDs of its pods, in the {@link StoredState}. */
   private record Stored(String workload, List<String> pods) {}
 
-  private MissingReplacements(Handle handle) {
+  private MissingReplacements(Handle handle, StoredState storedState) {
     this.handle = handle;
+    this.storedState = storedState;
     handle.room().addListener(this);
-    SchedulerServices.of(handle).storedState.add("missingReplacements", Stored.class, this::save,
+    storedState.add("missingReplacements", Stored.class, this::save,
         entries -> entries.forEach(entry -> podsByWorkload.put(entry.workload, Set.copyOf(entry.pods))));
   }
 
@@ -46,7 +48,7 @@ final class MissingReplacements implements RoomListener {
   }
 
   static MissingReplacements of(Handle handle) {
-    return handle.shared(MissingReplacements.class, () -> new MissingReplacements(handle));
+    return handle.shared(MissingReplacements.class, () -> new MissingReplacements(handle, SchedulerServices.of(handle).storedState));
   }
 
   boolean concern(PodInfo pod) {
@@ -74,7 +76,7 @@ final class MissingReplacements implements RoomListener {
       podsOf(owed.keySet(), handle.snapshot().nodes())
           .forEach((workload, pods) -> podsByWorkload.put(workload, pods.stream().map(PodInfo::uid).collect(Collectors.toSet())));
       owed.clear();
-      SchedulerServices.of(handle).storedState.changed();
+      storedState.changed();
     }
   }
 

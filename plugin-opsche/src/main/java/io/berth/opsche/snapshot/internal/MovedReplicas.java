@@ -7,7 +7,6 @@ import io.berth.framework.disruption.RoomRequest;
 import io.berth.framework.model.PodInfo;
 import io.berth.objects.internal.ObjectTimes;
 import io.berth.objects.internal.workloads.ControllerRef;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.room.LeavingPods;
 import io.berth.services.internal.state.StoredState;
 import java.time.Duration;
@@ -29,6 +28,7 @@ final class MovedReplicas implements RoomListener {
   private static final Duration MARGIN = Duration.ofMinutes(1);
 
   private final Handle handle;
+  private final StoredState storedState;
   private final Map<String, List<Eviction>> byWorkload = new LinkedHashMap<>();
 
   /** One victim, which is gone by {@code goneBy}. Also the entry of the {@link StoredState}. */
@@ -42,10 +42,11 @@ final class MovedReplicas implements RoomListener {
     }
   }
 
-  MovedReplicas(Handle handle) {
+  MovedReplicas(Handle handle, StoredState storedState) {
     this.handle = handle;
+    this.storedState = storedState;
     handle.room().addListener(this);
-    SchedulerServices.of(handle).storedState.add("movedReplicas", Eviction.class, this::save, entries -> entries.forEach(this::add));
+    storedState.add("movedReplicas", Eviction.class, this::save, entries -> entries.forEach(this::add));
   }
 
   private List<Eviction> save() {
@@ -63,7 +64,7 @@ final class MovedReplicas implements RoomListener {
       byWorkload.values().forEach(evictions -> evictions.removeIf(each -> !each.restsUntil().isAfter(now)));
       byWorkload.values().removeIf(List::isEmpty);
       add(new Eviction(ControllerRef.keyOrPod(victim.pod()), now, LeavingPods.endOfGrace(victim.pod(), now)));
-      SchedulerServices.of(handle).storedState.changed();
+      storedState.changed();
     }
   }
 

@@ -9,7 +9,6 @@ import io.berth.framework.resource.Resources;
 import io.berth.objects.internal.volumes.PodVolumes;
 import io.berth.objects.internal.volumes.VolumeClaimInfo;
 import io.berth.opsche.snapshot.Pin;
-import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.ports.PlanPremises;
 import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -59,8 +58,8 @@ final class ReplacementNeeds {
   private final Map<String, Storage> storageByProfile;
 
   /** Opens the watches. */
-  ReplacementNeeds(Handle handle) {
-    premises = SchedulerServices.of(handle).planPremises;
+  ReplacementNeeds(Handle handle, PlanPremises premises) {
+    this.premises = premises;
     priorityClasses = new NeededKind<>(handle, PRIORITY_CLASSES);
     runtimeClasses = new NeededKind<>(handle, RUNTIME_CLASSES);
     templates = new NeededKind<>(handle, ResourceKind.RESOURCE_CLAIM_TEMPLATES);

@@ -38,6 +38,7 @@ final class ReplacementQuotas {
   private static final ResourceKind<PersistentVolumeClaim> VOLUME_CLAIMS = ResourceKind.of(PersistentVolumeClaim.class);
 
   private final Handle handle;
+  private final ClaimsOfPods claimsOfPods;
   private final Listers listers;
   private final List<PodInfo> running;
   private final Instant now;
@@ -56,6 +57,7 @@ final class ReplacementQuotas {
 
   ReplacementQuotas(Handle handle, Listers listers, List<PodInfo> running, Instant now) {
     this.handle = handle;
+    this.claimsOfPods = ClaimsOfPods.of(handle);
     this.listers = listers;
     this.running = running;
     this.now = now;
@@ -74,7 +76,7 @@ final class ReplacementQuotas {
   /** The replacement gets new claims that equal the pod's own, also the one that the scheduler creates for extended resources. */
   private Optional<String> refusal(List<QuotaLedger> ledgers, PodInfo pod, PodInfo replacement) {
     Stream<ResourceClaim> ofTemplates = pod.pod().getSpec().getResourceClaims().stream()
-        .filter(entry -> entry.getResourceClaimName() == null).flatMap(entry -> ClaimsOfPods.of(handle).find(pod, entry).stream());
+        .filter(entry -> entry.getResourceClaimName() == null).flatMap(entry -> claimsOfPods.find(pod, entry).stream());
     Optional<ResourceClaim> ofScheduler = Optional.ofNullable(pod.pod().getStatus()).map(PodStatus::getExtendedResourceClaimStatus)
         .map(status -> listers.claims.get(pod.namespace(), status.getResourceClaimName()));
     List<ResourceClaim> claims = Stream.concat(ofTemplates, ofScheduler.stream()).toList();

@@ -26,9 +26,16 @@ import io.berth.opsche.snapshot.SnapshotPod;
 import io.berth.services.internal.SchedulerServices;
 import io.berth.services.internal.base.LivePods;
 import io.berth.services.internal.base.LoopFailures;
+import io.berth.services.internal.ports.DeviceRules;
 import io.berth.services.internal.ports.PlanPremises;
+import io.berth.services.internal.ports.PodAges;
+import io.berth.services.internal.ports.ProtectionEnds;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.ports.SearchFailures;
 import io.berth.services.internal.room.ComingRoom;
+import io.berth.services.internal.room.HeldRoom;
+import io.berth.services.internal.room.RoomPrecedence;
+import io.berth.services.internal.state.StoredState;
 import io.berth.services.internal.volumes.Storage;
 import io.fabric8.kubernetes.api.model.Namespace;
 import java.time.Instant;
@@ -45,6 +52,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,6 +72,13 @@ public final class SnapshotReader {
   private static final Comparator<SnapshotPod> BY_KEY = Comparator.comparing(pod -> pod.info().key());
 
   private final Handle handle;
+  private final StoredState storedState;
+  private final PodAges ages;
+  private final HeldRoom heldRoom;
+  private final RoomPrecedence precedence;
+  private final Supplier<QueueRules> queueRules;
+  private final Supplier<DeviceRules> deviceRules;
+  private final ProtectionEnds protectionEnds;
   private final Predicate<String> ownScheduler;
   private final Predicate<PodInfo> systemPods;
   private final Set<String> lifted;
@@ -110,26 +125,34 @@ public final class SnapshotReader {
       throw new IllegalArgumentException("only members of Pin.LIFTABLE can be lifted, but got " + lifted);
     }
     this.handle = handle;
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.storedState = services.storedState;
+    this.ages = services.ages;
+    this.heldRoom = services.held;
+    this.precedence = services.precedence;
+    this.queueRules = services.queueRules;
+    this.deviceRules = services.deviceRules;
+    this.protectionEnds = services.protectionEnds;
     this.ownScheduler = ownScheduler;
     this.systemPods = systemPods;
     this.lifted = lifted.stream().map(Pin::name).collect(Collectors.toUnmodifiableSet());
     budgets = DisruptionBudgets.of(handle);
     namespaces = handle.lister(ResourceKind.NAMESPACES);
-    failures = SchedulerServices.of(handle).searchFailures;
+    failures = services.searchFailures;
     this.outages = outages;
-    devices = new DeviceReader(handle);
+    devices = new DeviceReader(handle, services.deviceRules);
     storageByProfile = Storage.byProfile(handle);
     missingReplacements = MissingReplacements.of(handle);
     owners = new ReplacingControllers(handle, facts, lifted.contains(Pin.JOB));
-    needs = new ReplacementNeeds(handle);
+    needs = new ReplacementNeeds(handle, services.planPremises);
     quotaListers = ReplacementQuotas.Listers.of(handle);
-    premises = SchedulerServices.of(handle).planPremises;
+    premises = services.planPremises;
     ComingRoom.of(handle); // validation needs its watches
   }
 
   /** Has all snapshots apply the argument {@code protectServices}. Call it once, while plugins are created. */
   public void protectServices() {
-    movedReplicas = new MovedReplicas(handle);
+    movedReplicas = new MovedReplicas(handle, storedState);
   }
 
   /** Returns the unprotected pods that wait for a node and that no other plugin holds back or makes room for. Reads no node. */
@@ -151,7 +174,7 @@ public final class SnapshotReader {
 
   /** Of equal pods, the local search places the first. So where queues promise an order by age, a snapshot has that order. */
   private Comparator<PodInfo> byInheritedAge() {
-    return Comparator.comparing(SchedulerServices.of(handle).ages::sinceIfInherited);
+    return Comparator.comparing(ages::sinceIfInherited);
   }
 
   /** The gate of a gang holds the other members of those that this plugin holds. */
@@ -217,11 +240,11 @@ public final class SnapshotReader {
     List<List<SnapshotPod>> gangs = gangs(waiting, placed);
     List<SnapshotPod> all = Stream.of(pods, List.of(pending), gangs).flatMap(List::stream).flatMap(List::stream).toList();
     attachLimits.ifPresent(limits -> all.forEach(pod -> pod.attach(limits.requestOf(pod.info()))));
-    var held = new HeldNodes(SchedulerServices.of(handle).held, SchedulerServices.of(handle).precedence, nodes);
-    var confined = new ConfinedNodes(SchedulerServices.of(handle).queueRules.get(), nodes);
+    var held = new HeldNodes(heldRoom, precedence, nodes);
+    var confined = new ConfinedNodes(queueRules.get(), nodes);
     Map<String, Set<String>> admitted = new HashMap<>();
     all.stream().filter(pod -> pod.pin() == null)
-        .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> SchedulerServices.of(handle).deviceRules.get().isSizedByNode(pod.info()) ? Set.of()
+        .forEach(pod -> admitted.compute(pod.uid(), (uid, none) -> deviceRules.get().isSizedByNode(pod.info()) ? Set.of()
             : held.openAmong(confined.allowedAmong(reading.volumes.reachedNodes(pod.arriving()), pod), pod)));
     return new PlanSnapshot(nodes, pending, gangs, reading.allowed, namespaceLabels(), admitted, handle.featureGates());
   }
@@ -383,17 +406,17 @@ public final class SnapshotReader {
         return pin != null ? pin : Pin.OTHER_SCHEDULER;
       }
       if (now.isBefore(own.protectedUntil()) && !lifted.contains(Pin.NO_DISRUPTION.name())) {
-        SchedulerServices.of(handle).protectionEnds.reportProtection(own.protectedUntil());
+        protectionEnds.reportProtection(own.protectedUntil());
         return Pin.NO_DISRUPTION;
       }
       Instant restsUntil = movedReplicas == null ? Instant.MIN : movedReplicas.restsUntil(pod);
       if (now.isBefore(restsUntil)) {
-        SchedulerServices.of(handle).protectionEnds.reportProtection(restsUntil);
+        protectionEnds.reportProtection(restsUntil);
         return Pin.RECENTLY_MOVED;
       }
       Instant replacedFrom = orderedSets.lowerMembersAvailableAt(pod);
       if (now.isBefore(replacedFrom)) {
-        Stream.of(replacedFrom).filter(Instant.MAX::isAfter).forEach(SchedulerServices.of(handle).protectionEnds::reportProtection);
+        Stream.of(replacedFrom).filter(Instant.MAX::isAfter).forEach(protectionEnds::reportProtection);
         return Pin.ORDERED_SET;
       }
       return isUndisrupted(node) ? Pin.NO_DISRUPTION_OF_NODE : devices.pin(pod);

@@ -20,10 +20,12 @@ import io.berth.opsche.solver.Problem;
 import io.berth.opsche.solver.Solver;
 import io.berth.opsche.solver.StopSignal;
 import io.berth.services.internal.SchedulerServices;
+import io.berth.services.internal.ports.QueueRules;
 import io.berth.services.internal.room.ComingRoom;
 import io.berth.services.internal.room.StartCheck;
 import io.berth.services.internal.room.TrialView;
 import io.berth.services.internal.room.TrialView.Assumption;
+import io.berth.services.internal.room.UnreleasedPods;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -55,6 +58,10 @@ public final class Planner {
   private static final int MAX_REJECTIONS_OF_POD = 4;
 
   private final Handle handle;
+  private final LikelyMistakes mistakes;
+  private final Supplier<QueueRules> queueRules;
+  private final UnreleasedPods unreleased;
+  private final ComingRoom coming;
   private final Validator validator;
   private final Solver solver;
   private boolean searching;
@@ -62,6 +69,11 @@ public final class Planner {
   /** Creates a planner that validates with snapshots of the reader. */
   public Planner(Handle handle, SnapshotReader reader, Solver solver) {
     this.handle = handle;
+    this.mistakes = LikelyMistakes.of(handle);
+    SchedulerServices services = SchedulerServices.of(handle);
+    this.queueRules = services.queueRules;
+    this.unreleased = services.unreleased;
+    this.coming = ComingRoom.of(handle);
     this.validator = new Validator(handle, reader);
     this.solver = solver;
   }
@@ -106,7 +118,7 @@ public final class Planner {
   public CompletionStage<Result> plan(Problem problem, Cancellation cancellation, Runnable onSolving, Runnable onValidating) {
     List<String> unknown = problem.goal().unknownNodes(problem.snapshot());
     if (!unknown.isEmpty()) {
-      LikelyMistakes.of(handle).warn("the goal " + problem.goal() + " names nodes that the snapshot lacks, so they are ignored: "
+      mistakes.warn("the goal " + problem.goal() + " names nodes that the snapshot lacks, so they are ignored: "
           + String.join(", ", unknown) + "; use the names that kubectl get nodes prints");
     }
     var attempts = new Attempts(problem.goal(), cancellation, onSolving, onValidating);
@@ -124,7 +136,7 @@ public final class Planner {
     List<PodInfo> jobs =
         Stream.concat(snapshot.pending().stream(), snapshot.gangs().stream().map(members -> members.get(0))).map(SnapshotPod::info)
             .toList();
-    return problem.goal().equals(Goal.PLACE_PENDING) ? SchedulerServices.of(handle).queueRules.get().ownersFirst(jobs) : List.of(jobs);
+    return problem.goal().equals(Goal.PLACE_PENDING) ? queueRules.get().ownersFirst(jobs) : List.of(jobs);
   }
 
   /** Validates a plan that no solver has made. */
@@ -193,7 +205,7 @@ public final class Planner {
     private final Map<String, Integer> rejections = new HashMap<>();
     private final VictimRuleAnswers refusals = new VictimRuleAnswers(validator);
     /** True if ended pods still had claims when the run began. No node shows their release. */
-    private final boolean awaitedRelease = !SchedulerServices.of(handle).unreleased.all().isEmpty();
+    private final boolean awaitedRelease = !unreleased.all().isEmpty();
     private final Set<SnapshotPod> required;
     private final Cancellation cancellation;
     private final Runnable onSolving;
@@ -291,7 +303,7 @@ public final class Planner {
       }
       Set<String> nodes = snapshot.nodes().stream().map(SnapshotNode::name).collect(Collectors.toSet());
       return problem.withSnapshot(snapshot.withPending(snapshot.pending().stream()
-          .filter(pod -> ComingRoom.of(handle).waitOf(pod.info()).isEmpty()).collect(Collectors.toMap(pod -> pod, pod -> nodes))));
+          .filter(pod -> coming.waitOf(pod.info()).isEmpty()).collect(Collectors.toMap(pod -> pod, pod -> nodes))));
     }
 
     /** Returns whether room may have come free since the problem's snapshot, and the planned pods now fit without victims. */

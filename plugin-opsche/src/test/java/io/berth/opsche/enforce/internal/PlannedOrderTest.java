@@ -8,6 +8,8 @@ import io.berth.framework.cluster.ResourceKind;
 import io.berth.framework.model.PodInfo;
 import io.berth.opsche.FakeCluster;
 import io.berth.opsche.enforce.PlanState;
+import io.berth.services.internal.SchedulerServices;
+import io.berth.testkit.FakeHandle;
 import io.berth.testkit.PodFixture;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +23,9 @@ class PlannedOrderTest {
   private final PodFixture moved = replica("moved", 1).priority(5).on("n1");
   private final PodFixture planned = replica("planned", 1).priority(5);
   private final FakeCluster cluster = new FakeCluster().nodes(1, 1).put(moved, planned);
-  private final Slots slots = new Slots(cluster.handle.pods(moved, planned), cluster.plan("moved>n2", "planned>n1"), new NoTasks());
+  private final FakeHandle handle = cluster.handle.pods(moved, planned);
+  private final Slots slots = new Slots(handle, SchedulerServices.of(handle).queueRules, SchedulerServices.of(handle).room,
+      cluster.plan("moved>n2", "planned>n1"), new NoTasks());
 
   private static final class NoTasks implements RunControl {
     @Override

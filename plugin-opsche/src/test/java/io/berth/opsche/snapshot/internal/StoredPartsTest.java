@@ -27,7 +27,7 @@ final class StoredPartsTest {
 
   @Test
   void movedReplicasStayReadable() throws IOException {
-    var moved = new MovedReplicas(handle);
+    var moved = new MovedReplicas(handle, SchedulerServices.of(handle).storedState);
 
     restore("""
         {"version": 1, "parts": {"movedReplicas": [

@@ -103,7 +103,8 @@ public final class PlannedUsage {
         .toList().forEach(key -> {
           Correction fresh = Optional.ofNullable(counted(key)).map(this::correction).orElse(null);
           if (!String.valueOf(byPodKey.get(key)).equals(String.valueOf(fresh))) {
-            SchedulerServices.of(handle).shortcutCheck.fail("the planned usage counts pod " + key + " as " + byPodKey.get(key) + " instead of " + fresh);
+            SchedulerServices.of(handle).shortcutCheck.fail("the planned usage counts pod " + key + " as " + byPodKey.get(key)
+                + " instead of " + fresh);
           }
         });
   }

@@ -55,7 +55,8 @@ final class LimitTurns {
     if (own != null) {
       return own.stage() == LimitTurn.Stage.LATE ? null : untilNextStageOf(own, false).saying(own.notice());
     }
-    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head) || SchedulerServices.of(parts.handle()).deviceRules.get().isJobSizedByNode(head)) {
+    if (queues.nodeProvisionTime().isZero() || !queues.isHeldAtBound(head)
+        || SchedulerServices.of(parts.handle()).deviceRules.get().isJobSizedByNode(head)) {
       return null;
     }
 

@@ -198,7 +198,8 @@ final class LostJobHolds {
     devices.keySet().retainAll(held.stream().map(PodInfo::uid).collect(Collectors.toSet()));
     return GangMemberHolds.roomOf("the replacement of pod " + first.key(), held, devices, pod -> {
       boolean isBehind =
-          view.priority(pod) < priority || (view.priority(pod) == priority && SchedulerServices.of(handle).ages.since(pod).isAfter(loss.since));
+          view.priority(pod) < priority
+              || (view.priority(pod) == priority && SchedulerServices.of(handle).ages.since(pod).isAfter(loss.since));
       return isBehind && !controller.equals(controllerOf(pod)) && queues.job(pod).membership().queue().equals(queue)
           && handle.room().reservationOf(pod) == null ? JobRoom.Access.CLOSED : JobRoom.Access.OPEN;
     });

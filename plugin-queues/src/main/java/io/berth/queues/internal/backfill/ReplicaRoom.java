@@ -228,7 +228,8 @@ final class ReplicaRoom {
 
   /** A spread constraint or an affinity may admit the pod once its siblings run. */
   private boolean mayFit(Status status) {
-    return !status.isRejected() || UndecidedNodes.isUndecided(status) || switch (SchedulerServices.of(handle).rejectionKinds.kindOf(status)) {
+    return !status.isRejected() || UndecidedNodes.isUndecided(status)
+        || switch (SchedulerServices.of(handle).rejectionKinds.kindOf(status)) {
       case SPREAD, POD_AFFINITY, PLAN -> true;
       default -> false;
     };

@@ -313,7 +313,8 @@ final class VacancyMatcher {
         boolean isFurther = fresh.stateOf(place) == Vacancy.State.NEEDLESS && further.contains(place);
         Vacancy.State expected = isFurther ? Vacancy.State.AWAITS_OTHER_SIZE : fresh.stateOf(place);
         if (place.state() != expected) {
-          SchedulerServices.of(handle).shortcutCheck.fail("the vacancy of pod " + place.pod().key() + " is " + place.state() + " instead of " + expected);
+          SchedulerServices.of(handle).shortcutCheck.fail("the vacancy of pod " + place.pod().key() + " is " + place.state()
+              + " instead of " + expected);
         }
       }
       if (sizes.isMiscounted(position.newest)) {

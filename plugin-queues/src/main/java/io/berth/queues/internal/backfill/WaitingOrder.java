@@ -203,7 +203,8 @@ final class WaitingOrder {
       if (waiter.equals(byUid.get(waiter.pod.uid()))) {
         enterLane(waiter);
       }
-      if (pause.hasChanged && pause.reason.refusal().hasSameCause(SchedulerServices.of(handle).refusals.answer(waiter.pod, Remedy.BACKFILL))) {
+      if (pause.hasChanged
+          && pause.reason.refusal().hasSameCause(SchedulerServices.of(handle).refusals.answer(waiter.pod, Remedy.BACKFILL))) {
         SchedulerServices.of(handle).refusals.withdraw(waiter.pod, Remedy.BACKFILL);
       }
     }

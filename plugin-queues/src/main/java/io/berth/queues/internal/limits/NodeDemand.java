@@ -190,7 +190,8 @@ public final class NodeDemand implements QueueListener {
     if (known != null) {
       List.copyOf(known.pods.keySet()).forEach(this::remove);
     }
-    Instant created = Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(SchedulerServices.of(handle).ages::since).toList());
+    Instant created =
+        Collections.min((inCore ? pending.core() : List.of(pod)).stream().map(SchedulerServices.of(handle).ages::since).toList());
     var job = new Job(key, shape, priority, created, known == null ? nextSequence++ : known.sequence);
     job.turnStart = handle.timers().now();
     byKey.put(key, job);

@@ -520,7 +520,8 @@ public final class Remedies implements QueueListener {
     }
     refusals.ask(first, Remedy.PREEMPTION_CHECK);
     checkLater(first); // holds that room, so that no other job counts on it
-    leavingSoon(handle).forEach(pod -> SchedulerServices.of(handle).protectionEnds.reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
+    leavingSoon(handle)
+        .forEach(pod -> SchedulerServices.of(handle).protectionEnds.reportProtection(LeavingPods.dueAt(pod, handle.timers().now())));
     return "room for it is already coming free";
   }
 

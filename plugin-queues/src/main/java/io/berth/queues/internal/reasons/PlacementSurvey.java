@@ -268,7 +268,8 @@ public final class PlacementSurvey implements Refusals.Survey {
     if (lacksRoom && hasUnmetAffinity(pod, snapshot)) {
       return PlacementRefusals.unmetAffinity(pod);
     }
-    if (others.isEmpty() && queues != null && queues.usesQueues(pod) && SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod)) {
+    if (others.isEmpty() && queues != null && queues.usesQueues(pod)
+        && SchedulerServices.of(handle).deviceRules.get().isJobSizedByNode(pod)) {
       return PreemptionRefusals.SIZED_BY_CLAIMS;
     }
     Finding finding = find(pod, snapshot);
@@ -321,7 +322,8 @@ public final class PlacementSurvey implements Refusals.Survey {
     boolean isUnmet = unmetAffinities.computeIfAbsent(Arrays.asList(emptyCluster.needsOf(pod), pod.namespace(), terms, selectsItself, gang),
         unused -> isMetNeitherByGangNorByCluster(pod, gang));
     if (snapshot.nodes().size() < LARGE_CLUSTER) { // a larger one keeps the answer for a second on purpose
-      SchedulerServices.of(handle).shortcutCheck.expectSame("that a pod's affinity is unmet", isUnmet, () -> isMetNeitherByGangNorByCluster(pod, gang));
+      SchedulerServices.of(handle).shortcutCheck.expectSame("that a pod's affinity is unmet", isUnmet,
+          () -> isMetNeitherByGangNorByCluster(pod, gang));
     }
     return isUnmet;
   }

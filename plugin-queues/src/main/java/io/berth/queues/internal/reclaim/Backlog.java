@@ -120,7 +120,8 @@ public final class Backlog implements Remedies.Reclaiming {
     boolean mayEvict = shared.hasPlaceholders() || shared.limits.remedies().hasVictims(pod);
     boolean mayAwaitRoom = !queues.ended().all().isEmpty() || (!queues.savesWork() && !queues.planned().leaving().isEmpty());
     boolean hasNode = pod.resizeDeferred() || !pod.nominatedNodeName().isEmpty();
-    return mayEvict || mayAwaitRoom || hasNode || pod.isSystemCritical() || SchedulerServices.of(handle).rejectionKinds.hasOtherRemedies(pod)
+    return mayEvict || mayAwaitRoom || hasNode || pod.isSystemCritical()
+        || SchedulerServices.of(handle).rejectionKinds.hasOtherRemedies(pod)
         || PodControllers.of(handle).isSurge(pod);
   }
 

@@ -95,7 +95,8 @@ public final class VictimSearch {
   /** Returns the cheapest choice that it finds among the units. It changes nothing. */
   public static Result find(Inventory inventory, WaitingJob job, List<PricedUnit> units, VictimRule rule, Trials trials,
       StepBudget steps) {
-    Supplier<Result> once = () -> SchedulerServices.of(inventory.handle).engine.runSearch("the search for the victims of " + job.name(), () -> {
+    Supplier<Result> once =
+        () -> SchedulerServices.of(inventory.handle).engine.runSearch("the search for the victims of " + job.name(), () -> {
       var search = new VictimSearch(inventory, job, units, rule, trials, steps);
       search.logCandidates(units);
       Choice choice = search.run();

@@ -86,7 +86,8 @@ public final class SchedulerServices {
     searchFailures = new SearchFailures(timers);
     loopFailures = new LoopFailures(metrics);
     ages = new PodAges(shareRules, rules, timers);
-    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules, queueRules, ages, engine, deviceRules);
+    var parts = new RoomParts(storedState, refusals, rejectionKinds, customLimits, protectionEnds, searchFailures, clusterLabels, rules,
+        queueRules, ages, engine, deviceRules);
     var tracker = new RoomTracker(profiles, placedUids, parts);
     room = tracker;
     roomEvents = tracker;

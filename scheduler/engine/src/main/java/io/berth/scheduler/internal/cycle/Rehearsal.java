@@ -62,6 +62,7 @@ public final class Rehearsal {
   private final NodeFinder finder;
   private final NodePicker picker;
   private final RoomEvents room;
+  private final FitCheckLink fitCheck;
   private final Set<String> asked = new HashSet<>();
   private final Map<String, Outcome> outcomes = new HashMap<>();
   private int placements;
@@ -91,6 +92,7 @@ public final class Rehearsal {
     this.finder = new NodeFinder(ADAPTIVE_PERCENTAGE, parts.cycle.results);
     this.picker = new NodePicker(parts.random);
     this.room = parts.cycle.bindings().context.room();
+    this.fitCheck = FitCheckLink.of(room.handle());
   }
 
   /**
@@ -270,7 +272,7 @@ public final class Rehearsal {
 
   /** A rehearsal cannot wait for a custom plugin that has yet to decide, such as one that calls a service. */
   private void doubt(String unchecked) {
-    FitCheckLink.of(room.handle()).doubt(unchecked);
+    fitCheck.doubt(unchecked);
   }
 
   /** Puts the pod on the given node, or on the best one. */

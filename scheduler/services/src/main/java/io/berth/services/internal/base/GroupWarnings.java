@@ -26,6 +26,7 @@ public final class GroupWarnings {
   private static final int MOST_FOR_AN_OBJECT = 20;
 
   private final Handle handle;
+  private final FitCheckLink fitCheck;
   /** The messages so far, with the most recently needed last. */
   private final Set<String> reported = new LinkedHashSet<>();
   private final Map<String, Integer> counts = BoundedMaps.keepingLast(REMEMBERED);
@@ -33,13 +34,14 @@ public final class GroupWarnings {
   /** Creates the warnings of one plugin. */
   public GroupWarnings(Handle handle) {
     this.handle = handle;
+    this.fitCheck = FitCheckLink.of(handle);
   }
 
   /** Warns of an object, unless the scheduler is a standby or has done so before. A fit check puts it into its answer. */
   public void warn(ObjectRef<?> object, String problem) {
     String message = object.kind().kind() + " " + object.key() + ": " + problem;
     if (!handle.planning().isRunning()) {
-      FitCheckLink.of(handle).doubt("the gang of " + message);
+      fitCheck.doubt("the gang of " + message);
       return;
     }
     warnOnce(object, REASON, message);

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** The implementation of {@link Handle#every}. Thread-safe. */
 public final class PeriodicTask implements Timers.Timer {
   private final Handle handle;
+  private final FitCheckLink fitCheck;
   private final Duration period;
   private final Runnable task;
   private Timers.@Nullable Timer next;
@@ -16,6 +17,7 @@ public final class PeriodicTask implements Timers.Timer {
 
   private PeriodicTask(Handle handle, Duration period, Runnable task) {
     this.handle = handle;
+    this.fitCheck = FitCheckLink.of(handle);
     this.period = period;
     this.task = task;
   }
@@ -39,7 +41,7 @@ public final class PeriodicTask implements Timers.Timer {
     if (cancelled || handle.planning().isClosed()) {
       return;
     }
-    if (handle.planning().isRunning() || FitCheckLink.of(handle).isStarted()) {
+    if (handle.planning().isRunning() || fitCheck.isStarted()) {
       PluginExceptions.run("", "a periodic task", task);
     }
     scheduleNext();

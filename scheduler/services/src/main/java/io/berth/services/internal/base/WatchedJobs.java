@@ -40,6 +40,7 @@ public final class WatchedJobs implements EventSink<Job> {
   private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(10);
 
   private final Handle handle;
+  private final FitCheckLink fitCheck;
   private final Map<String, JobState> states = new HashMap<>();
   /** When each Job's last backoff has ended, or ends at the latest. */
   private final Map<String, Instant> backoffEnds = new HashMap<>();
@@ -60,6 +61,7 @@ public final class WatchedJobs implements EventSink<Job> {
 
   private WatchedJobs(Handle handle) {
     this.handle = handle;
+    this.fitCheck = FitCheckLink.of(handle);
   }
 
   /** Returns the instance that the profiles of a scheduler share. */
@@ -83,7 +85,7 @@ public final class WatchedJobs implements EventSink<Job> {
 
   /** Adds a listener, and declares the kind to a fit check. Call it before the scheduler starts. */
   public void addListener(Listener listener) {
-    FitCheckLink.of(handle).mayWatch(ResourceKind.of(Job.class));
+    fitCheck.mayWatch(ResourceKind.of(Job.class));
     listeners.add(listener);
     if (activePods == null) {
       activePods = handle.usage(pod -> pod.terminating() || jobOf(pod).isEmpty() ? null : jobOf(pod));

@@ -94,7 +94,8 @@ public final class AwayNodes {
 
   /** Returns whether a node with this status is away. */
   public static boolean isAway(Handle handle, Status status) {
-    return status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE && !NOT_ABOUT_THE_NODE.contains(RoomTracker.of(handle).parts().rejectionKinds().kindOf(status));
+    return status.code() == Code.UNSCHEDULABLE_AND_UNRESOLVABLE
+        && !NOT_ABOUT_THE_NODE.contains(RoomTracker.of(handle).parts().rejectionKinds().kindOf(status));
   }
 
   void nodeChanged(OpenReservation.Slot slot) {

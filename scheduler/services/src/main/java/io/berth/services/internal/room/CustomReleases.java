@@ -34,7 +34,8 @@ public final class CustomReleases {
 
   /** Returns whether the rejection may be about the plugin's resource: it is the plugin's own, or the plugin leaves Filter to another. */
   public static boolean mayHaveCaused(Handle handle, VictimExtensions plugin, Status rejection) {
-    return plugin.name().equals(rejection.plugin()) || (!filters(plugin) && RoomTracker.of(handle).parts().rejectionKinds().isCustom(rejection.plugin()));
+    return plugin.name().equals(rejection.plugin())
+        || (!filters(plugin) && RoomTracker.of(handle).parts().rejectionKinds().isCustom(rejection.plugin()));
   }
 
   /**

@@ -104,11 +104,12 @@ public final class PodControllers {
     deployments = new WatchedDeployments(handle);
     replicaSets = handle.informer(ResourceKind.REPLICA_SETS);
     statefulSets = handle.lister(ResourceKind.STATEFUL_SETS);
+    FitCheckLink fitCheck = FitCheckLink.of(handle);
     replicaSets.addHandler(new ResourceEventHandler<>() {
       @Override
       public void onAdd(ReplicaSet set) {
         deploymentOf(set).ifPresent(name -> revisions.computeIfAbsent(name, key -> new TreeMap<>()).put(set.getMetadata().getName(), set));
-        if (readsDeployments && OwnerReferences.hasControllerOfKind(set, "Deployment") && !FitCheckLink.of(handle).isStarted()) {
+        if (readsDeployments && OwnerReferences.hasControllerOfKind(set, "Deployment") && !fitCheck.isStarted()) {
           deployments.watch();
         }
       }

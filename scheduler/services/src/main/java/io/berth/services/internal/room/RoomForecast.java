@@ -87,7 +87,8 @@ final class RoomForecast {
   }
 
   /** {@code earlier} has the {@link #outcomes} to begin with. Each pod tries its node there first, and a rival without one is left out. */
-  RoomForecast(Handle handle, RoomTracker room, List<PodInfo> gone, List<PodInfo> comingBack, List<PodInfo> askedAbout, Map<String, PodInfo> earlier) {
+  RoomForecast(Handle handle, RoomTracker room, List<PodInfo> gone, List<PodInfo> comingBack, List<PodInfo> askedAbout,
+      Map<String, PodInfo> earlier) {
     this.handle = handle;
     this.room = room;
     this.gone = gone;

@@ -97,7 +97,8 @@ public final class StartCheck {
     Predicate<PodInfo> matters = earlier.isEmpty() ? mayBeCountedBy(job).or(pod -> nodes.contains(pod.nodeName())) : pod -> true;
     List<PodInfo> gone = leaving.stream().filter(matters).toList();
     Status later = gone.size() == here.size() ? verdict : wouldStart(handle, job, view.without(gone));
-    RoomTracker.of(handle).held().shortcutCheck().expectSame("the start of pod " + job.get(0).key() + " without the leaving pods", later.isSuccess(),
+    RoomTracker.of(handle).held().shortcutCheck()
+        .expectSame("the start of pod " + job.get(0).key() + " without the leaving pods", later.isSuccess(),
         () -> wouldStart(handle, job, view.without(leaving).assuming(Assumption.ONLY_A_CHECK).chargedTo(steps -> {})).isSuccess());
     return later;
   }
