@@ -8,6 +8,7 @@ import io.berth.dynamicresources.allocator.Allocator;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceSearch;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.framework.CycleState;
 import io.berth.framework.Status;
@@ -32,7 +33,7 @@ final class ClaimFilter {
   private static final String CANNOT_ALLOCATE = "cannot allocate all claims";
   private static final Status NOT_ENOUGH = unresolvable(CANNOT_ALLOCATE);
   /** Preemption may help. */
-  private static final Status NOT_ENOUGH_NOW = Status.unschedulable(CANNOT_ALLOCATE).withPlugin(DynamicResources.NAME);
+  private static final Status NOT_ENOUGH_NOW = Status.unschedulable(CANNOT_ALLOCATE).withPlugin(PluginName.DYNAMIC_RESOURCES);
 
   private final Allocator allocator;
   private final ExtendedResources extendedResources;
@@ -47,7 +48,7 @@ final class ClaimFilter {
   }
 
   static Status unresolvable(String reason) {
-    return Status.unresolvable(reason).withPlugin(DynamicResources.NAME);
+    return Status.unresolvable(reason).withPlugin(PluginName.DYNAMIC_RESOURCES);
   }
 
   /** The verdict; what was found is left in the state. */
@@ -56,7 +57,7 @@ final class ClaimFilter {
     if (state.specialIndex() >= 0) {
       OnNode onNode = extendedResources.onNode(state.claim(state.specialIndex()), state.userClaims() > 0, pod, node);
       if (onNode instanceof OnNode.Reject reject) {
-        return reject.status().withPlugin(DynamicResources.NAME);
+        return reject.status().withPlugin(PluginName.DYNAMIC_RESOURCES);
       }
       special = onNode instanceof OnNode.Devices devices ? devices : null;
       if (special == null && state.userClaims() == 0) {
@@ -81,7 +82,8 @@ final class ClaimFilter {
       if (!result.timedOut() && !(result.outcome() instanceof Allocated)) {
         Status failure = failure(result, unavailable == null && preemption.mightHelp(state.demand(), pod, node, wanting));
         String job = failure.isRejected() && unavailable == null ? jobInTheWay(cycle, state, node, wanting) : null;
-        return job == null ? failure : Status.of(failure.code(), "node(s) had their devices held for " + job).withPlugin(DynamicResources.NAME);
+        return job == null ? failure
+            : Status.of(failure.code(), "node(s) had their devices held for " + job).withPlugin(PluginName.DYNAMIC_RESOURCES);
       }
       allocated = result;
     }
@@ -167,7 +169,7 @@ final class ClaimFilter {
    */
   private Status timedOut(ClaimsState state, NodeInfo node) {
     Status status =
-        UndecidedNodes.status("node " + node.name() + ": timed out trying to allocate devices").withPlugin(DynamicResources.NAME);
+        UndecidedNodes.status("node " + node.name() + ": timed out trying to allocate devices").withPlugin(PluginName.DYNAMIC_RESOURCES);
     if (state.joined().isEmpty()) {
       undecided.record(node.name(), status);
     }
@@ -181,7 +183,7 @@ final class ClaimFilter {
     if (!failed.thisNodeOnly()) {
       return error(failed.message());
     }
-    return resolvable ? Status.unschedulable(failed.message()).withPlugin(DynamicResources.NAME) : unresolvable(failed.message());
+    return resolvable ? Status.unschedulable(failed.message()).withPlugin(PluginName.DYNAMIC_RESOURCES) : unresolvable(failed.message());
   }
 
   /** Returns whether the status says that the search has found too few devices. */
@@ -190,6 +192,6 @@ final class ClaimFilter {
   }
 
   private static Status error(String message) {
-    return Status.error(message).withPlugin(DynamicResources.NAME);
+    return Status.error(message).withPlugin(PluginName.DYNAMIC_RESOURCES);
   }
 }

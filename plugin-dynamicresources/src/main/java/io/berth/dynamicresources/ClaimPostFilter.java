@@ -4,6 +4,7 @@ import io.berth.dynamicresources.internal.ClaimCopies;
 import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.ClaimWrites;
 import io.berth.dynamicresources.internal.DevicePreemption;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.framework.NominatingInfo;
 import io.berth.framework.PostFilterResult;
@@ -89,7 +90,7 @@ final class ClaimPostFilter {
     idle.forEach(this::deallocate);
     special.forEach(extendedResources::delete);
     return new PostFilterResult(Status.unresolvable("deallocating " + Plurals.count(idle.size() + special.size(), "ResourceClaim")),
-        NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
+        NominatingInfo.NOOP, Set.of(PluginName.DYNAMIC_RESOURCES));
   }
 
   private CompletionStage<PostFilterResult> deallocate(ClaimInfo claim) {

@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.internal.ClaimWrites;
 import io.berth.dynamicresources.internal.ClaimWrites.Attempt;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.Reservations;
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
@@ -184,7 +185,7 @@ final class ClaimPreBind {
       handle
           .eventRecorder()
           .event(pod, null, EventNote.normal("BindingConditionsPending", "Scheduling", note, handle.profileName()));
-      handle.explainWait(pod, DynamicResources.NAME, note);
+      handle.explainWait(pod, PluginName.DYNAMIC_RESOURCES, note);
       return Objects.requireNonNull(waits).await(claims, cancellation);
     }
 

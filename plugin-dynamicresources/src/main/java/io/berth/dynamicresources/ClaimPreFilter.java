@@ -9,6 +9,7 @@ import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.DeviceOrder;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.PersistentMap;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.dynamicresources.internal.SlowSearches;
 import io.berth.dynamicresources.internal.WideHold;
@@ -74,7 +75,7 @@ final class ClaimPreFilter {
   /** What came of it: a state, or why the pod is rejected. */
   record Outcome(ClaimsState state, @Nullable Status rejection) {
     static Outcome rejected(Status status) {
-      return new Outcome(ClaimsState.EMPTY, status.withPlugin(DynamicResources.NAME));
+      return new Outcome(ClaimsState.EMPTY, status.withPlugin(PluginName.DYNAMIC_RESOURCES));
     }
   }
 

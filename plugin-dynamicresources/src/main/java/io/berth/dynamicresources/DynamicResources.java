@@ -3,6 +3,7 @@ package io.berth.dynamicresources;
 import io.berth.dynamicresources.internal.ClaimRelease;
 import io.berth.dynamicresources.internal.ClaimWrites;
 import io.berth.dynamicresources.internal.DevicePreemption;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.allocator.ClaimDevices;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.claims.ClaimTracker;
@@ -117,7 +118,7 @@ public final class DynamicResources
         RejectionSource,
         BuiltInPlugin {
   /** The plugin's name. */
-  public static final String NAME = "DynamicResources";
+  public static final String NAME = PluginName.DYNAMIC_RESOURCES;
 
   /** The plugin's weight in the default profile. */
   public static final int WEIGHT = 2;

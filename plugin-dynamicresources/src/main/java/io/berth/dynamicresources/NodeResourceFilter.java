@@ -3,6 +3,7 @@ package io.berth.dynamicresources;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.dynamicresources.internal.claims.ClaimReference;
@@ -140,7 +141,7 @@ final class NodeResourceFilter {
         amounts.add(each.device, resources, each.containers);
       } catch (IllegalArgumentException e) {
         return Status.error("claim " + each.claim.key() + ", device " + each.device.getDevice() + ": " + e.getMessage())
-            .withPlugin(DynamicResources.NAME);
+            .withPlugin(PluginName.DYNAMIC_RESOURCES);
       }
     }
     Sized sized = byEntries.computeIfAbsent(amounts.entries(), this::sizedBy);
@@ -177,6 +178,6 @@ final class NodeResourceFilter {
     }
     boolean fitsEmptyNode = lacking.stream().allMatch(name -> wanted.fits(name, node.allocatable(), Resources.EMPTY));
     return new Status(fitsEmptyNode ? Code.UNSCHEDULABLE : Code.UNSCHEDULABLE_AND_UNRESOLVABLE,
-        lacking.stream().map(name -> "Insufficient " + name).toList(), DynamicResources.NAME, null);
+        lacking.stream().map(name -> "Insufficient " + name).toList(), PluginName.DYNAMIC_RESOURCES, null);
   }
 }

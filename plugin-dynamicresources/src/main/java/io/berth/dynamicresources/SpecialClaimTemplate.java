@@ -2,6 +2,7 @@ package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.ExtendedResources.OnNode;
 import io.berth.dynamicresources.internal.ClaimRelease;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
 import io.berth.framework.Status;
 import io.berth.framework.model.NodeInfo;
@@ -38,10 +39,10 @@ final class SpecialClaimTemplate {
 
   /** What a claim that an earlier attempt left means on every node. */
   static final OnNode LEFT_OVER =
-      new OnNode.Reject(Status.unresolvable("cannot schedule extended resource claim").withPlugin(DynamicResources.NAME));
+      new OnNode.Reject(Status.unresolvable("cannot schedule extended resource claim").withPlugin(PluginName.DYNAMIC_RESOURCES));
 
   private static final OnNode NOT_THERE =
-      new OnNode.Reject(Status.unresolvable("cannot fit resource").withPlugin(DynamicResources.NAME));
+      new OnNode.Reject(Status.unresolvable("cannot fit resource").withPlugin(PluginName.DYNAMIC_RESOURCES));
 
   /** Returns whether the status is one of those two. */
   static boolean isItsRejection(Status status) {

@@ -1,6 +1,7 @@
 package io.berth.dynamicresources;
 
 import io.berth.dynamicresources.allocator.AllocatedState;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.WideHold;
 import io.berth.dynamicresources.internal.claims.ClaimAllocation;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
@@ -54,7 +55,7 @@ final class WideDeviceAdvice implements ClaimListener {
         .flatMap(uid -> Stream.ofNullable(state.demand().booked().get(uid))).toList();
     AllocatedState freed = without(lower, state.demand().allocated());
     boolean wouldHelp = !lower.isEmpty() && handle.snapshot().nodes().stream()
-        .filter(node -> DynamicResources.NAME.equals(statuses.get(node.name()).plugin())).limit(MOST_SEARCHES)
+        .filter(node -> PluginName.DYNAMIC_RESOURCES.equals(statuses.get(node.name()).plugin())).limit(MOST_SEARCHES)
         .anyMatch(
             node -> filter.findsDevices(state, pod, node, freed) && !filter.findsDevices(state, pod, node, state.demand().allocated()));
     return wouldHelp ? Optional.of(ADVICE) : Optional.empty();

@@ -1,11 +1,11 @@
 package io.berth.dynamicresources.internal.nomination;
 
-import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
 import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.DeviceState;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.dynamicresources.internal.WideHold;
 import io.berth.dynamicresources.internal.claims.ClaimInfo;
@@ -111,7 +111,7 @@ final class ClaimPreemption implements DevicePreemption {
 
   /** Ends PostFilter and keeps the nomination: the pod's claim is changing, so this cycle's Filter results are out of date. */
   private static PostFilterResult skipPreemption(String reason) {
-    return new PostFilterResult(Status.unresolvable(reason), NominatingInfo.NOOP, Set.of(DynamicResources.NAME));
+    return new PostFilterResult(Status.unresolvable(reason), NominatingInfo.NOOP, Set.of(PluginName.DYNAMIC_RESOURCES));
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.berth.dynamicresources.internal.nomination;
 
 import static java.util.Objects.requireNonNull;
 
-import io.berth.dynamicresources.DynamicResources;
 import io.berth.dynamicresources.allocator.Allocated;
 import io.berth.dynamicresources.allocator.AllocatedState;
 import io.berth.dynamicresources.allocator.ClaimToAllocate;
@@ -12,6 +11,7 @@ import io.berth.dynamicresources.internal.DevicePreemption;
 import io.berth.dynamicresources.internal.DeviceSearch;
 import io.berth.dynamicresources.internal.DeviceState;
 import io.berth.dynamicresources.internal.GangMembers;
+import io.berth.dynamicresources.internal.PluginName;
 import io.berth.dynamicresources.internal.PodDemand;
 import io.berth.dynamicresources.internal.WideHold;
 import io.berth.dynamicresources.internal.allocator.ClaimDevices;
@@ -91,7 +91,7 @@ final class NominationLifecycle implements DevicePreemption.Lifecycle, BuiltInPl
 
   @Override
   public String name() {
-    return DynamicResources.NAME;
+    return PluginName.DYNAMIC_RESOURCES;
   }
 
   /** Victims' claims are recorded already here: an unbound victim is unreserved before its eviction is reported. */
