@@ -276,7 +276,7 @@ final class GangPreemption {
     }
 
     private void findRemovable(Map<String, PodInfo> allowed) {
-        List<PodInfo> going =
+      List<PodInfo> going =
           new ArrayList<>(handle.featureGates().enabled(FeatureGates.DRA_PREEMPTION) ? unreleased.all()
               : unreleased.ofCustomPlugins(handle));
       boolean evicting = room.hasVictims();

@@ -133,6 +133,11 @@ final class ModuleBoundariesTest {
   @ArchTest
   static final ArchRule thePackagesOfTheServicesHaveNoCycle = haveNoCycle("io.berth.services");
 
+  /** Only the services know the class behind {@code RoomEvents} and {@code RoomControl}. */
+  @ArchTest
+  static final ArchRule onlyTheServicesNameTheRoomTracker =
+      noClasses().that().resideOutsideOfPackage("io.berth.services..").should().dependOnClassesThat().haveSimpleName("RoomTracker");
+
   @ArchTest
   static final ArchRule thePackagesOfTheObjectsHaveNoCycle = haveNoCycle("io.berth.objects");
 

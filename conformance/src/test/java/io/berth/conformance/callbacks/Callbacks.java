@@ -23,7 +23,7 @@ final class Callbacks {
   /** The scheduler implements these, and plugins call them. */
   private static final Set<String> SERVICES = Set.of("Handle", "Cancellation", "EventPublisher", "NodeToStatus", "PluginsRunner",
       "PodActivator", "PodInPreBind", "PodNominator", "QueueOrder", "QueuedPodInfo", "Snapshot", "WaitingPod", "Informer", "Lister",
-      "DeviceClassResolver", "SelectorEvaluator", "DeviceTotals", "Reservation", "RoomService", "VictimRules", "Planning", "Trial",
+      "DeviceClassResolver", "DeviceTotals", "Reservation", "RoomService", "VictimRules", "Planning", "Trial",
       "PodGroupState", "PodGroups", "Usage");
 
   /** The scheduler runs on these. It has no pod at hand for them, and cannot work around them. */

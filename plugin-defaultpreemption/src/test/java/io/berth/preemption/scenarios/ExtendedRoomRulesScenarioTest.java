@@ -46,8 +46,8 @@ class ExtendedRoomRulesScenarioTest {
 
   @Test
   void aProfileWithOnlyTheRulesEvictsTheDearerPod() {
-    preemptionBesideHangingPod(handle ->
-        SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName())))
+    preemptionBesideHangingPod(
+        handle -> SchedulerServices.of(handle).rules.update(rules -> rules.withAllProfileRules(handle.profileName())))
         .then(stage -> assertThat(stage.pod("preemptor")).isNominatedTo("n2").evictsExactly("dearer"))
         .run();
   }

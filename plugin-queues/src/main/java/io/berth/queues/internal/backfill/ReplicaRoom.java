@@ -230,8 +230,8 @@ final class ReplicaRoom {
   private boolean mayFit(Status status) {
     return !status.isRejected() || UndecidedNodes.isUndecided(status)
         || switch (SchedulerServices.of(handle).rejectionKinds.kindOf(status)) {
-      case SPREAD, POD_AFFINITY, PLAN -> true;
-      default -> false;
-    };
+          case SPREAD, POD_AFFINITY, PLAN -> true;
+          default -> false;
+        };
   }
 }

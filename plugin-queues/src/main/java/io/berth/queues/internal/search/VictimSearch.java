@@ -97,19 +97,20 @@ public final class VictimSearch {
       StepBudget steps) {
     Supplier<Result> once =
         () -> SchedulerServices.of(inventory.handle).engine.runSearch("the search for the victims of " + job.name(), () -> {
-      var search = new VictimSearch(inventory, job, units, rule, trials, steps);
-      search.logCandidates(units);
-      Choice choice = search.run();
-      search.logResult(choice);
-      ShortcutCheck check = SchedulerServices.of(inventory.handle).shortcutCheck;
-      if (check.isOn()) {
-        check.audit();
-        StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
-        check
-            .run(() -> new VictimSearch(inventory, job, units, VictimRule.PREEMPTION, trials.forCheck(own), own).checkTables(units, check));
-      }
-      return new Result(choice, choice == null && search.gaveUp);
-    });
+          var search = new VictimSearch(inventory, job, units, rule, trials, steps);
+          search.logCandidates(units);
+          Choice choice = search.run();
+          search.logResult(choice);
+          ShortcutCheck check = SchedulerServices.of(inventory.handle).shortcutCheck;
+          if (check.isOn()) {
+            check.audit();
+            StepBudget own = StepBudget.forPods(Integer.MAX_VALUE);
+            check
+                .run(() -> new VictimSearch(inventory, job, units, VictimRule.PREEMPTION, trials.forCheck(own), own).checkTables(units,
+                    check));
+          }
+          return new Result(choice, choice == null && search.gaveUp);
+        });
     Result result = SchedulerServices.of(inventory.handle).undecidedNodes
         .avoidedBy(once, found -> found.choice != null && (found.choice.victims().isEmpty() || trials.needsVictims()));
     return result != null ? result : new Result(null, true);

@@ -99,7 +99,7 @@ public final class StartCheck {
     Status later = gone.size() == here.size() ? verdict : wouldStart(handle, job, view.without(gone));
     RoomTracker.of(handle).held().shortcutCheck()
         .expectSame("the start of pod " + job.get(0).key() + " without the leaving pods", later.isSuccess(),
-        () -> wouldStart(handle, job, view.without(leaving).assuming(Assumption.ONLY_A_CHECK).chargedTo(steps -> {})).isSuccess());
+            () -> wouldStart(handle, job, view.without(leaving).assuming(Assumption.ONLY_A_CHECK).chargedTo(steps -> {})).isSuccess());
     return later;
   }
 

@@ -181,8 +181,8 @@ public record Question(Goal goal, Solver solver, Duration timeLimit, int maxMove
     cluster.time().advance(Duration.ofSeconds(1));
     bound.join();
     // This scheduler runs no cycles, before which queues would restrict the alternatives of claims.
-    probe.handle().schedulingExecutor().execute(() ->
-        SchedulerServices.of(probe.handle()).queueRules.get().attemptsBegin(probe.handle().podGroups(), probe.reader().pending()));
+    probe.handle().schedulingExecutor().execute(
+        () -> SchedulerServices.of(probe.handle()).queueRules.get().attemptsBegin(probe.handle().podGroups(), probe.reader().pending()));
   }
 
   /** Searches, and then again with the taint of a cordon on as many {@link CordonCandidates} as can be emptied. */
